@@ -170,7 +170,6 @@ class MeshTest {
         }
         assertEquals("a", request(published, new byte[0]));
         Lab.await("it is had", () -> shut.getLast().isEmpty());
-        assertEquals("", mesh.problem());
     }
 
     @Test

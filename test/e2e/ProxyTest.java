@@ -247,7 +247,7 @@ class ProxyTest {
         proxy.set(List.of(all));
         awaitBound(1);
         keep(new Socket("127.0.0.2", all.number()));
-        assertEquals(new Proxy.Status(Set.of(all.number() + "/tcp"), ""), proxy.status());
+        assertEquals(new Proxy.Status(Set.of(all.number() + "/tcp"), ""), reported.getLast());
         assertEquals(List.of(), log);
     }
 }

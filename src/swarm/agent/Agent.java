@@ -54,6 +54,7 @@ public final class Agent {
     private final DependencyStore held = new DependencyStore();
     private final RouteConfirmations confirmations = new RouteConfirmations();
     private final Routes routes;
+    private final KernelWaits kernel = new KernelWaits();
     private final AttachedAddresses attached = new AttachedAddresses();
 
     /// By task. Added by assignments; removed when the task is no longer assigned and its container
@@ -81,6 +82,9 @@ public final class Agent {
     /// True from the request to announce a stop until the daemon may stop.
     private boolean announcing;
 
+    /// The problems that the node's other parts have reported; empty if there is none.
+    private String problem = "";
+
     /// The deadline that the last step returned; at first the time of the start.
     private long promised;
 
@@ -107,9 +111,10 @@ public final class Agent {
         watch.checkSilence(now, out);
         List<AgentOutput> made = advance(now, wallClock);
         routes.tick(now, out);
+        kernel.tick(out);
         collect(now, out);
         saveStatuses(now, out);
-        watch.description(now, routes.dataPath(), routes.problem()).ifPresent(session::describe);
+        watch.description(now, routes.dataPath(), problem()).ifPresent(session::describe);
         session.tick(now, out);
         if (session.live()) {
             reporter.tick(session.id(), now, out);
@@ -125,6 +130,12 @@ public final class Agent {
         return promised;
     }
 
+    /// Returns the node's problems other than those of its engine, as the managers receive them.
+    public String problem() {
+        String unreached = routes.problem();
+        return problem + (problem.isEmpty() || unreached.isEmpty() ? "" : "; ") + unreached;
+    }
+
     private void take(long now, Instant wallClock, AgentInput in, List<AgentOutput> out) {
         switch (in) {
             case AgentInput.Tick _ -> { }
@@ -134,7 +145,7 @@ public final class Agent {
             case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
                     call -> onAnswer(call, callFinished, now, wallClock, out));
             case AgentInput.NetworksApplied(long number) -> {
-                routes.onApplied(number);
+                kernel.onApplied(number);
                 confirmations.onApplied(number, out);
             }
             case AgentInput.Probed(List<NodeId> answered) -> routes.onProbed(answered);
@@ -142,7 +153,7 @@ public final class Agent {
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
-            case AgentInput.ProblemChanged(String problem) -> watch.onProblem(problem);
+            case AgentInput.ProblemChanged(String text) -> problem = text;
             case AgentInput.AnnounceStop _ -> {
                 announcing = true;
                 watch.announceStop(now);
@@ -209,7 +220,7 @@ public final class Agent {
                     assignDependency.session()) ->
                 onNeeded(assignDependency, out);
             case AgentMessage.ConfirmRoutes request when session.holds(request.session()) ->
-                confirmations.onRequest(request, routes.await());
+                confirmations.onRequest(request, kernel.await());
             case AgentMessage.StillRouted routed when session.holds(routed.session()) ->
                 confirmations.onStillRouted(routed.tasks());
             case AgentMessage.SessionRefused _, AgentMessage.NotLeader _,
@@ -223,7 +234,7 @@ public final class Agent {
             case AgentMessage.PortBackends backends -> routes.onBackends(backends);
             case AgentMessage.Networks networks -> {
                 routes.onNetworks(networks);
-                attached.onAddressed(routes.attachments(self.node()), now);
+                attached.onAddressed(routes.attachments(), now);
             }
             case AgentMessage.SubscribeLogs _, AgentMessage.SendImage _,
                     AgentMessage.ServeContainer _, AgentMessage.RootCertificate _ -> {
@@ -409,10 +420,12 @@ public final class Agent {
         for (TaskMachine machine : machines.values()) {
             machine.abandonPull().ifPresent(calls::end);
             machine.planStop(confirmations.stillRouted(machine.id()), now);
-            routes.observe(machine);
-            machine.onHost(self, routes.isApplied(machine.id()));
+            if (routes.observe(machine)) {
+                kernel.await(machine.id());
+            }
+            machine.onHost(self, kernel.isApplied(machine.id()));
             machine.advance(now, wallClock, alone, watch.platform(), held);
-            routes.prepare(machine);
+            kernel.prepare(machine);
             machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine, call))
                     .ifPresent(call -> machine.onCallStarted(
                             start(new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
@@ -427,7 +440,7 @@ public final class Agent {
     /// they have given up the old task.
     private boolean mustWait(TaskMachine machine, EngineCall call) {
         Task task = machine.task();
-        if (call instanceof EngineCall.Start && !routes.isApplied(task.id())) {
+        if (call instanceof EngineCall.Start && !kernel.isApplied(task.id())) {
             return true;
         }
         return call instanceof EngineCall.Start && task.spec().hasData()

@@ -64,9 +64,6 @@ final class EngineMonitor {
     /// The root that the node trusts, and the issuer of its certificate.
     private TlsInfo tlsInfo;
 
-    /// The node's problems other than those of its engine. Empty if there is none.
-    private String problem = "";
-
     /// Empty while the engine answers, or may still answer for the first time.
     private Optional<Loss> loss = Optional.empty();
 
@@ -83,10 +80,6 @@ final class EngineMonitor {
 
     void certified(TlsInfo now) {
         tlsInfo = now;
-    }
-
-    void onProblem(String now) {
-        problem = now;
     }
 
     /// Adds the daemon's stop to the description, unless the engine turns out to be lost: an engine
@@ -107,16 +100,14 @@ final class EngineMonitor {
     }
 
     /// Returns the description of this machine. Empty while it waits for the engine.
-    /// `unreached` is the problem of the data path, if it has one.
-    Optional<Node.Description> description(long now, Optional<DataPath> path, String unreached) {
+    Optional<Node.Description> description(long now, Optional<DataPath> path, String problem) {
         Node.Engine engine = loss.map(Loss::why).map(Node.Engine::in)
                 .or(() -> described.map(EngineAnswer.Described::engine))
                 .orElseGet(() -> Node.Engine.in("the engine has not answered yet"));
         return now < awaitedUntil ? Optional.empty() : Optional.of(new Node.Description(
                 self.hostname(), platform(),
                 described.map(EngineAnswer.Described::resources).orElse(Resources.NONE), engine,
-                tlsInfo, problem.isEmpty() || unreached.isEmpty() ? problem + unreached
-                        : problem + "; " + unreached, stopping && loss.isEmpty(), path));
+                tlsInfo, problem, stopping && loss.isEmpty(), path));
     }
 
     /// Returns the calls that are due, and records that they are made. `containers` gives the ids

@@ -14,7 +14,6 @@ import swarm.model.NetworkEndpoint;
 import swarm.model.NodeId;
 import swarm.model.Peer;
 import swarm.model.TaskId;
-import swarm.model.TaskState;
 import swarm.overlay.NetworkTable;
 import swarm.overlay.RouteTables;
 
@@ -51,14 +50,6 @@ final class Routes {
     private List<RouteTables.Port> forwarded = List.of();
     /// When the tunnel for published ports is removed; NEVER while it is used, 0 if there is none.
     private long tunnelUntil;
-
-    /// The numbers of the last wait for the kernel that was output, and of the last that is over.
-    private long awaited;
-    private long applied;
-    /// For each task that is about to start or to be RUNNING, the number of its last wait.
-    private final SortedMap<TaskId, Long> waits = new TreeMap<>();
-    /// True if the next wait is to be output at the end of this step.
-    private boolean waitDue;
 
     Routes(NodeId node) {
         this.node = node;
@@ -129,10 +120,8 @@ final class Routes {
         tablesDue = true;
     }
 
-    /// Returns the users' containers on a node, once for each network that they are attached to.
-    List<NetworkEndpoint> attachments(NodeId node) {
-        return networks.values().stream().flatMap(table -> table.endpoints().values().stream())
-                .filter(endpoint -> endpoint.attached() && endpoint.node().equals(node)).toList();
+    List<NetworkEndpoint> attachments() {
+        return NetworkTable.attachments(networks.values(), node);
     }
 
     /// Has the networks applied again, because the engine may have added a container's interface.
@@ -141,8 +130,8 @@ final class Routes {
     }
 
     /// Follows the ports of a task's container. Until it has been inspected after a restart of the
-    /// daemon, the saved ports count.
-    void observe(TaskMachine machine) {
+    /// daemon, the saved ports count. Returns whether they have changed.
+    boolean observe(TaskMachine machine) {
         Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(machine.id()));
         boolean closed = machine.task().spec().host().flatMap(HostSettings::publishSubnet)
                 .isPresent();
@@ -155,40 +144,13 @@ final class Routes {
             now.ifPresentOrElse(task -> local.put(task.task(), task),
                     () -> local.remove(machine.id()));
             portsDue = true;
-            waits.merge(machine.id(), await(), Math::max);
         }
-    }
-
-    /// Has the networks applied once a task's container is created: the engine may have created
-    /// their bridges with it.
-    void prepare(TaskMachine machine) {
-        TaskState state = machine.status().state();
-        if (machine.forgotten() || state != TaskState.READY && state != TaskState.STARTING) {
-            waits.remove(machine.id());
-        } else if (!waits.containsKey(machine.id()) && !machine.task().networks().isEmpty()) {
-            waits.put(machine.id(), await());
-        }
-    }
-
-    /// Has the tables applied. Returns the number of the wait that ends once they are.
-    long await() {
-        waitDue = true;
-        return awaited + 1;
+        return !now.equals(before);
     }
 
     /// Drops the containers of tasks that the agent no longer has.
     void retain(Set<TaskId> tasks) {
         portsDue |= local.keySet().retainAll(tasks);
-    }
-
-    void onApplied(long number) {
-        applied = Math.max(applied, number);
-    }
-
-    /// True if the kernel has what a task needs: its networks, because a program often begins with
-    /// a name, and the way to its container.
-    boolean isApplied(TaskId task) {
-        return applied >= waits.getOrDefault(task, 0L);
     }
 
     /// Outputs what has become due in this step.
@@ -203,16 +165,12 @@ final class Routes {
         if (tunnelPort > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
             out.add(new AgentOutput.SetRoutes(tables(now), saved()));
         }
-        if (waitDue) {
-            out.add(new AgentOutput.AwaitNetworks(++awaited));
-        }
         List<Peer> probed = paths.startProbe(now);
         if (!probed.isEmpty()) {
             out.add(new AgentOutput.Probe(peers.get(node), probed));
         }
         portsDue = false;
         tablesDue = false;
-        waitDue = false;
     }
 
     long deadline() {

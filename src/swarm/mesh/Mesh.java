@@ -18,7 +18,8 @@ public final class Mesh implements AutoCloseable {
 
     /// Binds the published ports on all interfaces. If `address` is a loopback address, several
     /// nodes share the machine, and they are bound only there. `shut` is called on the proxy's
-    /// thread with the `problem`, whenever ports have been bound or closed or have failed.
+    /// thread whenever ports have been bound or closed or have failed, with the ports that cannot
+    /// be bound and why; the text is empty if all are open.
     public Mesh(String address, Consumer<String> log, Consumer<String> shut) {
         this.proxy = new Proxy(
                 Optional.of(InetAddress.ofLiteral(address)).filter(InetAddress::isLoopbackAddress),
@@ -46,11 +47,6 @@ public final class Mesh implements AutoCloseable {
     /// Returns the ports that are bound, such as `8080/tcp`, once all that were set are tried.
     public Set<String> awaitBound() {
         return proxy.awaitStatus().bound();
-    }
-
-    /// Returns which ports cannot be bound, and why. Empty if all are open.
-    public String problem() {
-        return proxy.status().problem();
     }
 
     /// Closes the ports. Existing TCP connections continue until one of their ends closes them.

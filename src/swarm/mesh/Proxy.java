@@ -92,10 +92,6 @@ public final class Proxy implements AutoCloseable {
         }
     }
 
-    public Status status() {
-        return status;
-    }
-
     /// Returns the status once the thread has tried to bind all ports that were set.
     synchronized Status awaitStatus() {
         try {

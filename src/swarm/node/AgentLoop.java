@@ -45,6 +45,8 @@ final class AgentLoop implements AutoCloseable {
     private volatile Optional<String> refusal = Optional.empty();
     /// Why the engine cannot be used, as of the agent's last event; empty if it can.
     private volatile String engineTrouble = "";
+    /// The node's other problems, as of the agent's last step.
+    private volatile String problem = "";
 
     /// The other parts of `node` perform the agent's outputs.
     AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, SwarmNode node) {
@@ -83,6 +85,10 @@ final class AgentLoop implements AutoCloseable {
         return engineTrouble;
     }
 
+    String problem() {
+        return problem;
+    }
+
     /// Asks the managers to leave this node its tasks while the daemon restarts, and waits until
     /// they have stored that.
     void announceStop() {
@@ -113,6 +119,7 @@ final class AgentLoop implements AutoCloseable {
                 if (agent.deadline() <= Time.now()) {
                     perform(agent.step(Time.now(), Time.wall(), new AgentInput.Tick()));
                 }
+                problem = agent.problem();
                 file.retry();
             }
         } catch (Error | RuntimeException e) {

@@ -259,7 +259,7 @@ public final class SwarmNode implements AutoCloseable {
                 .orElseGet(() -> manager().flatMap(part -> part.view().node(state().node()))
                         .map(Node::engineError).or(() -> Optional.of(agent.engineTrouble()))
                         .filter(problem -> !problem.isEmpty())
-                        .orElseGet(problems::text));
+                        .orElseGet(agent::problem));
     }
 
     /// Whether the managers refuse this node, for example because it is a copy of another one.

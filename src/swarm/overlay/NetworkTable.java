@@ -21,11 +21,10 @@ public record NetworkTable(Network network, SortedMap<TaskId, NetworkEndpoint> e
         return new NetworkTable(network, new TreeMap<>()).with(endpoints, List.of());
     }
 
-    /// Returns the ids of the users' containers on a node.
-    public static List<String> attachments(Collection<NetworkTable> tables, NodeId node) {
+    /// Returns the users' containers on a node, once for each network that they are attached to.
+    public static List<NetworkEndpoint> attachments(Collection<NetworkTable> tables, NodeId node) {
         return tables.stream().flatMap(table -> table.endpoints().values().stream())
-                .filter(endpoint -> endpoint.attached() && endpoint.node().equals(node))
-                .map(endpoint -> endpoint.task().text()).distinct().toList();
+                .filter(endpoint -> endpoint.attached() && endpoint.node().equals(node)).toList();
     }
 
     /// Returns the table after a change.

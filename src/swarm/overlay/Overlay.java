@@ -161,7 +161,8 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns the ids of users' containers on a node.
     public synchronized List<String> attachments(NodeId node) {
-        return NetworkTable.attachments(networks(), node);
+        return NetworkTable.attachments(networks(), node).stream()
+                .map(endpoint -> endpoint.task().text()).distinct().toList();
     }
 
     /// Returns why tasks may not reach each other, in one sentence; empty if they do.

@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 /// own entry, and the whole table is what the node shows to its users and reports to the managers.
 /// The idea is that of Tailscale's `health.Tracker`.
 ///
-/// Threads: any. The listener is called by one thread at a time, in the order of the changes. It
-/// may block writers, but never a reader.
+/// Threads: any. The listener is called by one thread at a time, in the order of the changes.
 public final class Problems {
     /// The parts of a node that can have a problem, in the order in which they are shown.
     public enum Source {
@@ -28,9 +27,9 @@ public final class Problems {
     /// Guarded by this. A source without a problem has no entry.
     private final EnumMap<Source, String> entries = new EnumMap<>(Source.class);
     /// All entries in one line; written with them.
-    private volatile String text = "";
+    private String text = "";
 
-    /// `listener` is called with the new [#text] after each change.
+    /// `listener` is called with all problems in one line after each change.
     public Problems(Consumer<String> listener) {
         this.listener = listener;
     }
@@ -43,10 +42,5 @@ public final class Problems {
             text = joined;
             listener.accept(joined);
         }
-    }
-
-    /// Returns all problems in one line; empty if there is none.
-    public String text() {
-        return text;
     }
 }

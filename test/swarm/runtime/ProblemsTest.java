@@ -20,6 +20,5 @@ class ProblemsTest {
         problems.set(Source.FILES, "");
         assertEquals(List.of("no tmpfs", "no port 80; no tmpfs", "no port 81; no tmpfs",
                 "no port 81"), reported);
-        assertEquals("no port 81", problems.text());
     }
 }
