@@ -202,7 +202,8 @@ class OverlayTest {
         overlay.close();
         String others = "for t in filter nat mangle raw; do for c in PREROUTING INPUT FORWARD "
                 + "OUTPUT POSTROUTING; do iptables -t $t %s $c -s 192.0.2.1; done; done; true";
-        String rules = "iptables-save | grep -e ^-A; ip rule; ip route show table all dev swarm0";
+        // The kernel adds the IPv6 routes of a new device by itself, a second later.
+        String rules = "iptables-save | grep -e ^-A; ip rule; ip -4 route show table 0 dev swarm0";
         run(others.formatted("-I"));
         run("iptables-save -c | sed 's/^.[0-9]*:\\([0-9]*. -A\\)/[7000000:\\1/' "
                 + "| iptables-restore -c");
