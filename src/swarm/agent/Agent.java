@@ -35,6 +35,9 @@ import swarm.model.TaskStatus;
 /// Invariants: one machine per task; assignments are saved before they are acted on or
 /// acknowledged. (swarmkit agent/agent.go, agent/worker.go)
 public final class Agent {
+    /// The node's problem until its engine has answered for the first time.
+    public static final String ENGINE_AWAITED = "the engine has not answered yet";
+
     /// If a step is late by more than this, the process was suspended.
     private static final long GAP_MS = 500;
 

@@ -103,7 +103,7 @@ final class EngineMonitor {
     Optional<Node.Description> description(long now, Optional<DataPath> path, String problem) {
         Node.Engine engine = loss.map(Loss::why).map(Node.Engine::in)
                 .or(() -> described.map(EngineAnswer.Described::engine))
-                .orElseGet(() -> Node.Engine.in("the engine has not answered yet"));
+                .orElseGet(() -> Node.Engine.in(Agent.ENGINE_AWAITED));
         return now < awaitedUntil ? Optional.empty() : Optional.of(new Node.Description(
                 self.hostname(), platform(),
                 described.map(EngineAnswer.Described::resources).orElse(Resources.NONE), engine,
@@ -193,8 +193,8 @@ final class EngineMonitor {
 
     void checkSilence(long now, List<AgentOutput> out) {
         if (now >= silentAt()) {
-            lost(described.isEmpty() ? "the engine has not answered yet"
-                    : "the engine has stopped answering", now, out);
+            lost(described.isEmpty() ? Agent.ENGINE_AWAITED : "the engine has stopped answering",
+                    now, out);
         }
     }
 

@@ -324,11 +324,21 @@ public final class SwarmNode implements AutoCloseable {
                 return false;
             }
             if (agent.inSession() && manager().map(LocalManager::isVoter).orElse(true)) {
+                awaitEngine();
                 return true;
             }
             Time.pause(RETRY_MS);
         }
         return false;
+    }
+
+    /// Waits for the engine's first answer to reach this node's record. On a busy machine the
+    /// registration comes first, and the user would be warned of an engine that works.
+    private void awaitEngine() {
+        long deadline = Time.now() + ASK_MS;
+        while (problem().equals(Agent.ENGINE_AWAITED) && Time.now() < deadline) {
+            Time.pause(RETRY_MS);
+        }
     }
 
     /// Transfers the leadership to another manager, if this node leads and there is another.
