@@ -1,5 +1,7 @@
 package e2e;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,8 @@ class CrowdedSlow {
                     "--listen-addr", own, first).ok();
         }
         awaitHealthy(2);
+        String log = Files.readString(labs.getFirst().log());
+        assertTrue(log.lines().filter(line -> line.contains("no majority")).count() < 2, log);
         labs.get(1).kill();
         launch(1);
         awaitHealthy(1);

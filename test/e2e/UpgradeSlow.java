@@ -68,8 +68,9 @@ class UpgradeSlow {
         }
         assertEquals(List.of(), writers.failures(), cluster.logs());
         try (ApiClient api = new ApiClient(lab)) {
-            assertEquals(1, api.list("/services").size(),
-                    "what was removed is gone");
+            ApiClient.Response services = api.read("/services");
+            assertEquals(200, services.status(), cluster.logs());
+            assertEquals(1, services.json().asArr().size(), "what was removed is gone");
         }
     }
 }

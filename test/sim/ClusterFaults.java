@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
+import swarm.agent.AgentInput;
 import swarm.engine.Container;
+import swarm.manager.ManagerInput;
+import swarm.raft.RaftInput;
 
 /// The faults of the cluster world: how long each lasts, and how it is repaired.
 final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
@@ -36,6 +39,7 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             host.changeClock(1_000_000, 0);
             host.resume();
             host.agent().ifPresent(agent -> agent.stall(false));
+            setSlack(host, 0);
             host.start();
         }
     }
@@ -99,7 +103,10 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
                 later(lastsUs, () -> disk.slowSync(0));
             }
             case CLOCK_LEAP -> host.changeClock(1_000_000, random.nextLong(20 * SECOND_US));
-            case CLOCK_PACE -> host.changeClock(900_000 + random.nextInt(200_000), 0);
+            case CLOCK_PACE -> {
+                host.changeClock(900_000 + random.nextInt(200_000), 0);
+                setSlack(host, lastsUs / 1000);
+            }
             case ENGINE_AWAY -> host.engine.down(world.ms(), lastsUs / 1000, false,
                     random.nextInt(3) == 0);
             case ENGINE_HANGS -> host.engine.down(world.ms(), lastsUs / 1000, true, false);
@@ -174,6 +181,13 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
                 later(random.nextLong(pattern.runsUs), () -> stall(host, pattern, untilUs));
             }
         });
+    }
+
+    /// Tells the machines of a daemon that its timers are late, or no longer.
+    private static void setSlack(SimHost host, long ms) {
+        host.agent().ifPresent(agent -> host.later(0, () -> agent.step(new AgentInput.Slack(ms))));
+        host.manager().ifPresent(manager ->
+                manager.put(new ManagerInput.ToRaft(new RaftInput.Slack(ms))));
     }
 
     /// Replaces a host's disk by an empty one. If the key is lost too, the host is a new

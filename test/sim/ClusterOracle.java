@@ -38,7 +38,7 @@ final class ClusterOracle {
     /// The whole state is compared when the index is a multiple of this, and at rest.
     /// Writing the state as text takes longer than all other checks, and states that
     /// differ once stay different.
-    private static final int COMPARE_INTERVAL = 20 * CHECK_INTERVAL;
+    private static final int COMPARE_INTERVAL = 100 * CHECK_INTERVAL;
 
     /// The states in which an update has ended. After a paused update another one must follow.
     private static final Set<UpdateStatus.State> UPDATE_ENDED =

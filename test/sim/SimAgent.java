@@ -109,7 +109,7 @@ final class SimAgent {
         }
     }
 
-    private void step(AgentInput input) {
+    void step(AgentInput input) {
         if (stalled) {
             waiting.add(input);
             return;

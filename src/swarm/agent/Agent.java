@@ -144,6 +144,7 @@ public final class Agent {
             case AgentInput.Tick _ -> { }
             case AgentInput.LinkUp _ -> onLink(now, out);
             case AgentInput.LinkDown _ -> session.linkDown(now);
+            case AgentInput.Slack(long ms) -> session.setSlack(ms);
             case AgentInput.FromManager from -> onMessage(from.message(), now, out);
             case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
                     call -> onAnswer(call, callFinished, now, wallClock, out));

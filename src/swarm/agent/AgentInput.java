@@ -22,6 +22,9 @@ public sealed interface AgentInput {
     /// The link was closed, or none could be opened.
     record LinkDown(String why) implements AgentInput { }
 
+    /// This process is short of processor time: from now on, wait this much longer for managers.
+    record Slack(long ms) implements AgentInput { }
+
     /// A call to the engine ended.
     record CallFinished(long callId, EngineAnswer answer) implements AgentInput { }
 

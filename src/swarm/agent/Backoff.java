@@ -27,6 +27,11 @@ final class Backoff {
         nextMs = Math.min(2 * nextMs, maxMs);
     }
 
+    /// Has nothing tried before this time.
+    void defer(long until) {
+        notBefore = until;
+    }
+
     void succeeded() {
         notBefore = 0;
         nextMs = firstMs;

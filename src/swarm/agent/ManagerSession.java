@@ -95,6 +95,10 @@ final class ManagerSession {
     /// Response time of the last heartbeat, in ms; 0 before the first answer.
     private long answerMs;
 
+    /// Added to each wait for an answer, and to the time between two dials, in ms. On a host that
+    /// is short of processor time a dial takes seconds, and delays every answer further.
+    private long slackMs;
+
     /// The standby links are checked with the first heartbeat after this time.
     private long reserveAt;
 
@@ -138,7 +142,7 @@ final class ManagerSession {
     /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
     /// manager refused the node.
     long aloneAt() {
-        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1;
+        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs;
     }
 
     long silentMs(long now) {
@@ -150,6 +154,10 @@ final class ManagerSession {
     void ignoreGap(long gapMs) {
         heardAt += gapMs;
         unansweredSince = unansweredSince == NEVER ? NEVER : unansweredSince + gapMs;
+    }
+
+    void setSlack(long ms) {
+        slackMs = ms;
     }
 
     /// Sets the description of this machine. A change is sent with the next tick.
@@ -176,6 +184,7 @@ final class ManagerSession {
         leader = Optional.empty();
         described = Optional.empty();
         redial.succeeded();
+        redial.defer(now + slackMs);
         askAt = askAt == NEVER ? NEVER : Math.min(askAt, now);
         askedAt = NEVER;
         beatAt = id.isEmpty() ? NEVER : now;
@@ -284,7 +293,7 @@ final class ManagerSession {
         }
         if (id.isEmpty()) {
             long ask = description.isPresent() ? askAt : NEVER;
-            return askedAt == NEVER ? ask : askedAt + REGISTER_MS;
+            return askedAt == NEVER ? ask : askedAt + REGISTER_MS + slackMs;
         }
         return unansweredSince == NEVER ? beatAt : Math.min(beatAt,
                 Math.max(unansweredSince + unansweredMs(), redial.notBefore()));
@@ -292,14 +301,14 @@ final class ManagerSession {
 
     /// The waiting time for the answer to a heartbeat, after which the agent dials another link.
     private long unansweredMs() {
-        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS);
+        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS) + slackMs;
     }
 
     /// Dials a manager, if the last dial was long enough ago. Every dial counts as failed until a
     /// link is open, so that repeated dials become slower.
     private void redial(String why, long now, List<AgentOutput> out) {
         if (redial.due(now) && askAt != NEVER) {
-            redial.failed(now);
+            redial.failed(now + slackMs);
             out.add(new AgentOutput.Redial(why, leader));
             leader = Optional.empty();
         }
@@ -325,7 +334,7 @@ final class ManagerSession {
     }
 
     private void ask(long now, List<AgentOutput> out) {
-        if (askedAt != NEVER && now - askedAt >= REGISTER_MS) {
+        if (askedAt != NEVER && now - askedAt >= REGISTER_MS + slackMs) {
             askedAt = NEVER;
             redial("a registration was not answered", now, out);
         }

@@ -38,6 +38,10 @@ public final class Daemon {
 
     /// Runs the daemon until it stops, and exits with its status.
     public static void main(String[] args) {
+        // Virtual threads are not time-sliced. On one carrier a handshake would delay them all.
+        if (Runtime.getRuntime().availableProcessors() == 1) {
+            System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "4");
+        }
         System.exit(new Daemon().run(List.of(args)));
     }
 

@@ -85,6 +85,9 @@ public final class Dispatcher implements ControlLoop {
     /// The current heartbeat period in ms, from the cluster's spec.
     private long periodMs = 1_000;
 
+    /// How much longer nodes may be silent, because this leader is short of processor time; in ms.
+    private long slackMs;
+
     /// A message and the agent that gets it.
     public record Outgoing(AgentId to, AgentMessage.ToAgent message) { }
 
@@ -111,6 +114,10 @@ public final class Dispatcher implements ControlLoop {
                 awaitIfStopping(node.id(), node.description(), moment.nowMs());
             }
         }
+    }
+
+    public void setSlack(long ms) {
+        slackMs = ms;
     }
 
     private void awaitIfStopping(NodeId node, Node.Description description, long now) {
@@ -421,7 +428,7 @@ public final class Dispatcher implements ControlLoop {
     }
 
     private void markSilentDown(View latestView, Moment moment, List<Change> changes) {
-        for (NodeId id : liveness.silent(moment.nowMs())) {
+        for (NodeId id : liveness.silent(moment.nowMs() - slackMs)) {
             if (changes.size() >= BATCH_CHANGES) {
                 return;
             }

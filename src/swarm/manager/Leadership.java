@@ -123,6 +123,7 @@ final class Leadership {
         if (!started(moment)) {
             return;
         }
+        dispatcher.setSlack(raft.slackMs());
         while (!held.isEmpty() && !paused(moment)) {
             proposeHeld(moment);
         }

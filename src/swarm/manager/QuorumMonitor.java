@@ -141,8 +141,8 @@ final class QuorumMonitor {
 
     /// Returns when it can be decided whether the quorum is lost; never while a leader is known.
     private long knownAt() {
-        return asking.map(since -> Math.max(since + ANSWER_MS, led.ms() + WAIT_FOR_LEADER_MS))
-                .orElse(Long.MAX_VALUE);
+        return asking.map(since -> Math.max(since + ANSWER_MS, led.ms() + WAIT_FOR_LEADER_MS)
+                + raft.slackMs()).orElse(Long.MAX_VALUE);
     }
 
     /// Returns the voters that do not answer.

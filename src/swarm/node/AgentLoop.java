@@ -111,8 +111,16 @@ final class AgentLoop implements AutoCloseable {
 
     private void run() {
         try {
+            long slackMs = 0;
             while (mailbox.open()) {
                 List<AgentInput> inputs = mailbox.take(agent.deadline());
+                if (slackMs != Time.slackMs()) {
+                    if (slackMs == 0) {
+                        host.log().info("this host is short of processor time; timeouts grow");
+                    }
+                    slackMs = Time.slackMs();
+                    inputs.addFirst(new AgentInput.Slack(slackMs));
+                }
                 for (AgentInput input : inputs) {
                     perform(agent.step(Time.now(), Time.wall(), input));
                 }

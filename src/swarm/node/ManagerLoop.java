@@ -19,6 +19,7 @@ import swarm.manager.ManagerOutput;
 import swarm.manager.WarmUp;
 import swarm.raft.Configuration;
 import swarm.raft.RaftEvent;
+import swarm.raft.RaftInput;
 import swarm.raft.RaftOutput;
 import swarm.runtime.EventLog;
 import swarm.runtime.IoAction;
@@ -166,8 +167,13 @@ final class ManagerLoop implements AutoCloseable {
     private void run() {
         try {
             boolean untended = true;
+            long slackMs = 0;
             while (mailbox.open()) {
                 List<ManagerInput> inputs = mailbox.take(nextWakeUp(Time.now(), untended));
+                if (slackMs != Time.slackMs()) {
+                    slackMs = Time.slackMs();
+                    inputs.addFirst(new ManagerInput.ToRaft(new RaftInput.Slack(slackMs)));
+                }
                 boolean finished = hasRoom(() -> round.run(Time.now(), Time.wall(), inputs));
                 while (!finished && mailbox.open()) {
                     status = currentStatus();

@@ -115,7 +115,7 @@ final class Leader implements Role {
             return;
         }
         nextHeartbeatMs = now + state.config.timing().heartbeatMs();
-        if (heardByMajorityAt() < now - state.config.timing().quorumCheckMs()) {
+        if (heardByMajorityAt() < now - state.config.timing().quorumCheckMs() - state.slackMs) {
             stepDown("no majority answers");
             return;
         }

@@ -58,6 +58,7 @@ public final class Raft {
                 state.onSnapshotInstalled(meta, installed);
             case RaftInput.ConnectionClosed(MemberId peer) -> onConnectionClosed(peer);
             case RaftInput.ConnectionRefused(MemberId peer) -> onConnectionRefused(peer);
+            case RaftInput.Slack(long ms) -> state.slackMs = ms;
             case RaftInput.Campaign _ -> onCampaign();
             case RaftInput.Request request -> state.role().onRequest(request);
         }
@@ -195,6 +196,11 @@ public final class Raft {
         if (state.canCampaign() && !(state.role() instanceof Leader)) {
             Candidate.startPreVote(state);
         }
+    }
+
+    /// Returns the time of the last [RaftInput.Slack].
+    public long slackMs() {
+        return state.slackMs;
     }
 
     public long term() {

@@ -36,6 +36,10 @@ public sealed interface RaftInput {
     /// The dial that Raft requested (ProbeConnection) was refused: no process listens there.
     record ConnectionRefused(MemberId peer) implements RaftInput {}
 
+    /// This process is short of processor time: from now on, wait this much longer for a leader and
+    /// for a majority. Raft's safety does not depend on any timeout. (Raft §5.6)
+    record Slack(long ms) implements RaftInput {}
+
     /// Start an election now, after a pre-vote. Used by the warm-up
     /// (`manager.WarmUp`) and by tests.
     record Campaign() implements RaftInput {}

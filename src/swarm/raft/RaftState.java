@@ -19,6 +19,9 @@ final class RaftState {
     final RandomGenerator random;
     final RaftLog log;
 
+    /// Added to the timeouts, in ms; 0 on a healthy host. Set by [RaftInput.Slack].
+    long slackMs;
+
     /// currentTerm and votedFor. Changed only by the methods of this class.
     private HardState hardState;
 
@@ -140,7 +143,8 @@ final class RaftState {
     /// not repeated. (Raft §5.2, F16)
     long electionDeadline() {
         RaftConfig.Timing timing = config.timing();
-        return now + random.nextLong(timing.electionMinMs(), timing.electionMaxMs());
+        return now + slackMs
+                + random.nextLong(timing.electionMinMs(), timing.electionMaxMs() + slackMs / 2);
     }
 
     void out(RaftOutput output) {

@@ -11,6 +11,9 @@ import java.util.Optional;
 public final class LeaderSearch {
     /// The status of a leader that has started the request and must be asked again.
     private static final int NOT_YET = 202;
+    /// A manager waits 5 s for a leader before it replies. An attempt that takes longer than this
+    /// shows a slow host, which needs longer for an election too.
+    private static final long SLOW_MS = 7_000;
     /// The address of this node's own manager, which is asked without a link.
     private static final String OWN = "";
 
@@ -48,6 +51,9 @@ public final class LeaderSearch {
     /// the last attempt. And how often a client's request has waited in vain.
     private long overAt = Long.MAX_VALUE;
     private int silences;
+    /// When the last attempt began, in monotonic ms, and whether it had a reply.
+    private long begunAt;
+    private boolean replied;
     /// The leader that the last reply named; "" if it named none.
     private String hint = "";
     /// How many managers have failed to reply since the last reply.
@@ -89,6 +95,11 @@ public final class LeaderSearch {
     /// remaining time. For a client, a leader that was silent gets twice as long as before: each
     /// new attempt costs an overloaded one another handshake.
     public Optional<Attempt> next(long now) {
+        if (replied && now - begunAt > SLOW_MS) {
+            extend();
+        }
+        begunAt = now;
+        replied = false;
         deadline = extended ? Math.max(deadline, now + (pace.replyMsMin << timeouts)) : deadline;
         extended = false;
         if (result.isPresent() || now >= deadline || managers.isEmpty()
@@ -114,6 +125,7 @@ public final class LeaderSearch {
     /// Takes the reply to the last attempt.
     public void onReply(RpcReply reply) {
         failures = 0;
+        replied = true;
         switch (reply) {
             case RpcReply.NotLeader(String leader) -> {
                 hint = leader;
@@ -134,10 +146,14 @@ public final class LeaderSearch {
 
     /// Like `onFailure`, for an attempt that has run out of time.
     public void onTimeout(IOException why) {
-        extended = timeouts < pace.extensions;
-        timeouts += extended ? 1 : 0;
+        extend();
         failures = extended ? 1 : failures + 1;
         failure = Optional.of(why);
+    }
+
+    private void extend() {
+        extended = timeouts < pace.extensions;
+        timeouts += extended ? 1 : 0;
     }
 
     public Optional<RpcReply> result() {

@@ -135,7 +135,8 @@ final class RaftLink implements AutoCloseable {
         silentMs = silenced ? Math.min(2 * silentMs, SILENT_MAX_MS) : silentMs;
         silenced = false;
         try (link) {
-            while (unheardSince > Time.now() - silentMs || Time.now() - spokeAt > SILENT_MS) {
+            while (unheardSince > Time.now() - silentMs - Time.slackMs()
+                    || Time.now() - spokeAt > SILENT_MS) {
                 hear(link);
                 if (Time.now() > stableAt && unheardSince == NEVER) {
                     silentMs = SILENT_MS;

@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
+import swarm.runtime.Time;
 
 /// The TCP connection below TLS. Closing a link closes this socket, because closing the TLS socket
 /// would wait for a blocked writer.
@@ -75,7 +76,7 @@ final class PlainSocket extends Socket {
     /// handshake and the greetings get more time.
     void handshake(SSLSocket tls, long firstMs) throws IOException {
         TURNS.acquireUninterruptibly();
-        readUntil = now() + firstMs;
+        readUntil = now() + firstMs + Time.slackMs();
         progressMs = PROGRESS_FACTOR * firstMs;
         handshaking = true;
         try {

@@ -134,6 +134,22 @@ class ManagerSessionTest {
     }
 
     @Test
+    void nodeThatIsShortOfProcessorTimeWaitsLongerAndDialsLessOften() {
+        session.setSlack(5_000);
+        pass(6_000);
+        grant();
+        pass(6_400);
+        assertEquals(List.of(), redialTarget());
+        assertFalse(session.isCutOff(now));
+        pass(10_000);
+        assertEquals(2, redialTarget().size());
+        assertTrue(session.isCutOff(now));
+        session.linkDown(now);
+        pass(700);
+        assertEquals(3, redialTarget().size(), "a closed link is replaced at once");
+    }
+
+    @Test
     void managerThatKnowsNoLeaderIsAskedAgainWithinHalfASecondAndOthersToo() {
         grant();
         long asked = 0;

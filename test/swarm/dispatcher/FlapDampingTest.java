@@ -27,6 +27,16 @@ class FlapDampingTest extends DispatcherFixture {
     }
 
     @Test
+    void leaderThatIsShortOfProcessorTimeWaitsLonger() {
+        register();
+        dispatcher.setSlack(5_000);
+        pass(8_400);
+        assertEquals(Node.State.READY, state());
+        pass(1_000);
+        assertEquals(Node.State.DOWN, state());
+    }
+
+    @Test
     void nodeThatWasLostOnceIsReadyAtItsFirstHeartbeat() {
         register();
         lose();

@@ -71,6 +71,18 @@ class LeaderRpcTest {
     }
 
     @Test
+    void slowJoinWaitsLongerForALeader() {
+        for (long attemptMs : List.of(5_000L, 16_000L)) {
+            LeaderSearch search = LeaderSearch.forJoin(List.of("a"), 15_000);
+            long now = 0;
+            for (; search.next(now).isPresent(); now += attemptMs) {
+                search.onReply(new RpcReply.NotLeader(""));
+            }
+            assertEquals(attemptMs == 5_000 ? 15_000 : 96_000, now);
+        }
+    }
+
+    @Test
     void timeoutOfAJoinMovesItsDeadline() {
         LeaderSearch search = LeaderSearch.forJoin(List.of("a"), 15_000);
         search.next(0);

@@ -1,0 +1,37 @@
+package swarm.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/// The slack that follows from late timers.
+class LocalHealthTest {
+    private final LocalHealth health = new LocalHealth();
+    private long now;
+
+    /// Has timers fire 100 ms apart, each this late, and returns the slack.
+    private long timers(int count, long lateMs) {
+        for (int i = 0; i < count; i++) {
+            now += 100 + lateMs;
+            health.onTimer(now - lateMs, now);
+        }
+        return health.slackMs();
+    }
+
+    @Test void busyMachineAndAFewPausesGiveNoSlack() {
+        assertEquals(0, timers(1_000, 80));
+        assertEquals(0, timers(4, 5_000));
+    }
+
+    @Test void slackGrowsWithTheDelayUpToALimit() {
+        assertEquals(800, timers(5, 100));
+        assertEquals(4_800, timers(5, 200));
+        assertEquals(10_000, timers(5, 2_000));
+    }
+
+    @Test void slackEndsThreeMinutesAfterTheDelays() {
+        timers(5, 200);
+        assertEquals(4_800, timers(1_780, 0));
+        assertEquals(0, timers(20, 0));
+    }
+}
