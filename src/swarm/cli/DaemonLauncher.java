@@ -149,7 +149,7 @@ final class DaemonLauncher {
             return;
         }
         stop(global);
-        Thread.ofVirtual().name("ready").start(() -> {
+        Thread.ofPlatform().daemon().name("ready").start(() -> {
             try {
                 while (!answers(global.text("host"))) {
                     Thread.sleep(POLL_MS);
