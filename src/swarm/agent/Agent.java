@@ -349,6 +349,7 @@ public final class Agent {
 
     private void onListed(List<Container> containers, List<AgentOutput> out) {
         SortedMap<String, Container> byTask = new TreeMap<>();
+        List<Container> strays = new ArrayList<>();
         for (Container container : containers) {
             String task = container.labels().getOrDefault(Container.TASK, "");
             Optional<TaskMachine> machine = machine(new TaskId(task));
@@ -356,11 +357,15 @@ public final class Agent {
                 byTask.put(task, container);
             }
             boolean stray = machine.isEmpty() && container.isTask();
+            if (stray) {
+                strays.add(container);
+            }
             if (stray && settled && unassigned.add(container)) {
                 out.add(new AgentOutput.Event(
                         new AgentEvent.UnassignedContainerFound(container.name())));
             }
         }
+        unassigned.onListed(strays);
         machines.forEach((id, machine) ->
                 machine.listed(Optional.ofNullable(byTask.get(id.text()))));
     }
@@ -448,8 +453,9 @@ public final class Agent {
             return true;
         }
         return call instanceof EngineCall.Start && task.spec().hasData()
-                && machines.values().stream().anyMatch(other -> other.ending()
-                        && DataLocation.key(other.task()).equals(DataLocation.key(task)));
+                && (unassigned.mayRunInSlotOf(task) || machines.values().stream().anyMatch(other ->
+                        other.ending()
+                        && DataLocation.key(other.task()).equals(DataLocation.key(task))));
     }
 
     private List<String> liveContainers() {

@@ -1,5 +1,6 @@
 package swarm.agent;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -8,15 +9,21 @@ import swarm.engine.Container;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
 import swarm.model.ContainerSpec;
+import swarm.model.Task;
 
 /// Removes containers of this node that have no assigned task. Their tasks were removed while this
 /// node was away. Each container is stopped with the default grace period and then removed.
+/// Until then it may write to the volumes of its slot.
 final class UnassignedContainers {
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
 
     /// By container id, until removed.
     private final SortedMap<String, Removal> removals = new TreeMap<>();
+
+    /// The names of those that run, by id, also before the agent may remove any. Empty until the
+    /// engine has listed its containers.
+    private Optional<SortedMap<String, String>> running = Optional.empty();
 
     private static final class Removal {
         private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
@@ -30,6 +37,22 @@ final class UnassignedContainers {
         Removal(boolean alive) {
             this.alive = alive;
         }
+    }
+
+    /// Takes the containers without a task from the engine's list.
+    void onListed(List<Container> containers) {
+        SortedMap<String, String> names = new TreeMap<>();
+        containers.stream().filter(Container::alive)
+                .forEach(its -> names.put(its.id(), its.name()));
+        running = Optional.of(names);
+    }
+
+    /// Returns whether a container without a task may run in the slot of this task.
+    boolean mayRunInSlotOf(Task task) {
+        String name = task.containerName();
+        String slot = name.substring(0, name.lastIndexOf('.') + 1);
+        return running.map(names -> names.values().stream().anyMatch(its -> its.startsWith(slot)))
+                .orElse(true);
     }
 
     /// Adds a container to remove. Returns false if it was added before.
@@ -66,6 +89,7 @@ final class UnassignedContainers {
             }
         } else if (made instanceof EngineCall.Stop) {
             removal.alive = false;
+            running.ifPresent(names -> names.remove(id));
         } else {
             removals.remove(id);
         }
