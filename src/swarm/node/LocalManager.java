@@ -229,7 +229,7 @@ public final class LocalManager implements AutoCloseable {
 
     /// Returns the deadline of a request that arrives now.
     static long deadline() {
-        return Time.now() + Manager.REQUEST_MS;
+        return Time.now() + Manager.REQUEST_MS + Time.slackMs();
     }
 
     /// Performs a client's request; returns `Answer`, `NotLeader` or `NoLeader`. A write is
