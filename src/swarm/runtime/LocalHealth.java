@@ -6,15 +6,17 @@ import java.util.ArrayDeque;
 /// A starved process answers late and notices answers late, so it adds a *slack* to its timeouts.
 /// Otherwise it would replace working leaders and links, which costs still more processor time.
 ///
-/// A slow disk, a slow network or a peer that is down does not delay a timer, and a few pauses are
-/// ignored. A healthy process therefore has no slack, and detects failures as fast as ever.
+/// A slow disk, a slow network or a peer that is down does not delay a timer, and pauses are
+/// ignored. A healthy process therefore has no slack.
 ///
 /// Threads: any. Source: Dadgar, Phillips and Currey, Lifeguard: Local Health Awareness for More
 /// Accurate Failure Detection, 2018.
 final class LocalHealth {
     /// A timer may be this late on a machine that is only busy.
     private static final long NORMAL_MS = 80;
-    /// The number of timers in a window that may be later still, for example after a pause.
+    /// A timer that is later than this shows a suspended process, not a slow one.
+    private static final long PAUSE_MS = 600;
+    /// The number of late timers in a window that do not count.
     private static final int IGNORED = 4;
     /// Long enough to span the calm between two joins or deployments.
     private static final long WINDOW_MS = 180_000;
@@ -32,7 +34,8 @@ final class LocalHealth {
     /// Records a timer that was due at `deadline` and has woken its thread at `now`.
     synchronized void onTimer(long deadline, long now) {
         boolean changed = late.removeIf(timer -> now - timer.atMs() > WINDOW_MS);
-        if (now - deadline > NORMAL_MS) {
+        boolean sameDelay = !late.isEmpty() && deadline < late.getLast().atMs();
+        if (now - deadline > NORMAL_MS && now - deadline <= PAUSE_MS && !sameDelay) {
             changed = late.add(new LateTimer(now, now - deadline - NORMAL_MS));
         }
         if (changed) {

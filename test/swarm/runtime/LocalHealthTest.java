@@ -18,15 +18,18 @@ class LocalHealthTest {
         return health.slackMs();
     }
 
-    @Test void busyMachineAndAFewPausesGiveNoSlack() {
+    @Test void busyMachineAndPausesGiveNoSlack() {
         assertEquals(0, timers(1_000, 80));
-        assertEquals(0, timers(4, 5_000));
+        assertEquals(0, timers(20, 700));
+        assertEquals(0, timers(4, 500));
+        health.onTimer(now - 400, now);
+        assertEquals(0, health.slackMs(), "another thread has woken from the same delay");
     }
 
     @Test void slackGrowsWithTheDelayUpToALimit() {
         assertEquals(800, timers(5, 100));
         assertEquals(4_800, timers(5, 200));
-        assertEquals(10_000, timers(5, 2_000));
+        assertEquals(10_000, timers(5, 500));
     }
 
     @Test void slackEndsThreeMinutesAfterTheDelays() {
