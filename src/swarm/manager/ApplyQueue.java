@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import swarm.raft.Entry;
 import swarm.raft.RaftOutput;
 
 /// The committed entries and finished read requests from raft that the manager has not processed
@@ -19,14 +20,18 @@ final class ApplyQueue {
     /// The bytes that may still be applied in the current step; the last entry may exceed them.
     private int left;
 
-    /// Starts a step of the manager with a new limit.
-    void begin() {
-        left = STEP_BYTES;
+    /// Starts a step of the manager with a new limit. With a backlog, a step that is not to
+    /// `catchUp` applies only as much as it commits. A round has a step for each waiting message,
+    /// and its replies leave at its end, so each long round would make the next one longer.
+    void begin(boolean catchUp) {
+        left = catchUp || waiting.isEmpty() ? STEP_BYTES : 0;
     }
 
     void add(RaftOutput.Committed committed) {
-        committed.entries().forEach(entry ->
-                waiting.add(new RaftOutput.Committed(List.of(entry))));
+        for (Entry entry : committed.entries()) {
+            waiting.add(new RaftOutput.Committed(List.of(entry)));
+            left = Math.min(STEP_BYTES, left + entry.data().length);
+        }
     }
 
     void add(RaftOutput.ReadReady ready) {

@@ -83,7 +83,7 @@ public final class Manager {
         outputs = new ArrayList<>();
         Moment moment = new Moment(now, wallClock, random);
         quorum.onStep(now);
-        applyQueue.begin();
+        applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
         switch (input) {
             case ManagerInput.Tick _ -> onTick(moment);
             case ManagerInput.ToRaft in -> toRaft(moment, in.input());
