@@ -3,8 +3,11 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import swarm.agent.ContainerLabels;
+import swarm.api.ApiRequest;
 import swarm.api.ApiResponse;
+import swarm.api.ApiRouter;
 import swarm.api.Messages;
 import swarm.api.Route;
 import swarm.ca.UnlockKey;
@@ -16,6 +19,7 @@ import swarm.engine.EngineCall;
 import swarm.engine.docker.DockerEngine;
 import swarm.http.HttpException;
 import swarm.json.Json;
+import swarm.manager.Manager;
 import swarm.membership.AdvertiseAddress;
 import swarm.membership.NodeContext;
 import swarm.membership.NodeState;
@@ -130,10 +134,16 @@ public final class Lifecycle implements AutoCloseable {
                 Thread.ofVirtual().name("removed").start(() -> removed(gone))));
     }
 
-    /// On a manager, waits until it knows the leader, at most as long as a request would wait.
-    public void awaitLeader() {
-        member.flatMap(SwarmNode::manager)
-                .ifPresent(manager -> manager.read(LocalManager.deadline()));
+    /// On a manager, waits until the leader has answered a read, about as long as a request would
+    /// wait. To hear a leader is not enough: it steps down if this manager's reply comes too late.
+    public void awaitLeader() throws IOException {
+        long deadline = Time.now() + Manager.LEADER_MS + Time.slackMs();
+        ApiRequest read = ApiRequest.of("GET", "/swarm", new TreeMap<>());
+        Optional<SwarmNode> node = member.filter(its -> its.manager().isPresent());
+        while (node.isPresent() && Time.now() < deadline
+                && node.get().answer(read, (Route.Swarm) ApiRouter.route(read)).status() == 503) {
+            Time.pause(RETRY_MS);
+        }
     }
 
     public String newId() {
