@@ -111,7 +111,7 @@ final class NetworkScale {
         return new NetworkEndpoint(new TaskId(id), subnet + (version == 0 ? 2 + task
                 : 150 + version), new NodeId("n" + host), "10.77.0." + (host + 1),
                 List.of("service" + service + "." + (task + 1) + "." + id),
-                List.of("service" + service), subnet + 1, List.of(), true, false);
+                List.of("service" + service), subnet + 1, List.of(), true, false, false);
     }
 
     private static double heapMiB() {

@@ -83,7 +83,7 @@ class OverlayTest {
     private static NetworkEndpoint task(Network network, int number, int address, int host) {
         return new NetworkEndpoint(new TaskId("t" + number), network.subnet().address(address),
                 new NodeId("n" + host), "10.77.0." + host, List.of("web." + number),
-                List.of("web"), network.subnet().address(2), List.of(), true, false);
+                List.of("web"), network.subnet().address(2), List.of(), true, false, false);
     }
 
     /// Whether packets find the task on the other host, and those for the service find its tasks.
@@ -228,7 +228,8 @@ class OverlayTest {
             assertTrue(run("ip -d link show vx4097").contains(" local 10.77.0.1 "));
             NetworkEndpoint own = task(front, 1, 11, 1);
             applyFront(new NetworkEndpoint(own.task(), own.address(), own.node(), "10.77.0.9",
-                    own.names(), own.serviceNames(), own.virtualIp(), List.of(), true, false),
+                    own.names(), own.serviceNames(), own.virtualIp(), List.of(), true, false,
+                    false),
                     task(front, 2, 12, 2));
             assertTrue(run("ip -d link show vx4097").contains(" local 10.77.0.9 "));
             assertTrue(works("4097"));

@@ -2,6 +2,7 @@ package sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import swarm.model.Network;
 import swarm.model.NodeId;
@@ -9,8 +10,8 @@ import swarm.store.View;
 import swarm.transport.RpcRequest;
 
 /// A user who runs containers on the swarm's network, on any host, and removes them. A container
-/// must keep its address while it exists. One that is removed in a calm must lose it; after a
-/// fault that may take three minutes, which no rest waits for.
+/// must keep its address while it exists, and lose it afterwards. If the managers never heard of
+/// its creation, that may take three minutes, which no rest waits for.
 final class AttachingUser {
     private static final long THINK_US = 3_000_000;
     private static final long CREATE_US = 2_000_000;
@@ -27,10 +28,7 @@ final class AttachingUser {
     private final RandomGenerator random;
     private final String network;
     private final List<Attached> existing = new ArrayList<>();
-    /// The ids that must have no address at the next rest.
-    private final List<String> removed = new ArrayList<>();
-    /// True from a period of faults until a container was removed in the calm after it.
-    private boolean removalDue;
+    private final List<Attached> removed = new ArrayList<>();
     private long lastContainer;
 
     AttachingUser(ClusterWorld world, RandomGenerator random, String network) {
@@ -41,12 +39,10 @@ final class AttachingUser {
 
     void act() {
         existing.removeIf(container -> !container.member());
-        removalDue |= !world.calm();
+        removed.removeIf(container -> !container.member());
         if (!world.calm() && (existing.isEmpty() || random.nextInt(3) > 0)) {
             attach(world.hosts().get(random.nextInt(world.hosts().size())));
-        } else if (existing.isEmpty()) {
-            removalDue = false;
-        } else if (removalDue) {
+        } else if (!world.calm()) {
             remove(existing.getFirst());
         }
         world.time.schedule(random.nextLong(THINK_US), this::act);
@@ -65,30 +61,22 @@ final class AttachingUser {
 
     private void remove(Attached container) {
         SimHost host = container.host;
-        if (world.calm()) {
-            if (host.agent().isEmpty() || host.engine.isDown(world.ms() - 1_000)) {
-                return;
-            }
-            removalDue = false;
-            removed.add(container.id);
-        }
+        removed.add(container);
         existing.remove(container);
         host.engine.removeAttached(container.id);
         host.agent().ifPresent(agent -> host.later(0, agent::wakeLater));
     }
 
-    /// Returns what is wrong with the addresses, or still to be done.
+    /// Returns what is wrong with the addresses.
     List<String> check(View view) {
-        List<String> addressed = view.networks().stream().map(view::attachments)
-                .flatMap(List::stream).map(Network.Attachment::id).toList();
+        TreeMap<String, Boolean> created = new TreeMap<>();
+        view.networks().stream().map(view::attachments).flatMap(List::stream)
+                .forEach(its -> created.put(its.id(), its.created()));
         List<String> reasons = new ArrayList<>();
-        existing.stream().filter(its -> its.member() && !addressed.contains(its.id))
+        existing.stream().filter(its -> its.member() && !created.containsKey(its.id))
                 .forEach(its -> reasons.add("container " + its.id + " has lost its address"));
-        removed.stream().filter(addressed::contains)
-                .forEach(id -> reasons.add("container " + id + " is removed and has an address"));
-        if (removalDue) {
-            reasons.add("a user is about to remove a container");
-        }
+        removed.stream().filter(its -> its.member() && created.getOrDefault(its.id, false))
+                .forEach(its -> reasons.add("removed container " + its.id + " has an address"));
         return reasons;
     }
 }

@@ -45,6 +45,8 @@ final class AttachedAddresses {
         endpoints = sent;
         addressed = ids;
         ids.forEach(id -> createdBy.putIfAbsent(id, now + CREATE_MS));
+        sent.stream().filter(NetworkEndpoint::created)
+                .forEach(its -> createdBy.merge(its.task().text(), now, Math::min));
         prune(now);
     }
 

@@ -115,7 +115,7 @@ final class NetworkEndpoints {
             containers.put(task, new Attached(network.withAttachments(List.of()),
                     new NetworkEndpoint(task, container.address(), node.id(), node.host(),
                             container.names(), List.of(), "", container.nameservers(),
-                            !container.stopped(), true)));
+                            !container.stopped(), true, container.created())));
         }));
         return containers;
     }
@@ -173,7 +173,7 @@ final class NetworkEndpoints {
                     attached.address(), node.get().id(), node.get().host(), names,
                     serviceNames(task, network),
                     service.flatMap(its -> its.virtualIp(network)).orElse(""), nameservers,
-                    running, false)));
+                    running, false, false)));
         }
         return Optional.of(endpoints);
     }

@@ -65,18 +65,19 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
 
     /// A container on this network that is not a task, at `address` on a node. `names` lead to it
     /// unless it is `stopped`; the first is the container's name. `nameservers` are its own, for
-    /// names that the swarm does not have. (swarmkit's `NetworkAttachmentSpec`)
+    /// names that the swarm does not have. It is `created` once its engine has listed it.
+    /// (swarmkit's `NetworkAttachmentSpec`)
     public record Attachment(String id, NodeId node, String address, List<String> names,
-            List<String> nameservers, @Since(3) boolean stopped) {
+            List<String> nameservers, @Since(3) boolean created, @Since(3) boolean stopped) {
         /// A container that is about to run.
         public Attachment(String id, NodeId node, String address, List<String> names,
                 List<String> nameservers) {
-            this(id, node, address, names, nameservers, false);
+            this(id, node, address, names, nameservers, false, false);
         }
 
         /// Returns a copy on another node.
         public Attachment on(NodeId other) {
-            return new Attachment(id, other, address, names, nameservers, stopped);
+            return new Attachment(id, other, address, names, nameservers, created, stopped);
         }
 
         /// Returns a copy with the names and the state that its engine has reported.
@@ -84,7 +85,7 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
             List<String> now = new ArrayList<>(List.of(status.name()));
             names.stream().skip(1).filter(name -> !name.equals(status.shortId())).forEach(now::add);
             now.add(status.shortId());
-            return new Attachment(id, node, address, now, nameservers, status.stopped());
+            return new Attachment(id, node, address, now, nameservers, true, status.stopped());
         }
     }
 

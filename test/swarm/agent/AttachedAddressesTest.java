@@ -33,6 +33,11 @@ final class AttachedAddressesTest {
         assertEquals(List.of("one"), released(MINUTE_MS));
     }
 
+    @Test void containerThatAnEarlierDaemonHasListedNeedsNoEvent() {
+        addresses.onAddressed(List.of(endpoint("one", true, true)), 0);
+        assertEquals(List.of("one"), released(0));
+    }
+
     @Test void eventOfACopyReleasesNothing() {
         addresses.onAddressed(endpoints("one"), 0);
         addresses.onRemoved("one", 1);
@@ -73,8 +78,12 @@ final class AttachedAddressesTest {
     }
 
     private static NetworkEndpoint endpoint(String id, boolean running) {
+        return endpoint(id, running, false);
+    }
+
+    private static NetworkEndpoint endpoint(String id, boolean running, boolean created) {
         return new NetworkEndpoint(new TaskId(id), "10.0.1.5", new NodeId("n1"), "10.77.0.1",
-                List.of(id), List.of(), "", List.of(), running, true);
+                List.of(id), List.of(), "", List.of(), running, true, created);
     }
 
     private List<AgentOutput> outputs(long now, Container... listed) {

@@ -97,7 +97,7 @@ class EngineNetworksTest {
     private static NetworkEndpoint endpoint(String id, List<String> services, String virtualIp,
             boolean running) {
         return new NetworkEndpoint(new TaskId(id), "10.0.1.9", new NodeId("n1"), "10.77.0.1",
-                List.of("name of " + id), services, virtualIp, List.of(), running, false);
+                List.of("name of " + id), services, virtualIp, List.of(), running, false, false);
     }
 
     @Test

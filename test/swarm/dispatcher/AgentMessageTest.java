@@ -87,7 +87,7 @@ class AgentMessageTest {
                 new AgentMessage.Networks(false, 4_789, List.of(new AgentMessage.NetworkUpdate(
                         "net", Optional.empty(), List.of(new NetworkEndpoint(new TaskId("t1"),
                         "10.0.1.3", new NodeId("n1"), "10.0.0.2", List.of("web.1.t1"),
-                        List.of("web"), "10.0.1.2", List.of("9.9.9.9"), true, false)),
+                        List.of("web"), "10.0.1.2", List.of("9.9.9.9"), true, false, false)),
                         List.of(new TaskId("t2"))))),
                 new AgentMessage.AssignAll("s", 1, List.of(full("t1", 10), full("t2", 0))),
                 new AgentMessage.SubscribeLogs("stream", "10.0.0.2:2377",

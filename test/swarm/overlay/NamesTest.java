@@ -99,7 +99,7 @@ final class NamesTest {
     private static NetworkEndpoint task(String stack, String service, int address) {
         return new NetworkEndpoint(new TaskId("t" + address), "10.0.1." + address, new NodeId("n1"),
                 "10.77.0.1", List.of("c" + address), List.of(stack + "_" + service, service), "",
-                List.of(), true, false);
+                List.of(), true, false, false);
     }
 
     @Test void clientsOwnStackComesFirst() {
@@ -155,7 +155,7 @@ final class NamesTest {
         NetworkEndpoint old = Tables.web(1, CLIENT, 1, "");
         NetworkEndpoint starting = Tables.stopping(new NetworkEndpoint(new TaskId("t2"),
                 "10.0.1.12", old.node(), old.host(), List.of("web.1.t2", "host1"),
-                old.serviceNames(), "", List.of(), true, false));
+                old.serviceNames(), "", List.of(), true, false, false));
         Names now = new Names(List.of(Tables.table(front.network(), old, starting)));
         for (String name : List.of("host1", "web.1.t2")) {
             byte[] reply = now.reply(DnsMessage.parse(query(name, DnsMessage.A)).orElseThrow(),

@@ -16,13 +16,13 @@ final class Tables {
     static NetworkEndpoint web(int task, String address, int host, String virtualIp) {
         return new NetworkEndpoint(new TaskId("t" + task), address, new NodeId("n" + host),
                 "10.77.0." + host, List.of("web." + task + ".t" + task, "host" + task),
-                List.of("web", "www"), virtualIp, List.of(), true, false);
+                List.of("web", "www"), virtualIp, List.of(), true, false, false);
     }
 
     static NetworkEndpoint stopping(NetworkEndpoint task) {
         return new NetworkEndpoint(task.task(), task.address(), task.node(), task.host(),
                 task.names(), task.serviceNames(), task.virtualIp(), task.nameservers(), false,
-                false);
+                false, false);
     }
 
     static boolean local(NetworkEndpoint task) {

@@ -26,7 +26,8 @@ class AdmissionTest {
 
     private static NetworkTable table(Network network, int node) {
         return NetworkTable.of(network, List.of(new NetworkEndpoint(new TaskId("t"), "10.0.1.9",
-                new NodeId("n" + node), "", List.of(), List.of(), "", List.of(), true, false)));
+                new NodeId("n" + node), "", List.of(), List.of(), "", List.of(), true, false,
+                false)));
     }
 
     @Test void nodeSendsOnlyIntoTheNetworksOfItsContainers() {
