@@ -45,11 +45,11 @@ class AgentLinkTest {
         agent.link.send(new AgentMessage.Heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", new AgentMessage.Heartbeat("s")),
                 manager.next());
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
-        assertEquals(new AgentInput.FromManager(new AgentMessage.HeartbeatAck("s", 1_000)),
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
+        assertEquals(new AgentInput.FromManager(new AgentMessage.HeartbeatAck("s", 1_000, 0)),
                 agent.next());
         manager.agentLinks.send(new AgentId(W1.node(), "copy"),
-                new AgentMessage.HeartbeatAck("s", 1_000));
+                new AgentMessage.HeartbeatAck("s", 1_000, 0));
     }
 
     @Test
@@ -77,7 +77,7 @@ class AgentLinkTest {
         assertEquals(new ManagerInput.AgentDisconnected(W1), first.next(), "the old one is closed");
         agent.link.send(new AgentMessage.Heartbeat("2"));
         assertInstanceOf(ManagerInput.FromAgent.class, second.next());
-        second.agentLinks.send(W1, new AgentMessage.HeartbeatAck("2", 1_000));
+        second.agentLinks.send(W1, new AgentMessage.HeartbeatAck("2", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, agent.next(), "and its end said nothing");
     }
 
@@ -169,7 +169,7 @@ class AgentLinkTest {
         }
         older.link.close();
         manager.awaitEnds(1);
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, newer.next());
         newer.link.send(new AgentMessage.Heartbeat("t"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next(), "nothing came before it");
@@ -189,7 +189,7 @@ class AgentLinkTest {
             each.link.send(new AgentMessage.Heartbeat("s"));
             assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         }
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, first.next());
         copy.link.close();
         assertEquals(new ManagerInput.AgentDisconnected(other), manager.next());
@@ -208,7 +208,7 @@ class AgentLinkTest {
         agent.link.send(new AgentMessage.Heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(M1, "10.0.0.1",
                 new AgentMessage.Heartbeat("s")), manager.next());
-        manager.agentLinks.send(M1, new AgentMessage.HeartbeatAck("s", 1_000));
+        manager.agentLinks.send(M1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, agent.next());
         agent.link.redial(Optional.of(other.addr()));
         assertEquals(new AgentInput.LinkUp(), agent.next());
@@ -237,7 +237,7 @@ class AgentLinkTest {
         agent.blockMailbox(true);
         agent.link.redial(Optional.of(manager.addr()));
         agent.awaitPut();
-        AgentMessage.ToAgent word = new AgentMessage.HeartbeatAck("s", 1_000);
+        AgentMessage.ToAgent word = new AgentMessage.HeartbeatAck("s", 1_000, 0);
         Lab.await("the manager has the link too", () -> manager.agentLinks.send(M1.node(), word));
         for (int i = 0; i < 1_000; i++) {
             manager.agentLinks.send(M1, word);

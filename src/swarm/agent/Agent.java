@@ -213,7 +213,7 @@ public final class Agent {
             case AgentMessage.RoleAndManagers said when session.holds(said.session()) ->
                 out.add(new AgentOutput.RoleAndManagers(said.role(), said.managers()));
             case AgentMessage.HeartbeatAck heard when session.holds(heard.session()) ->
-                session.heard(heard.heartbeatMs(), now);
+                session.heard(heard, now);
             case AgentMessage.TaskStatusAck stored when session.holds(stored.session()) ->
                 reporter.stored(stored.number());
             case AgentMessage.AssignAll all when session.holds(all.session()) ->

@@ -95,9 +95,10 @@ final class ManagerSession {
     /// Response time of the last heartbeat, in ms; 0 before the first answer.
     private long answerMs;
 
-    /// Added to each wait for an answer, and to the time between two dials, in ms. On a host that
-    /// is short of processor time a dial takes seconds, and delays every answer further.
-    private long slackMs;
+    /// The slack of this host, and that of the leader that last answered a heartbeat; unlimited
+    /// before the first answer.
+    private long ownSlackMs;
+    private long leaderSlackMs = NEVER;
 
     /// The standby links are checked with the first heartbeat after this time.
     private long reserveAt;
@@ -142,7 +143,7 @@ final class ManagerSession {
     /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
     /// manager refused the node.
     long aloneAt() {
-        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs;
+        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs();
     }
 
     long silentMs(long now) {
@@ -157,7 +158,14 @@ final class ManagerSession {
     }
 
     void setSlack(long ms) {
-        slackMs = ms;
+        ownSlackMs = ms;
+    }
+
+    /// Returns what is added to each wait for an answer, and to the time between two dials. On a
+    /// host that is short of processor time a dial takes seconds, and delays every answer further.
+    /// But a node that waits longer than its leader does would be marked down.
+    private long slackMs() {
+        return Math.min(ownSlackMs, leaderSlackMs);
     }
 
     /// Sets the description of this machine. A change is sent with the next tick.
@@ -184,7 +192,7 @@ final class ManagerSession {
         leader = Optional.empty();
         described = Optional.empty();
         redial.succeeded();
-        redial.defer(now + slackMs);
+        redial.defer(now + slackMs());
         askAt = askAt == NEVER ? NEVER : Math.min(askAt, now);
         askedAt = NEVER;
         beatAt = id.isEmpty() ? NEVER : now;
@@ -214,12 +222,13 @@ final class ManagerSession {
 
     /// Handles the answer to a heartbeat. Only this proves that a session works; until then the
     /// waits keep growing.
-    void heard(long heartbeatMs, long now) {
+    void heard(AgentMessage.HeartbeatAck ack, long now) {
+        leaderSlackMs = ack.slackMs();
         leaderless = 0;
         waitMs = 0;
         hops.succeeded();
         answerMs = unansweredSince == NEVER ? answerMs : now - unansweredSince;
-        answered(heartbeatMs, now);
+        answered(ack.heartbeatMs(), now);
     }
 
     private void answered(long heartbeatMs, long now) {
@@ -293,7 +302,7 @@ final class ManagerSession {
         }
         if (id.isEmpty()) {
             long ask = description.isPresent() ? askAt : NEVER;
-            return askedAt == NEVER ? ask : askedAt + REGISTER_MS + slackMs;
+            return askedAt == NEVER ? ask : askedAt + REGISTER_MS + slackMs();
         }
         return unansweredSince == NEVER ? beatAt : Math.min(beatAt,
                 Math.max(unansweredSince + unansweredMs(), redial.notBefore()));
@@ -301,14 +310,18 @@ final class ManagerSession {
 
     /// The waiting time for the answer to a heartbeat, after which the agent dials another link.
     private long unansweredMs() {
-        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS) + slackMs;
+        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS) + slackMs();
     }
 
     /// Dials a manager, if the last dial was long enough ago. Every dial counts as failed until a
-    /// link is open, so that repeated dials become slower.
+    /// link is open, so that repeated dials become slower. They do not in the last period before
+    /// the node counts as down: a network that returns then leaves little time for the handshakes.
     private void redial(String why, long now, List<AgentOutput> out) {
         if (redial.due(now) && askAt != NEVER) {
-            redial.failed(now + slackMs);
+            if (!isCutOff(now) && isCutOff(now + periodMs)) {
+                redial.succeeded();
+            }
+            redial.failed(now + slackMs());
             out.add(new AgentOutput.Redial(why, leader));
             leader = Optional.empty();
         }
@@ -334,7 +347,7 @@ final class ManagerSession {
     }
 
     private void ask(long now, List<AgentOutput> out) {
-        if (askedAt != NEVER && now - askedAt >= REGISTER_MS + slackMs) {
+        if (askedAt != NEVER && now - askedAt >= REGISTER_MS + slackMs()) {
             askedAt = NEVER;
             redial("a registration was not answered", now, out);
         }

@@ -353,7 +353,7 @@ public final class Dispatcher implements ControlLoop {
                 awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
                 replies.add(new Outgoing(from,
-                        new AgentMessage.HeartbeatAck(session.id(), periodMs)));
+                        new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
             }
             case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
                 if (description.stopping() != session.description().stopping()) {

@@ -75,7 +75,7 @@ class ManagerSessionTest {
                 asked.add(now);
             }
             if (sent(AgentMessage.Heartbeat.class) > 0) {
-                session.heard(1_000, now);
+                answerHeartbeat(0);
             }
             out.clear();
         }
@@ -126,7 +126,7 @@ class ManagerSessionTest {
                 out.removeIf(AgentOutput.ToManager.class::isInstance);
             }
             if (beat < now - 700) {
-                session.heard(1_000, now);
+                answerHeartbeat(0);
                 beat = Long.MAX_VALUE;
             }
         }
@@ -138,6 +138,7 @@ class ManagerSessionTest {
         session.setSlack(5_000);
         pass(6_000);
         grant();
+        answerHeartbeat(5_000);
         pass(6_400);
         assertEquals(List.of(), redialTarget());
         assertFalse(session.isCutOff(now));
@@ -147,6 +148,31 @@ class ManagerSessionTest {
         session.linkDown(now);
         pass(700);
         assertEquals(3, redialTarget().size(), "a closed link is replaced at once");
+    }
+
+    @Test
+    void nodeWaitsNoLongerThanItsLeader() {
+        session.setSlack(5_000);
+        grant();
+        answerHeartbeat(200);
+        pass(1_700);
+        assertEquals(1, redialTarget().size());
+    }
+
+    /// Both standby links are taken and silent. A dial that began during the cut hangs.
+    @Test
+    void dialsDoNotSlowDownShortlyBeforeTheNodeCountsAsDown() {
+        grant();
+        pass(1_500);
+        session.linkUp(now);
+        pass(500);
+        session.linkUp(now);
+        pass(500);
+        while (now < 3_250) {
+            out.clear();
+            pass(250);
+            assertEquals(1, redialTarget().size(), "until " + now);
+        }
     }
 
     @Test
@@ -238,6 +264,10 @@ class ManagerSessionTest {
         }
         pass(1_000);
         assertEquals(2, sent(AgentMessage.UpdateDescription.class));
+    }
+
+    private void answerHeartbeat(long slackMs) {
+        session.heard(new AgentMessage.HeartbeatAck("s", 1_000, slackMs), now);
     }
 
     private void grant() {

@@ -20,7 +20,7 @@ class ClusterRecordTest extends DispatcherFixture {
         heartbeatMs(10);
         String session = register();
         receive(N1, new AgentMessage.Heartbeat(session));
-        assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250)));
+        assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250, 0)));
     }
 
     private void heartbeatMs(long period) throws JsonException {

@@ -99,7 +99,7 @@ class DispatcherTest extends DispatcherFixture {
         dispatcher.onLinkClosed(copy);
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         receive(N1, new AgentMessage.Heartbeat(session));
-        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000)), settle());
+        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 0)), settle());
         dispatcher.onLinkClosed(agent(N1));
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         round();
@@ -114,7 +114,7 @@ class DispatcherTest extends DispatcherFixture {
         for (int beat = 0; beat < 20; beat++) {
             pass(1_000);
             receive(N1, new AgentMessage.Heartbeat(session));
-            assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000)), settle());
+            assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 0)), settle());
         }
         assertEquals(Node.State.READY, node(committed).status().state());
     }

@@ -2,6 +2,7 @@ package swarm.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import swarm.model.Node;
 
@@ -34,6 +35,15 @@ class FlapDampingTest extends DispatcherFixture {
         assertEquals(Node.State.READY, state());
         pass(1_000);
         assertEquals(Node.State.DOWN, state());
+    }
+
+    @Test
+    void nodesLearnHowMuchLongerTheLeaderWaits() {
+        String session = register();
+        settle();
+        dispatcher.setSlack(5_000);
+        receive(N1, new AgentMessage.Heartbeat(session));
+        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 5_000)), settle());
     }
 
     @Test
