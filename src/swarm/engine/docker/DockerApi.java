@@ -2,6 +2,7 @@ package swarm.engine.docker;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import swarm.engine.EngineAnswer;
@@ -13,6 +14,7 @@ import swarm.http.HttpReader;
 import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.http.Timeouts;
+import swarm.json.Json;
 
 /// The connections to an engine's API, and the API version to use: the newest that both the engine
 /// and this program support. The engine reports its version in the reply to `/_ping`. It is
@@ -60,6 +62,29 @@ public final class DockerApi {
     /// Sends a request without headers and body.
     ClientResponse send(Timeouts patience, String method, String target) throws IOException {
         return send(patience, method, target, Headers.NONE, new byte[0]);
+    }
+
+    /// Sends a request without headers and body, and reads the whole response.
+    EngineResponse call(Timeouts patience, String method, String target) throws IOException {
+        return EngineResponse.by(send(patience, method, target));
+    }
+
+    /// Posts an object and reads the whole response.
+    EngineResponse post(Timeouts patience, String target, Json.Obj body) throws IOException {
+        return EngineResponse.by(send(patience, "POST", target,
+                Headers.of("Content-Type", "application/json"),
+                body.text().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// Returns a stream of the engine, which the caller closes.
+    ///
+    /// @throws IOException with the engine's message if the engine refuses
+    ClientResponse open(Timeouts patience, String target) throws IOException {
+        ClientResponse stream = send(patience, "GET", target);
+        if (stream.status() != 200) {
+            throw new IOException(EngineResponse.by(stream).message());
+        }
+        return stream;
     }
 
     /// Sends a tar file that arrives in parts.

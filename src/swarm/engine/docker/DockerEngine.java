@@ -2,7 +2,6 @@ package swarm.engine.docker;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class DockerEngine implements Engine {
                         return failed.isPresent() ? failed.get() : create(request);
                     });
                 case EngineCall.Start start ->
-                    done(call(CALL, "POST", path(start.container()) + "/start"));
+                    done(api.call(CALL, "POST", path(start.container()) + "/start"));
                 case EngineCall.Stop stop -> stop(stop);
                 case EngineCall.Remove remove -> remove(remove.container());
             };
@@ -113,11 +112,8 @@ public final class DockerEngine implements Engine {
                 + request.follow() + "&timestamps=" + request.timestamps() + "&since="
                 + Request.escaped(request.since()) + "&until="
                 + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
-        try (ClientResponse call = api.send(DockerApi.STREAM, "GET",
+        try (ClientResponse call = api.open(DockerApi.STREAM,
                 path(containerId) + "/logs" + query)) {
-            if (call.status() != 200) {
-                throw new IOException(EngineResponse.by(call).message());
-            }
             if (tty) {
                 LineSplitter lines = new LineSplitter(sink, LogFrame.STDOUT);
                 call.body().transferTo(lines);
@@ -254,12 +250,13 @@ public final class DockerEngine implements Engine {
         Json.Obj body = socket.mounted(networks.attached(
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
                 request.spec());
-        EngineResponse made = create(request.name(), body);
+        String target = "/containers/create?name=" + Request.escaped(request.name());
+        EngineResponse made = api.post(CALL, target, body);
         if (made.status() == 404) {
             // An engine does not find an image by a name with the image's own id.
             Optional<String> image = images.localName(request.spec().image());
             made = image.isEmpty() ? made
-                    : create(request.name(), body.with("Image", image.get()));
+                    : api.post(CALL, target, body.with("Image", image.get()));
         }
         if (made.status() == 201) {
             String id = made.object("Id").str("Id");
@@ -272,13 +269,6 @@ public final class DockerEngine implements Engine {
         }
         return !request.files().isEmpty() && TmpfsFiles.named(made.message())
                 ? unseen(made.message()) : made.asRefusal();
-    }
-
-    private EngineResponse create(String name, Json.Obj body) throws IOException {
-        return EngineResponse.by(api.send(CALL, "POST",
-                "/containers/create?name=" + Request.escaped(name),
-                Headers.of("Content-Type", "application/json"),
-                body.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     private EngineAnswer unseen(String why) {
@@ -294,7 +284,7 @@ public final class DockerEngine implements Engine {
         Timeouts patient = new Timeouts(CALL.connectMs(), seconds * 1_000 + STOP_SLACK_MS,
                 CALL.readMs());
         EngineAnswer stopped =
-                done(call(patient, "POST", path(stop.container()) + "/stop?t=" + seconds));
+                done(api.call(patient, "POST", path(stop.container()) + "/stop?t=" + seconds));
         sweep();
         return stopped;
     }
@@ -302,7 +292,7 @@ public final class DockerEngine implements Engine {
     /// Removes a container. A missing container counts as removed. If it is being removed already,
     /// the call must be repeated.
     private EngineAnswer remove(String container) throws IOException {
-        EngineResponse removed = call(CALL, "DELETE", path(container) + "?force=1&v=1");
+        EngineResponse removed = api.call(CALL, "DELETE", path(container) + "?force=1&v=1");
         return switch (removed.status()) {
             case 204, 404 -> {
                 sweep();
@@ -320,11 +310,6 @@ public final class DockerEngine implements Engine {
             case 200, 204, 304 -> new EngineAnswer.Done();
             default -> answer.asRefusal();
         };
-    }
-
-    private EngineResponse call(Timeouts patience, String method, String target)
-            throws IOException {
-        return EngineResponse.by(api.send(patience, method, target));
     }
 
     private static String path(String container) {

@@ -125,10 +125,7 @@ public final class DockerImages {
         if (chain.length > 0) {
             sink.put(chain);
         }
-        try (ClientResponse call = api.send(TRANSFER, "GET", path(id) + "/get")) {
-            if (call.status() != 200) {
-                throw new IOException(EngineResponse.by(call).message());
-            }
+        try (ClientResponse call = api.open(TRANSFER, path(id) + "/get")) {
             for (byte[] part = call.body().readNBytes(PART_BYTES); part.length > 0;
                     part = call.body().readNBytes(PART_BYTES)) {
                 sink.put(part);
@@ -162,7 +159,7 @@ public final class DockerImages {
         }
         if (image.contains("@")) {
             // The containerd store keeps an image that it cannot unpack, and a task would find it.
-            EngineResponse.by(api.send(TRANSFER, "DELETE", path(digest)));
+            api.call(TRANSFER, "DELETE", path(digest));
         }
         return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "cannot load image "
                 + name(image) + " from another node: " + (error.isEmpty()
@@ -180,9 +177,9 @@ public final class DockerImages {
         int tag = name.lastIndexOf(':') > name.lastIndexOf('/') ? name.lastIndexOf(':')
                 : name.length();
         if (origins().own(name).isEmpty()) {
-            EngineResponse.by(api.send(TRANSFER, "POST", path(loaded.id()) + "/tag?repo="
+            api.call(TRANSFER, "POST", path(loaded.id()) + "/tag?repo="
                     + Request.escaped(name.substring(0, tag)) + "&tag="
-                    + Request.escaped(name.substring(Math.min(name.length(), tag + 1)))));
+                    + Request.escaped(name.substring(Math.min(name.length(), tag + 1))));
         }
     }
 

@@ -2,7 +2,6 @@ package swarm.engine.docker;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
-import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
@@ -98,7 +96,7 @@ public final class DockerNetworks {
                         + host.getKey() + " of this node's " + host.getValue());
             }
         }
-        EngineResponse made = post("/networks/create", json(network));
+        EngineResponse made = api.post(CALL, "/networks/create", json(network));
         // Another container may have needed it at the same moment.
         return made.status() == 201 || isBridge(find(network.name()), network) ? Optional.empty()
                 : Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
@@ -107,9 +105,8 @@ public final class DockerNetworks {
 
     /// Returns the engine's network of this name; an empty object if there is none.
     private Json.Obj find(String name) throws IOException {
-        EngineResponse found = api.ask("/networks/" + Request.escaped(name));
-        return found.status() == 200 && found.json().asObj().str("Name").equals(name)
-                ? found.json().asObj() : Json.obj();
+        Json.Obj found = api.ask("/networks/" + Request.escaped(name)).found().asObj();
+        return found.str("Name").equals(name) ? found : Json.obj();
     }
 
     private static boolean isBridge(Json.Obj there, Network network) {
@@ -165,12 +162,11 @@ public final class DockerNetworks {
                 : endpoints(request).members().entrySet().stream().skip(1).toList();
         for (Map.Entry<String, Json> each : rest) {
             EngineResponse connected =
-                    post("/networks/" + Request.escaped(each.getKey()) + "/connect",
+                    api.post(CALL, "/networks/" + Request.escaped(each.getKey()) + "/connect",
                             Json.obj().with("Container", container)
                             .with("EndpointConfig", each.getValue()));
             if (connected.status() != 200) {
-                EngineResponse.by(
-                        api.send(CALL, "DELETE", "/containers/" + container + "?force=1"));
+                api.call(CALL, "DELETE", "/containers/" + container + "?force=1");
                 return connected.asRefusal();
             }
         }
@@ -203,12 +199,6 @@ public final class DockerNetworks {
         }
         return request.network().equals(EngineCall.ContainerRequest.DEFAULT_NETWORK) ? endpoints
                 : endpoints.with(request.network(), Json.obj());
-    }
-
-    private EngineResponse post(String target, Json.Obj body) throws IOException {
-        return EngineResponse.by(api.send(CALL, "POST", target,
-                Headers.of("Content-Type", "application/json"),
-                body.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     /// What may not happen while a container is created.
@@ -251,7 +241,7 @@ public final class DockerNetworks {
             for (Json user : users(network, Json.obj().with("label", Json.arr(List.of(label))))
                     .json().asArr()) {
                 if (values.contains(ids.listed(user.asObj()).labels().getOrDefault(label, ""))) {
-                    post("/networks/" + network.str("Id") + "/disconnect", Json.obj()
+                    api.post(CALL, "/networks/" + network.str("Id") + "/disconnect", Json.obj()
                             .with("Container", user.asObj().str("Id")).with("Force", true));
                 }
             }
@@ -259,10 +249,8 @@ public final class DockerNetworks {
     }
 
     private List<Json.Obj> networks(Json.Obj filters) throws IOException {
-        EngineResponse found = list("/networks?filters=",
-                filters.with("label", Json.arr(List.of(Network.LABEL))));
-        return found.status() != 200 ? List.of()
-                : found.json().asArr().stream().map(Json::asObj).toList();
+        return list("/networks?filters=", filters.with("label", Json.arr(List.of(Network.LABEL))))
+                .found().asArr().stream().map(Json::asObj).toList();
     }
 
     private EngineResponse users(Json.Obj network, Json.Obj filters) throws IOException {
@@ -276,6 +264,6 @@ public final class DockerNetworks {
 
     /// A network that is still in use is refused, and stays.
     private void delete(String id) throws IOException {
-        EngineResponse.by(api.send(CALL, "DELETE", "/networks/" + id));
+        api.call(CALL, "DELETE", "/networks/" + id);
     }
 }

@@ -28,6 +28,11 @@ record EngineResponse(int status, Headers headers, byte[] body) {
         }
     }
 
+    /// Returns the result of a query; JSON's null, which reads as empty, if the query has failed.
+    Json found() throws IOException {
+        return status == 200 ? json() : Json.NULL;
+    }
+
     /// Returns the response as an object. It must have this text field; otherwise something else
     /// than an engine has responded.
     Json.Obj object(String key) throws IOException {

@@ -58,14 +58,13 @@ final class HardwareAddresses {
     }
 
     private boolean isEngines(String network) throws IOException {
-        EngineResponse found = api.ask("/networks/" + Request.escaped(network));
-        return found.status() != 200 || found.json().asObj().obj("Labels").str(Network.LABEL)
-                .isEmpty();
+        Json.Obj found = api.ask("/networks/" + Request.escaped(network)).found().asObj();
+        return found.obj("Labels").str(Network.LABEL).isEmpty();
     }
 
     private boolean change(String container, Json.Obj endpoint) throws IOException {
-        EngineResponse found = api.ask("/containers/" + container + "/json");
-        long pid = found.status() != 200 ? 0 : found.json().asObj().obj("State").num("Pid");
+        Json.Obj found = api.ask("/containers/" + container + "/json").found().asObj();
+        long pid = found.obj("State").num("Pid");
         return pid > 0 && run(List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c",
                 CHANGE, "sh", endpoint.str("MacAddress"),
                 TaskNetwork.macAddress(endpoint.str("IPAddress"))));

@@ -76,10 +76,7 @@ public final class ImageOrigins {
 
     private String savedIndex(String id) throws IOException {
         try (ClientResponse call =
-                api.send(DockerImages.TRANSFER, "GET", DockerImages.path(id) + "/get")) {
-            if (call.status() != 200) {
-                throw new IOException(EngineResponse.by(call).message());
-            }
+                api.open(DockerImages.TRANSFER, DockerImages.path(id) + "/get")) {
             for (Optional<TarHeader> next = TarHeader.read(call.body()); next.isPresent();
                     next = TarHeader.read(call.body())) {
                 if (next.get().name().equals("index.json")) {
