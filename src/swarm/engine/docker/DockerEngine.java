@@ -78,10 +78,7 @@ public final class DockerEngine implements Engine {
                 case EngineCall.Inspect inspect -> inspect(inspect.container());
                 case EngineCall.EnsureImage image -> pulls.ensure(image);
                 case EngineCall.Create(EngineCall.ContainerRequest request) ->
-                    networks.create(() -> {
-                        Optional<EngineAnswer.Failed> failed = networks.ensure(request.networks());
-                        return failed.isPresent() ? failed.get() : create(request);
-                    });
+                    networks.create(() -> create(request));
                 case EngineCall.Start start ->
                     done(api.call(CALL, "POST", path(start.container()) + "/start"));
                 case EngineCall.Stop stop -> stop(stop);
@@ -218,6 +215,12 @@ public final class DockerEngine implements Engine {
     }
 
     private EngineAnswer create(EngineCall.ContainerRequest request) throws IOException {
+        for (EngineCall.Endpoint attached : request.networks()) {
+            Optional<EngineAnswer.Failed> failed = networks.ensure(attached.network());
+            if (failed.isPresent()) {
+                return failed.get();
+            }
+        }
         if (!request.files().isEmpty() && access.isEmpty()
                 && describe() instanceof EngineAnswer.Failed failed) {
             return failed;

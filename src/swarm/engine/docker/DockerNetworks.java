@@ -65,17 +65,6 @@ public final class DockerNetworks {
         }
     }
 
-    /// Makes the networks that are not there yet; returns the failure if one cannot be made.
-    Optional<EngineAnswer.Failed> ensure(List<EngineCall.Endpoint> networks) throws IOException {
-        for (EngineCall.Endpoint attached : networks) {
-            Optional<EngineAnswer.Failed> failed = ensure(attached.network());
-            if (failed.isPresent()) {
-                return failed;
-            }
-        }
-        return Optional.empty();
-    }
-
     /// Makes a network that is not there yet; returns the failure if it cannot be made. One of the
     /// same name that was removed from the swarm goes as soon as its containers have.
     public Optional<EngineAnswer.Failed> ensure(Network network) throws IOException {

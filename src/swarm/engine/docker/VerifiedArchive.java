@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.ca.SigningKey;
 import swarm.http.HttpClient;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -178,12 +177,7 @@ final class VerifiedArchive implements HttpClient.Parts {
     }
 
     private static String sha256(byte[] content) {
-        try {
-            return "sha256:" + HexFormat.of().formatHex(
-                    MessageDigest.getInstance("SHA-256").digest(content));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return "sha256:" + HexFormat.of().formatHex(SigningKey.digest("SHA-256", content));
     }
 
     /// The bytes of the parts, one after the other.
