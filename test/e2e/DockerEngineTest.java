@@ -27,10 +27,10 @@ import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
 import swarm.engine.docker.DockerEngine;
 import swarm.http.Endpoint;
-import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
 import swarm.model.ContainerSpec;
+import swarm.model.HostSettings;
 import swarm.model.LogOptions;
 import swarm.model.PortConfig;
 import swarm.model.TaskSpec;
@@ -137,9 +137,9 @@ class DockerEngineTest {
 
     @Test
     void localImageIsUsedAndMissingImageIsNamed() {
-        done(new EngineCall.EnsureImage("busybox:lab", ""));
+        done(new EngineCall.EnsureImage("busybox:lab", "", ""));
         EngineAnswer.Failed failed = failed(
-                new EngineCall.EnsureImage("127.0.0.1:1/nobody/nothing:1", ""));
+                new EngineCall.EnsureImage("127.0.0.1:1/nobody/nothing:1", "", ""));
         assertEquals(EngineAnswer.Cause.REFUSED, failed.cause());
         assertTrue(failed.message().startsWith("No such image: 127.0.0.1:1/nobody/nothing:1 ("),
                 failed.message());
@@ -156,12 +156,12 @@ class DockerEngineTest {
                     .replaceFirst("(?s).*(sha256:[0-9a-f]{64}).*", "$1");
             dockerd.docker("rmi", image).ok();
             assertEquals(EngineAnswer.Cause.REFUSED,
-                    failed(new EngineCall.EnsureImage(image, "")).cause());
-            done(new EngineCall.EnsureImage(image, TestRegistry.AUTH));
-            done(new EngineCall.EnsureImage(image, ""));
+                    failed(new EngineCall.EnsureImage(image, "", "")).cause());
+            done(new EngineCall.EnsureImage(image, TestRegistry.AUTH, ""));
+            done(new EngineCall.EnsureImage(image, "", ""));
             dockerd.docker("rmi", image).ok();
             String pinned = registry.address() + "/lab/busybox@" + digest;
-            done(new EngineCall.EnsureImage(pinned, TestRegistry.AUTH));
+            done(new EngineCall.EnsureImage(pinned, TestRegistry.AUTH, ""));
             dockerd.docker("rmi", pinned).ok();
         }
     }
@@ -172,7 +172,8 @@ class DockerEngineTest {
                 Optional.of(PortConfig.PublishMode.HOST)));
         EngineCall.ContainerRequest plain = Specs.request("one", FOREVER);
         String id = created(new EngineCall.ContainerRequest("one", plain.spec(), plain.labels(),
-                Optional.empty(), Optional.empty(), ports, "127.0.0.7", "default", List.of()));
+                Optional.empty(), Optional.empty(), ports, "127.0.0.7", "default", List.of(),
+                List.of(), HostSettings.NONE));
         done(new EngineCall.Start(id));
         List<PortConfig> shown = inspected(id).ports();
         assertEquals(1, shown.size());
@@ -213,7 +214,7 @@ class DockerEngineTest {
         String id = created(new EngineCall.ContainerRequest("one", task.container(),
                 Specs.request("one").labels(),
                 task.resources(), task.logDriver(),
-                List.of(), "", "default", List.of()));
+                List.of(), "", "default", List.of(), List.of(), HostSettings.NONE));
         done(new EngineCall.Start(id));
         Lab.await("it is healthy", () -> inspected(id).health()
                 .equals(Optional.of(Container.Health.HEALTHY)));

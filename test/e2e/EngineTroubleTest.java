@@ -24,6 +24,7 @@ import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
 import swarm.engine.docker.DockerEngine;
 import swarm.http.Endpoint;
+import swarm.model.HostSettings;
 import swarm.model.LogOptions;
 import swarm.model.Network;
 
@@ -107,8 +108,9 @@ class EngineTroubleTest {
         EngineCall.ContainerRequest plain = Specs.request("one", "true");
         EngineAnswer.Failed failed = failed(new EngineCall.Create(new EngineCall.ContainerRequest(
                 plain.name(), plain.spec(), plain.labels(), plain.resources(), plain.logDriver(),
-                plain.hostPorts(), "", "", List.of(new EngineCall.ContainerFile("/key", "", "",
-                        0400, new byte[1])))));
+                plain.hostPorts(), "", "", List.of(),
+                List.of(new EngineCall.ContainerFile("/key", "", "",
+                        0400, new byte[1])), HostSettings.NONE)));
         assertEquals(EngineAnswer.Cause.FILES_UNSEEN, failed.cause());
         assertTrue(failed.message().startsWith("cannot give secrets or configs to containers of "
                 + "the engine at " + fake.host()), failed.message());
@@ -198,12 +200,12 @@ class EngineTroubleTest {
         fake.answer("POST /images/create", stream("{\"status\":\"Pulling\"}\r\n",
                 "{\"status\":\"Done\"}\r\n"));
         assertEquals(new EngineAnswer.Done(),
-                engine.perform(new EngineCall.EnsureImage("reg:5000/a/web", "c2VjcmV0")));
+                engine.perform(new EngineCall.EnsureImage("reg:5000/a/web", "c2VjcmV0", "")));
         String pull = fake.requests().getLast();
         assertTrue(pull.startsWith("POST /v1.41/images/create?fromImage=reg%3A5000%2Fa%2Fweb"
                 + "%3Alatest HTTP"), pull);
         assertTrue(pull.contains("X-Registry-Auth: c2VjcmV0\r\n"), pull);
-        engine.perform(new EngineCall.EnsureImage("web@sha256:0123", ""));
+        engine.perform(new EngineCall.EnsureImage("web@sha256:0123", "", ""));
         assertTrue(fake.requests().getLast().contains("fromImage=web%40sha256%3A0123 "));
     }
 
@@ -216,11 +218,11 @@ class EngineTroubleTest {
             fake.answer("POST /images/create", registry);
             for (String image : List.of("web", "web@sha256:2", "sha256:1")) {
                 assertEquals(new EngineAnswer.Done(),
-                        engine.perform(new EngineCall.EnsureImage(image, "")));
+                        engine.perform(new EngineCall.EnsureImage(image, "", "")));
             }
         }
         Lab.await("only the tag was pulled", () -> asked("/images/create") == 3);
-        long restartNs = timed(new EngineCall.EnsureImage("web", ""));
+        long restartNs = timed(new EngineCall.EnsureImage("web", "", ""));
         assertTrue(restartNs < timed(new EngineCall.EnsureImage("web", "", "updated")) - 1e9);
     }
 
@@ -242,7 +244,7 @@ class EngineTroubleTest {
     void errorWithinThePullProgressIsFound() {
         fake.answer("POST /images/create", stream("{\"status\":\"Pulling\"}\r\n",
                 "{\"errorDetail\":{\"message\":\"denied\"}}\r\n"));
-        EngineAnswer.Failed failed = failed(new EngineCall.EnsureImage("web", ""));
+        EngineAnswer.Failed failed = failed(new EngineCall.EnsureImage("web", "", ""));
         assertEquals(EngineAnswer.Cause.REFUSED, failed.cause());
         assertEquals("No such image: web (denied)", failed.message());
     }
@@ -250,7 +252,7 @@ class EngineTroubleTest {
     @Test
     void interruptedPullProgressIsAnError() {
         fake.answer("POST /images/create", STREAM + "17\r\n{\"status\":\"Pulling\"}\r\n\r\n");
-        assertUnavailable("", new EngineCall.EnsureImage("web", ""));
+        assertUnavailable("", new EngineCall.EnsureImage("web", "", ""));
     }
 
     @Test
@@ -259,7 +261,7 @@ class EngineTroubleTest {
     void silentPullContinues() throws IOException {
         fake.answer("POST /images/create", STREAM + "16\r\n{\"status\":\"Pulling\"}\r\n\r\n"
                 + FakeEngine.HANG);
-        EngineCall wanted = new EngineCall.EnsureImage("web", "");
+        EngineCall wanted = new EngineCall.EnsureImage("web", "", "");
         assertTrue(engine.perform(wanted) instanceof EngineAnswer.InProgress(String message)
                 && message.matches("still pulling, silent for \\d+ s: web"));
         CompletableFuture<EngineAnswer> end = CompletableFuture.supplyAsync(

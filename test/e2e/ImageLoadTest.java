@@ -63,7 +63,7 @@ class ImageLoadTest {
     }
 
     private EngineAnswer ensure(String image) {
-        return engine.perform(new EngineCall.EnsureImage(image, ""));
+        return engine.perform(new EngineCall.EnsureImage(image, "", ""));
     }
 
     @Test

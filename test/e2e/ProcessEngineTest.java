@@ -28,6 +28,7 @@ import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
 import swarm.engine.process.ProcessEngine;
 import swarm.model.ContainerSpec;
+import swarm.model.HostSettings;
 import swarm.model.LogOptions;
 import swarm.model.PortConfig;
 
@@ -398,7 +399,8 @@ class ProcessEngineTest {
         PortConfig moved = new PortConfig("", "tcp", 80, 8080, Optional.empty());
         EngineCall.ContainerRequest request = new EngineCall.ContainerRequest("one",
                 Specs.spec(List.of(), "", "true"), new TreeMap<>(), Optional.empty(),
-                Optional.empty(), List.of(moved), "", "default", List.of());
+                Optional.empty(), List.of(moved), "", "default", List.of(),
+                List.of(), HostSettings.NONE);
         assertTrue(failed(new EngineCall.Create(request)).message().contains("8080:80"));
     }
 

@@ -22,6 +22,7 @@ import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.model.ContainerSpec;
+import swarm.model.HostSettings;
 import swarm.model.LogOptions;
 import swarm.model.PortConfig;
 import swarm.model.ResourceRequirements;
@@ -60,7 +61,7 @@ class ProcessRefusalTest {
                 Optional.of(new ResourceRequirements(
                         Optional.of(new ResourceRequirements.Limit(0, 1 << 22, 0)),
                         Optional.empty(), Optional.empty(), Optional.empty())), Optional.empty(),
-                List.of(), "", "default", List.of()))
+                List.of(), "", "default", List.of(), List.of(), HostSettings.NONE))
                 .contains("Limits: found {\"MemoryBytes\":4194304}"));
     }
 

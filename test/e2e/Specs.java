@@ -37,7 +37,8 @@ final class Specs {
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(LABEL, "us");
         return new EngineCall.ContainerRequest(name, spec, labels, Optional.empty(),
-                Optional.empty(), List.of(), "", "default", List.of());
+                Optional.empty(), List.of(), "", "default", List.of(),
+                List.of(), HostSettings.NONE);
     }
 
     static EngineCall.ContainerRequest request(String name, String... args) {

@@ -12,6 +12,7 @@ import swarm.engine.Container;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
+import swarm.model.HostSettings;
 import swarm.model.Node;
 import swarm.model.Placement;
 import swarm.model.PortAddresses;
@@ -252,7 +253,7 @@ public final class SimEngine {
         labels.put(Container.ATTACHMENT, id);
         attached.put(id, new SimContainer(id, new EngineCall.ContainerRequest(id,
                 TestObjects.container("busybox"), labels, Optional.empty(), Optional.empty(),
-                List.of(), "", "", List.of())));
+                List.of(), "", "", List.of(), List.of(), HostSettings.NONE)));
     }
 
     void removeAttached(String id) {

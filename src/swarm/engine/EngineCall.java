@@ -29,12 +29,7 @@ public sealed interface EngineCall {
     /// Makes sure that the node has the image: pulls it if it is missing or has no digest.
     /// `registryAuth` is Docker's X-Registry-Auth, or empty. `version` is the same for all tasks of
     /// one version of a service. Returns `Done`, or `InProgress` every half minute.
-    record EnsureImage(String image, String registryAuth, String version) implements EngineCall {
-        /// A call for no particular service.
-        public EnsureImage(String image, String registryAuth) {
-            this(image, registryAuth, "");
-        }
-    }
+    record EnsureImage(String image, String registryAuth, String version) implements EngineCall { }
 
     /// Creates a container without starting it. Returns `Created`, or fails with
     /// CONFLICT if the name is in use.
@@ -61,15 +56,6 @@ public sealed interface EngineCall {
             List<ContainerFile> files, HostSettings host) {
         /// The network of a container that asks for none.
         public static final String DEFAULT_NETWORK = "default";
-
-        /// A request for a container on no network of the swarm, which asks nothing of the host.
-        public ContainerRequest(String name, ContainerSpec spec, SortedMap<String, String> labels,
-                Optional<ResourceRequirements> resources, Optional<TaskSpec.LogDriver> logDriver,
-                List<PortConfig> hostPorts, String address, String network,
-                List<ContainerFile> files) {
-            this(name, spec, labels, resources, logDriver, hostPorts, address, network, List.of(),
-                    files, HostSettings.NONE);
-        }
     }
 
     /// A container's place on a network of the swarm: its address, the further names by which the

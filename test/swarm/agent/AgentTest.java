@@ -14,6 +14,7 @@ import sim.TestObjects;
 import swarm.engine.Container;
 import swarm.engine.EngineCall;
 import swarm.model.GenericResource;
+import swarm.model.HostSettings;
 import swarm.model.RestartPolicy;
 import swarm.model.Task;
 import swarm.model.TaskId;
@@ -320,7 +321,7 @@ class AgentTest {
         labels.put("com.docker.swarm.task.id", "t1");
         String planted = host.engine().addContainer(new EngineCall.ContainerRequest("web.1.t1",
                 TestObjects.container("busybox", "run"), labels, Optional.empty(), Optional.empty(),
-                List.of(), "", "default", List.of()), true);
+                List.of(), "", "default", List.of(), List.of(), HostSettings.NONE), true);
         begin(TestObjects.task("t1", "n1", "run"));
         world.run(30_000);
         assertTrue(reportedStatus("t1")

@@ -11,6 +11,7 @@ import sim.AgentWorld;
 import sim.TestObjects;
 import swarm.engine.Container;
 import swarm.engine.EngineCall;
+import swarm.model.HostSettings;
 import swarm.model.TaskState;
 import swarm.store.Change;
 
@@ -31,7 +32,8 @@ class OwnershipTest {
         host.engine().addContainer(new EngineCall.ContainerRequest("mine",
                 TestObjects.container("busybox", "run"),
                 host.engine().find("web.1.t1").orElseThrow().labels(), Optional.empty(),
-                Optional.empty(), List.of(), "", "default", List.of()), true);
+                Optional.empty(), List.of(), "", "default", List.of(),
+                List.of(), HostSettings.NONE), true);
         assertEquals(List.of("mine"), containersAfterRemoval());
     }
 

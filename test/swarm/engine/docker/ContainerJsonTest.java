@@ -23,6 +23,7 @@ import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.model.GenericResource;
+import swarm.model.HostSettings;
 import swarm.model.PortConfig;
 import swarm.model.TaskSpec;
 
@@ -68,8 +69,9 @@ class ContainerJsonTest {
         EngineCall.ContainerRequest request = new EngineCall.ContainerRequest(plain.name(),
                 plain.spec(), plain.labels(), plain.resources(), plain.logDriver(),
                 plain.hostPorts(),
-                "", "", List.of(new EngineCall.ContainerFile("/run/secrets/key", "", "", 0400,
-                        new byte[1])));
+                "", "", List.of(),
+                List.of(new EngineCall.ContainerFile("/run/secrets/key", "", "", 0400,
+                        new byte[1])), HostSettings.NONE);
         Json.Obj host = created(request, true).obj("HostConfig");
         assertEquals("[\"/f/run/secrets/key:/run/secrets/key:ro,Z\"]",
                 host.find("Binds").orElseThrow().text());
@@ -191,7 +193,7 @@ class ContainerJsonTest {
         SortedMap<String, String> labels = new TreeMap<>(task.container().labels());
         return new EngineCall.ContainerRequest("web.1.x", task.container(), labels,
                 task.resources(), task.logDriver(), ports,
-                "10.0.0.7", "default", List.of());
+                "10.0.0.7", "default", List.of(), List.of(), HostSettings.NONE);
     }
 
     private static Json.Obj golden(String name) throws IOException, JsonException {
