@@ -18,7 +18,6 @@ import swarm.transport.RpcRequest;
 import swarm.transport.StreamBroker;
 import swarm.wire.Dialer;
 import swarm.wire.Link;
-import swarm.wire.Protocol;
 
 /// Connects a manager to the [ContainerServer] of a node. It runs on the leader, which has links to
 /// all nodes; for another manager it copies the bytes between two links. Each connection has links
@@ -58,21 +57,8 @@ public record ContainerRelay(StreamBroker streams, AgentLinks agents) {
     /// @throws IOException if the client fails
     public static Optional<RpcReply> through(Dialer dialer, String leader, NodeId node,
             StreamBroker.Handler client) throws IOException {
-        boolean begun = false;
-        try (Link link = dialer.dial(leader, Protocol.ASK, Dialer.CONNECT_MS)) {
-            RpcReply reply =
-                    RpcClient.ask(link, new RpcRequest.ReachContainer(node), 2 * CONNECT_MS);
-            if (reply.done()) {
-                begun = true;
-                client.handle(link);
-            }
-            return Optional.of(reply);
-        } catch (IOException e) {
-            if (begun) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return RpcClient.stream(dialer, leader, new RpcRequest.ReachContainer(node), 2 * CONNECT_MS,
+                client);
     }
 
     /// Returns the client for another manager, which has asked on this link.

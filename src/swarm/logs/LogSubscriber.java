@@ -10,7 +10,6 @@ import swarm.transport.RpcRequest;
 import swarm.transport.StreamBroker;
 import swarm.wire.Dialer;
 import swarm.wire.Link;
-import swarm.wire.Protocol;
 
 /// The receiver of tasks' output: a client of this daemon's socket, or another manager on
 /// behalf of its own client. Each write to the stream returned by `begin` is sent at once, and
@@ -31,25 +30,15 @@ public interface LogSubscriber {
     /// @throws IOException if the stream is cut short
     default Optional<RpcReply> relay(Dialer dialer, String leader, Route.LogTarget target,
             long replyMs) throws IOException {
-        boolean begun = false;
-        try (Link link = dialer.dial(leader, Protocol.ASK, Dialer.CONNECT_MS)) {
-            RpcReply reply = RpcClient.ask(link, new RpcRequest.SubscribeLogs(target), replyMs);
-            if (reply.done()) {
-                begun = true;
-                OutputStream out = begin(link::close);
-                for (byte[] bytes = link.receive(); bytes.length > 0; bytes = link.receive()) {
-                    out.write(bytes);
-                    out.flush();
-                }
-                out.close();
+        RpcRequest request = new RpcRequest.SubscribeLogs(target);
+        return RpcClient.stream(dialer, leader, request, replyMs, link -> {
+            OutputStream out = begin(link::close);
+            for (byte[] bytes = link.receive(); bytes.length > 0; bytes = link.receive()) {
+                out.write(bytes);
+                out.flush();
             }
-            return Optional.of(reply);
-        } catch (IOException e) {
-            if (begun) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+            out.close();
+        });
     }
 
     /// Returns a subscriber for a manager that does not lead. The link is used for nothing else.

@@ -110,6 +110,28 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
+    /// Sends a request on a link of its own, and passes the link to `client` if the manager accepts
+    /// the request. Returns the reply once the client has finished; empty if there was none.
+    ///
+    /// @throws IOException if the client fails
+    public static Optional<RpcReply> stream(Dialer dialer, String addr, RpcRequest request,
+            long replyMs, StreamBroker.Handler client) throws IOException {
+        boolean begun = false;
+        try (Link link = dialer.dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
+            RpcReply reply = ask(link, request, replyMs);
+            if (reply.done()) {
+                begun = true;
+                client.handle(link);
+            }
+            return Optional.of(reply);
+        } catch (IOException e) {
+            if (begun) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     /// Opens links to these addresses in the background, so that the next
     /// request needs no handshake.
     public void preconnect(List<String> addrs) {
