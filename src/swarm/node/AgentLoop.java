@@ -214,11 +214,8 @@ final class AgentLoop implements AutoCloseable {
     }
 
     private void perform(AgentOutput.AwaitNetworks await) {
-        try {
-            node.traffic.overlay.awaitApplied();
+        if (node.traffic.overlay.awaitApplied()) {
             mailbox.put(new AgentInput.NetworksApplied(await.number()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

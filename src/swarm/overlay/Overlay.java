@@ -104,16 +104,23 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
-    /// Has the state applied and waits until it is, or has failed.
-    public synchronized void awaitApplied() throws InterruptedException {
+    /// Has the state applied and waits until it is, or has failed. Returns false if the thread is
+    /// interrupted first.
+    public synchronized boolean awaitApplied() {
         apply();
-        awaitRequests();
+        return awaitRequests();
     }
 
-    private synchronized void awaitRequests() throws InterruptedException {
+    private synchronized boolean awaitRequests() {
         long mine = requested;
-        while (applied < mine && !closed) {
-            wait();
+        try {
+            while (applied < mine && !closed) {
+                wait();
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
@@ -121,11 +128,7 @@ public final class Overlay implements AutoCloseable {
     /// networks cannot be configured here.
     public synchronized void await(String id, long ms) {
         Time.await(this, Time.now() + ms, () -> !usable() || closed || table(id).isPresent());
-        try {
-            awaitApplied();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        awaitApplied();
     }
 
     /// Removes the tunnels of networks that are gone. For the `owner` of a machine, also removes
@@ -137,11 +140,7 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns those of the peers that answer through the tunnel, once the kernel has it.
     public List<NodeId> probe(Peer self, List<Peer> peers) {
-        try {
-            awaitRequests();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        awaitRequests();
         return Prober.probe(self, peers);
     }
 
