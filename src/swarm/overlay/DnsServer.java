@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -201,11 +202,8 @@ final class DnsServer implements AutoCloseable {
     }
 
     static void send(Socket to, byte[] message) throws IOException {
-        byte[] framed = new byte[message.length + 2];
-        framed[0] = (byte) (message.length >> 8);
-        framed[1] = (byte) message.length;
-        System.arraycopy(message, 0, framed, 2, message.length);
-        to.getOutputStream().write(framed);
+        to.getOutputStream().write(ByteBuffer.allocate(Short.BYTES + message.length)
+                .putShort((short) message.length).put(message).array());
     }
 
     /// Returns the reply to a query for a name outside the swarm.

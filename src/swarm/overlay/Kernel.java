@@ -17,6 +17,7 @@ import swarm.runtime.Time;
 final class Kernel implements AutoCloseable {
     private final Firewall firewall = new Firewall();
     private final KernelNode node = new KernelNode(firewall);
+    private final NameService names;
     private final KernelNetworks networks;
     private final Supplier<Set<String>> bound;
     /// When to compare with the kernel next, in monotonic ms.
@@ -26,7 +27,8 @@ final class Kernel implements AutoCloseable {
 
     /// `bound` gives the published ports that the daemon has bound.
     Kernel(Supplier<Set<String>> bound, Consumer<String> log) {
-        this.networks = new KernelNetworks(firewall, log);
+        this.names = new NameService(log);
+        this.networks = new KernelNetworks(firewall, names);
         this.bound = bound;
     }
 
@@ -78,11 +80,11 @@ final class Kernel implements AutoCloseable {
 
     /// Whether the tables have to be applied again soon.
     boolean waits() {
-        return networks.waits();
+        return names.waits();
     }
 
     /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.
     @Override public void close() {
-        networks.close();
+        names.close();
     }
 }

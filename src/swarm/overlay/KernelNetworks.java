@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import swarm.model.IpAddress;
@@ -21,7 +20,7 @@ import swarm.model.Peer;
 /// test lab may configure the same machine; they have the same tables and do the same.
 ///
 /// Owned by one thread.
-final class KernelNetworks implements AutoCloseable {
+final class KernelNetworks {
     /// Exists only if packets in a bridge can pass iptables.
     private static final Path BRIDGE_NETFILTER = Path.of("/proc/sys/net/bridge");
 
@@ -39,9 +38,9 @@ final class KernelNetworks implements AutoCloseable {
     private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers, String from,
             Tunnel tunnel) { }
 
-    KernelNetworks(Firewall firewall, Consumer<String> log) {
+    KernelNetworks(Firewall firewall, NameService names) {
         this.firewall = firewall;
-        this.names = new NameService(log);
+        this.names = names;
     }
 
     /// Whether this machine has a tunnel, perhaps from before the daemon was started.
@@ -160,7 +159,7 @@ final class KernelNetworks implements AutoCloseable {
         }
         if (!isConnected(network, from, port)) {
             // The bridge gets another hardware address, and containers may know the old one.
-            Path announces = Path.of("/proc/sys/net/ipv4/conf", network.bridge(), "arp_notify");
+            Path announces = Interfaces.setting(network.bridge(), "arp_notify");
             if (Files.isWritable(announces)) {
                 Files.writeString(announces, "1");
             }
@@ -211,15 +210,5 @@ final class KernelNetworks implements AutoCloseable {
                 .collect(Collectors.joining())).succeeded();
         reflecting.clear();
         reflecting.addAll(done ? now : List.of());
-    }
-
-    /// Whether the name service must be tried or checked again soon.
-    boolean waits() {
-        return names.waits();
-    }
-
-    /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.
-    @Override public void close() {
-        names.close();
     }
 }

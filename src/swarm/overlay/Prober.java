@@ -39,7 +39,6 @@ final class Prober {
             }
         } catch (IOException noSockets) {
             // Nothing is known of the remaining peers, which counts as silence.
-            return List.copyOf(prober.answered);
         }
         return List.copyOf(prober.answered);
     }
