@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.json.Json;
-import swarm.json.JsonException;
 import swarm.model.Network;
 import swarm.model.NetworkEndpoint;
 
@@ -99,16 +98,6 @@ public final class EngineNetworks {
                 : ApiResponse.json(200, json(network).asObj().with("Services", shown));
     }
 
-    /// The id of the network that an answer shows; empty if it is an error.
-    public static String shownId(ApiResponse network) {
-        return json(network).asObj().str("Id");
-    }
-
-    /// The name of the network that a request is to create.
-    public static String wanted(ApiRequest request) {
-        return json(request.body()).asObj().str("Name");
-    }
-
     /// The refusal of a new network whose name the engine has given to one of its own; it needs a
     /// bridge of that name on this node.
     public static Optional<ApiResponse> taken(String name, ApiResponse ofEngine) {
@@ -142,15 +131,7 @@ public final class EngineNetworks {
                 .with("Labels", network.obj("Labels").without(Network.LABEL));
     }
 
-    static Json json(ApiResponse answer) {
-        return json(answer.body());
-    }
-
-    private static Json json(byte[] body) {
-        try {
-            return Json.parse(body);
-        } catch (JsonException notJson) {
-            return Json.NULL;
-        }
+    private static Json json(ApiResponse answer) {
+        return Json.parseOrNull(answer.body());
     }
 }

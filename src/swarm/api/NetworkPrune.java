@@ -79,7 +79,7 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
 
     /// Returns the names in such an answer; none if it is an error.
     public static List<String> removed(ApiResponse answer) {
-        return EngineNetworks.json(answer).asObj().arr("NetworksDeleted").stream()
+        return Json.parseOrNull(answer.body()).asObj().arr("NetworksDeleted").stream()
                 .map(Json::asStr).toList();
     }
 }

@@ -7,7 +7,6 @@ import java.util.TreeSet;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
-import swarm.json.JsonException;
 
 /// One call of one command: its arguments, its environment, and the daemon's API. If the daemon
 /// refuses a request, the command ends with the daemon's message.
@@ -43,7 +42,7 @@ final class CommandContext {
 
     /// Sends a POST request with bytes that are not JSON.
     Json upload(String path, byte[] body) throws CommandException {
-        return json(checked(environment.upload(VERSION + path, body)).bytes());
+        return Json.parseOrNull(checked(environment.upload(VERSION + path, body)).bytes());
     }
 
     private Environment.Answer checked(Environment.Answer answer) throws CommandException {
@@ -53,7 +52,7 @@ final class CommandContext {
         }
         if (answer.status() < 200 || answer.status() > 299) {
             byte[] bytes = answer.bytes();
-            String said = json(bytes).asObj().str("message");
+            String said = Json.parseOrNull(bytes).asObj().str("message");
             throw CommandException.answered(answer.status(), !said.isEmpty() ? said : "status "
                     + answer.status() + " " + new String(bytes, StandardCharsets.UTF_8).strip());
         }
@@ -61,15 +60,7 @@ final class CommandContext {
     }
 
     Json call(String method, String path, Json body, Headers headers) throws CommandException {
-        return json(ask(method, path, body, headers).bytes());
-    }
-
-    private static Json json(byte[] body) {
-        try {
-            return body.length == 0 ? Json.NULL : Json.parse(body);
-        } catch (JsonException notJson) {
-            return Json.NULL;
-        }
+        return Json.parseOrNull(ask(method, path, body, headers).bytes());
     }
 
     Json.Obj get(String path) throws CommandException {

@@ -50,9 +50,10 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         if (isEngines(named)) {
             return engine.ask(original, request.body());
         }
-        Json.Obj network = parsed(new NetworkGateway(lifecycle, engine).inspect(named).body());
+        Json.Obj network = Json.parseOrNull(
+                new NetworkGateway(lifecycle, engine).inspect(named).body()).asObj();
         String name = network.str("Name").isEmpty() ? named : network.str("Name");
-        Json.Obj body = parsed(request.body());
+        Json.Obj body = Json.parseOrNull(request.body()).asObj();
         Json.Obj container = inspect(body.str("Container"));
         boolean there = container.obj("NetworkSettings").obj("Networks").find(name).isPresent();
         return parts[parts.length - 1].equals("disconnect")
@@ -62,8 +63,8 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     }
 
     private Json.Obj inspect(String container) throws IOException {
-        return parsed(engine.ask(new Request("GET", "/containers/" + Request.escaped(container)
-                + "/json", Headers.NONE), new byte[0]).body());
+        return Json.parseOrNull(engine.ask(new Request("GET", "/containers/" + Request.escaped(container)
+                + "/json", Headers.NONE), new byte[0]).body()).asObj();
     }
 
     private ApiResponse disconnect(Json.Obj container, Json.Obj network, String name,
@@ -142,7 +143,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     private ApiResponse create(ApiRequest request, Request original, DockerNetworks bridges)
             throws IOException {
         Optional<SwarmNode> member = lifecycle.member();
-        Json.Obj body = parsed(request.body());
+        Json.Obj body = Json.parseOrNull(request.body()).asObj();
         String id = lifecycle.newId();
         String name = request.value("name").isEmpty() ? id : request.value("name");
         List<Network> attached = new ArrayList<>();
@@ -301,14 +302,6 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
 
     private static byte[] bytes(Json.Obj body) {
         return body.text().getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static Json.Obj parsed(byte[] body) {
-        try {
-            return Json.parse(body).asObj();
-        } catch (JsonException notJson) {
-            return Json.obj();
-        }
     }
 
     private static List<Json> parsedList(byte[] body) throws IOException {

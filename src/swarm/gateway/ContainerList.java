@@ -10,7 +10,6 @@ import swarm.engine.docker.IdLabels;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
-import swarm.json.JsonException;
 
 /// `GET /containers/json` with the filter `is-task`. An engine that is in no swarm takes no
 /// container for a task, so the filter is applied here, by the labels that tasks have.
@@ -18,7 +17,7 @@ record ContainerList(EngineGateway engine) {
     private static final String FILTER = "is-task";
 
     ApiResponse answer(ApiRequest request, Request original) throws IOException {
-        Json.Obj filters = parsed(request.value("filters")
+        Json.Obj filters = Json.parseOrNull(request.value("filters")
                 .getBytes(StandardCharsets.UTF_8)).asObj();
         Json filter = filters.find(FILTER).orElse(Json.NULL);
         List<String> values = new ArrayList<>(filter.asObj().members().keySet());
@@ -36,7 +35,7 @@ record ContainerList(EngineGateway engine) {
         }
         IdLabels ids = engine.docker().orElseThrow().idLabels();
         List<Json> found = new ArrayList<>();
-        for (Json container : parsed(all.body()).asArr()) {
+        for (Json container : Json.parseOrNull(all.body()).asArr()) {
             if (ids.listed(container.asObj()).isTask() == values.contains("true")) {
                 found.add(container);
             }
@@ -44,13 +43,5 @@ record ContainerList(EngineGateway engine) {
         return ApiResponse.json(200, new Json.Arr(found.stream()
                 .limit(limited ? Integer.parseInt(request.value("limit")) : Integer.MAX_VALUE)
                 .toList()));
-    }
-
-    private static Json parsed(byte[] json) {
-        try {
-            return Json.parse(json);
-        } catch (JsonException malformed) {
-            return Json.NULL;
-        }
     }
 }

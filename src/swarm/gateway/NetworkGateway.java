@@ -48,9 +48,12 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
 
     /// Adds what this node knows of the containers on a network, if the client asks for that.
     private ApiResponse verbose(ApiRequest request, ApiResponse network) {
-        return !request.flag("verbose") || network.status() != 200 ? network
-                : EngineNetworks.verbose(network, lifecycle.member().stream().flatMap(node ->
-                        node.endpoints(EngineNetworks.shownId(network)).stream()).toList());
+        if (!request.flag("verbose") || network.status() != 200) {
+            return network;
+        }
+        String id = Json.parseOrNull(network.body()).asObj().str("Id");
+        return EngineNetworks.verbose(network,
+                lifecycle.member().map(node -> node.endpoints(id)).orElse(List.of()));
     }
 
     /// Describes a network.
@@ -148,7 +151,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             return lifecycle.member().isPresent() ? ApiResponse.error(403, WORKER)
                     : ApiResponse.error(500, Messages.NOT_A_MANAGER);
         }
-        String name = EngineNetworks.wanted(request);
+        String name = Json.parseOrNull(request.body()).asObj().str("Name");
         Optional<ApiResponse> taken = name.isEmpty() ? Optional.empty() : EngineNetworks.taken(name,
                 engine.ask(new Request("GET", "/networks/" + Request.escaped(name), Headers.NONE),
                         new byte[0]));

@@ -31,6 +31,15 @@ public sealed interface Json {
         return new JsonReader(JsonReader.decoded(utf8)).document();
     }
 
+    /// Parses like `parse`, but returns `NULL` for bytes that are not JSON.
+    static Json parseOrNull(byte[] utf8) {
+        try {
+            return parse(utf8);
+        } catch (JsonException notJson) {
+            return NULL;
+        }
+    }
+
     /// The object without members. Others are built from it with `with`.
     static Obj obj() {
         return Obj.EMPTY;

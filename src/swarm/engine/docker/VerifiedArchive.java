@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import swarm.ca.SigningKey;
 import swarm.http.HttpClient;
 import swarm.json.Json;
-import swarm.json.JsonException;
 
 /// Passes on a tar file from another node, as `docker save` writes it, such that an engine can load
 /// only the image with a given digest, and without a name. A node that was taken over could
@@ -159,11 +158,7 @@ final class VerifiedArchive implements HttpClient.Parts {
 
     /// Returns a document; JSON's null if it is missing or is not JSON.
     private Json document(String key) {
-        try {
-            return Json.parse(documents.getOrDefault(key, new byte[0]));
-        } catch (JsonException unusable) {
-            return Json.NULL;
-        }
+        return Json.parseOrNull(documents.getOrDefault(key, new byte[0]));
     }
 
     private static byte[] file(String name, Json content) {
