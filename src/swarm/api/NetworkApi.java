@@ -2,7 +2,6 @@ package swarm.api;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import swarm.json.Json;
 import swarm.model.Network;
@@ -87,22 +86,14 @@ final class NetworkApi {
                 .with("Attachable", network.spec().attachable()).with("Ingress", false)
                 .with("ConfigFrom", Json.obj().with("Network", "")).with("ConfigOnly", false)
                 .with("Containers", Json.NULL)
-                .with("Options", map(network.driverState().options()))
+                .with("Options", Json.obj(network.driverState().options()))
                 .with("Labels", network.spec().labels().isEmpty() ? Json.NULL
-                        : map(network.spec().labels()));
+                        : Json.obj(network.spec().labels()));
     }
 
     private static Json json(Network.AddressRange range) {
         Json.Obj subnet = Json.obj().with("Subnet", range.subnet());
         return (range.range().isEmpty() ? subnet : subnet.with("IPRange", range.range()))
                 .with("Gateway", range.gateway());
-    }
-
-    private static Json.Obj map(SortedMap<String, String> values) {
-        Json.Obj map = Json.obj();
-        for (String key : values.keySet()) {
-            map = map.with(key, values.get(key));
-        }
-        return map;
     }
 }

@@ -49,12 +49,8 @@ public record SwarmEvent(long index, Instant at, String action, StoredObject.Kin
 
     /// Returns one line of `GET /events`.
     public Json.Obj json() {
-        Json.Obj said = Json.obj();
-        for (String name : attributes.keySet()) {
-            said = said.with(name, attributes.get(name));
-        }
         return Json.obj().with("Type", type()).with("Action", action)
-                .with("Actor", Json.obj().with("ID", id).with("Attributes", said))
+                .with("Actor", Json.obj().with("ID", id).with("Attributes", Json.obj(attributes)))
                 .with("scope", "swarm").with("time", at.getEpochSecond())
                 .with("timeNano", at.getEpochSecond() * 1_000_000_000 + at.getNano());
     }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 
 /// A JSON value. Values are immutable. An object keeps the order of its members. If a name occurs
 /// twice the last one counts, as in Go.
@@ -43,6 +44,15 @@ public sealed interface Json {
     /// The object without members. Others are built from it with `with`.
     static Obj obj() {
         return Obj.EMPTY;
+    }
+
+    /// Returns an object of strings.
+    static Obj obj(SortedMap<String, String> texts) {
+        LinkedHashMap<String, Json> members = new LinkedHashMap<>();
+        for (String name : texts.keySet()) {
+            members.put(name, new Str(texts.get(name)));
+        }
+        return new Obj(members);
     }
 
     /// Returns an array of strings.

@@ -45,11 +45,7 @@ public sealed interface TemplateExpansion {
 
     private static Json.Obj data(Json.Obj service, SortedMap<String, String> serviceLabels,
             Json.Obj node, Placement.Platform platform, Json.Obj task) {
-        Json.Obj labels = Json.obj();
-        for (String label : serviceLabels.keySet()) {
-            labels = labels.with(label, serviceLabels.get(label));
-        }
-        return Json.obj().with("Service", service.with("Labels", labels))
+        return Json.obj().with("Service", service.with("Labels", Json.obj(serviceLabels)))
                 .with("Node", node.with("Platform",
                         object("Architecture", platform.architecture(), "OS", platform.os())))
                 .with("Task", task);
