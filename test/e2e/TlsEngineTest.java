@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
-import swarm.gateway.Engines;
+import swarm.engine.docker.DockerContext;
+import swarm.engine.docker.DockerEngine;
 
 /// An engine that is reached over TLS, configured as for the docker command. `openssl`
 /// makes the certificates and keys. The engine is a server that requires a client
@@ -103,14 +104,13 @@ class TlsEngineTest {
     }
 
     private EngineAnswer described(String host) throws IOException {
-        Engines.Opened opened = Engines.open("docker", Specs.LABEL, dir.resolve("door"),
-                dir.resolve("s.sock"), Map.of(
+        DockerContext context = new DockerContext(Map.of(
                 "DOCKER_HOST", "tcp://" + host + ":" + server.getLocalPort(),
-                "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", dir.toString()));
-        try {
-            return opened.engine().perform(new EngineCall.Describe());
-        } finally {
-            opened.engine().close();
+                "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", dir.toString()),
+                dir.resolve("docker.sock").toString());
+        try (DockerEngine engine = new DockerEngine(context.endpoint(), Specs.LABEL,
+                dir.resolve("door"), dir.resolve("s.sock"))) {
+            return engine.perform(new EngineCall.Describe());
         }
     }
 

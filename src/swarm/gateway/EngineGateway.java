@@ -11,11 +11,13 @@ import swarm.api.ApiResponse;
 import swarm.api.ApiRouter;
 import swarm.disk.StateDir;
 import swarm.engine.Engine;
+import swarm.engine.NoEngine;
 import swarm.engine.docker.DockerApi;
+import swarm.engine.docker.DockerContext;
 import swarm.engine.docker.DockerEngine;
 import swarm.engine.docker.JsonLines;
+import swarm.engine.process.ProcessEngine;
 import swarm.http.ClientResponse;
-import swarm.http.Endpoint;
 import swarm.http.Exchange;
 import swarm.http.Handler;
 import swarm.http.Headers;
@@ -30,6 +32,7 @@ import swarm.json.JsonException;
 /// engine's version, information and events. On a node without a Docker engine,
 /// forwarded requests are refused.
 public final class EngineGateway implements AutoCloseable {
+    private static final String DOCKER_SOCKET = "/var/run/docker.sock";
     private static final Timeouts TIMEOUTS = new Timeouts(2_000, 5_000, 5_000);
     /// The headers of `/_ping` that tell whether the engine builds with BuildKit and whether its
     /// experimental features are on.
@@ -48,31 +51,40 @@ public final class EngineGateway implements AutoCloseable {
     private final CachedEngineReply info = new CachedEngineReply(() -> object("/info"));
     private final CachedEngineReply abilities = new CachedEngineReply(this::ping);
 
-    private EngineGateway(Engine engine, String kind, Optional<Endpoint> endpoint) {
+    private EngineGateway(Engine engine, String kind) {
         this.engine = engine;
         this.kind = kind;
-        this.api = endpoint.map(DockerApi::new);
-        this.passThrough = endpoint.<Handler>map(place -> new ReverseProxy(place,
+        this.api = docker().map(DockerEngine::api);
+        this.passThrough = api.<Handler>map(docker -> new ReverseProxy(docker.endpoint(),
                 error -> ApiRouter.replaceEngineError(error.body())
                 .map(ours -> new ReverseProxy.ErrorResponse(ours.status(), ours.body()))
                 .orElse(error))).orElse(this::noEngine);
     }
 
-    /// Opens the engine of this kind. The daemon's own `socket` must be bound before, so that an
-    /// engine address which names it is found.
+    /// Opens the engine of this kind: `docker`, at the endpoint in Docker's environment variables,
+    /// `process` or `none`. The daemon's own `socket` must be bound before, so that an engine
+    /// address which names it is found.
     ///
     /// @throws IOException with a one-sentence message if the kind is unknown
     /// or the address is unusable
     public static EngineGateway open(String kind, Path socket, StateDir dir) throws IOException {
-        Engines.Opened opened = Engines.open(kind, ContainerLabels.LABEL,
-                dir.path(StateDir.TASKS), socket, System.getenv());
-        Path place = Path.of(opened.endpoint().map(Endpoint::path).orElse(""));
+        Path tasks = dir.path(StateDir.TASKS);
+        Engine engine = switch (kind) {
+            case "docker" -> new DockerEngine(
+                    new DockerContext(System.getenv(), DOCKER_SOCKET).endpoint(),
+                    ContainerLabels.LABEL, tasks, socket);
+            case "process" -> ProcessEngine.open(tasks, System.getenv());
+            case "none" -> new NoEngine();
+            default -> throw new IOException("unknown engine \"" + kind
+                    + "\": expected docker, process or none");
+        };
+        EngineGateway gateway = new EngineGateway(engine, kind);
+        Path place = Path.of(gateway.api.map(docker -> docker.endpoint().path()).orElse(""));
         if (Files.exists(place) && Files.isSameFile(place, socket)) {
-            opened.engine().close();
+            engine.close();
             throw new IOException("DOCKER_HOST names this daemon's own socket, unix://" + place
                     + "; unset it, or name the socket of a Docker engine");
         }
-        EngineGateway gateway = new EngineGateway(opened.engine(), kind, opened.endpoint());
         gateway.version();
         return gateway;
     }
