@@ -98,12 +98,6 @@ public final class EngineNetworks {
                 : ApiResponse.json(200, json(network).asObj().with("Services", shown));
     }
 
-    /// The refusal of a new network whose name the engine has given to one of its own; it needs a
-    /// bridge of that name on this node.
-    public static Optional<ApiResponse> taken(String name, ApiResponse ofEngine) {
-        return isOwn(name, ofEngine) ? Optional.of(NetworkWrites.exists(name)) : Optional.empty();
-    }
-
     /// Whether the engine has a network of its own by this name or id. It also finds networks by
     /// the first digits of their ids, which may be the name of one of the swarm's.
     public static boolean isOwn(String name, ApiResponse ofEngine) {

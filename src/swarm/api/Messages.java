@@ -109,6 +109,11 @@ public final class Messages {
         return ApiResponse.error(501, what + " is not supported by this version of swarm");
     }
 
+    /// The error for a name that another network has.
+    public static ApiResponse networkExists(String name) {
+        return ApiResponse.error(409, "network with name " + name + " already exists");
+    }
+
     /// The error for an object that does not exist.
     public static ApiResponse notFound(String kind, String id) {
         return ApiResponse.error(404, kind + " " + id + " not found");

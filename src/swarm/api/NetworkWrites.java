@@ -69,7 +69,8 @@ final class NetworkWrites {
         return RequestBody.read(request, Kind.class, kind -> kind.ofTheSwarm()
                 ? RequestBody.read(request, Wanted.class, NetworkWrites::create)
                 : new Route.Stale((view, _) -> view.networks().stream()
-                        .anyMatch(its -> its.name().equals(kind.name())) ? exists(kind.name())
+                        .anyMatch(its -> its.name().equals(kind.name()))
+                        ? Messages.networkExists(kind.name())
                         : Messages.notFound("network", kind.name())));
     }
 
@@ -145,7 +146,7 @@ final class NetworkWrites {
     private static Optional<ApiResponse> conflict(Wanted wanted, View latestView) {
         if (latestView.networks().stream()
                 .anyMatch(its -> its.name().equalsIgnoreCase(wanted.name()))) {
-            return Optional.of(exists(wanted.name()));
+            return Optional.of(Messages.networkExists(wanted.name()));
         }
         AddressAllocator allocator = new AddressAllocator(latestView);
         String vxlanId = wanted.options().getOrDefault(Network.VXLAN_OPTION, "");
@@ -164,11 +165,6 @@ final class NetworkWrites {
                 .map(other -> ApiResponse.error(400, "cannot create network " + wanted.name()
                         + ": subnet " + subnet.get() + " overlaps " + other
                         + "; choose another --subnet"));
-    }
-
-    /// The error for a name that another network has.
-    static ApiResponse exists(String name) {
-        return ApiResponse.error(409, "network with name " + name + " already exists");
     }
 
     private static WriteResult create(Wanted wanted, View latestView, Moment moment) {

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import swarm.api.ApiRequest;
 import swarm.api.ApiResponse;
 import swarm.api.ApiRouter;
-import swarm.api.EngineNetworks;
 import swarm.engine.Container;
 import swarm.engine.EngineAnswer;
 import swarm.engine.docker.DockerEngine;
@@ -47,7 +46,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         }
         String[] parts = request.path().split("/");
         String named = parts[parts.length - 2];
-        if (isEngines(named)) {
+        if (engine.hasOwnNetwork(named)) {
             return engine.ask(original, request.body());
         }
         Json.Obj network = Json.parseOrNull(
@@ -63,8 +62,8 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     }
 
     private Json.Obj inspect(String container) throws IOException {
-        return Json.parseOrNull(engine.ask(new Request("GET", "/containers/" + Request.escaped(container)
-                + "/json", Headers.NONE), new byte[0]).body()).asObj();
+        return Json.parseOrNull(engine.ask("GET",
+                "/containers/" + Request.escaped(container) + "/json").body()).asObj();
     }
 
     private ApiResponse disconnect(Json.Obj container, Json.Obj network, String name,
@@ -148,7 +147,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         String name = request.value("name").isEmpty() ? id : request.value("name");
         List<Network> attached = new ArrayList<>();
         for (String network : member.isEmpty() ? List.<String>of() : networks(body)) {
-            if (isEngines(network)) {
+            if (engine.hasOwnNetwork(network)) {
                 continue;
             }
             Json.Obj endpoint = body.obj("NetworkingConfig").obj("EndpointsConfig").obj(network);
@@ -197,11 +196,6 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
 
     private static List<String> texts(List<Json> values) {
         return values.stream().map(Json::asStr).toList();
-    }
-
-    private boolean isEngines(String network) throws IOException {
-        return EngineNetworks.isOwn(network, engine.ask(new Request("GET",
-                "/networks/" + Request.escaped(network), Headers.NONE), new byte[0]));
     }
 
     /// Has the managers assign an address. Docker's client would answer status 404 by pulling the
@@ -286,9 +280,8 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         if (engine.engine().stopped()) {
             throw new IOException("the engine was stopped");
         }
-        ApiResponse listed = engine.ask(new Request("GET", "/containers/json?all=1&filters="
-                + Request.escaped(Json.obj().with("label", Json.arr(List.of(LABEL))).text()),
-                Headers.NONE), new byte[0]);
+        ApiResponse listed = engine.ask("GET", "/containers/json?all=1&filters="
+                + Request.escaped(Json.obj().with("label", Json.arr(List.of(LABEL))).text()));
         if (listed.status() != 200) {
             throw new IOException(listed.message());
         }

@@ -7,7 +7,6 @@ import java.util.List;
 import swarm.api.ApiRequest;
 import swarm.api.ApiResponse;
 import swarm.engine.docker.IdLabels;
-import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
 
@@ -26,10 +25,9 @@ record ContainerList(EngineGateway engine) {
             return engine.ask(original, new byte[0]);
         }
         boolean limited = request.value("limit").matches("[1-9]\\d{0,8}");
-        ApiResponse all = engine.ask(new Request("GET", request.path()
+        ApiResponse all = engine.ask("GET", request.path()
                 + "?all=" + (limited || request.flag("all")) + "&size=" + request.flag("size")
-                + "&filters=" + Request.escaped(filters.without(FILTER).text()), Headers.NONE),
-                new byte[0]);
+                + "&filters=" + Request.escaped(filters.without(FILTER).text()));
         if (all.status() != 200) {
             return all;
         }

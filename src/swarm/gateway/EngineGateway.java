@@ -9,6 +9,7 @@ import java.util.Optional;
 import swarm.agent.ContainerLabels;
 import swarm.api.ApiResponse;
 import swarm.api.ApiRouter;
+import swarm.api.EngineNetworks;
 import swarm.disk.StateDir;
 import swarm.engine.Engine;
 import swarm.engine.NoEngine;
@@ -26,7 +27,6 @@ import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.http.Timeouts;
 import swarm.json.Json;
-import swarm.json.JsonException;
 
 /// The engine as clients of the API see it: forwards their requests, and returns the
 /// engine's version, information and events. On a node without a Docker engine,
@@ -143,6 +143,16 @@ public final class EngineGateway implements AutoCloseable {
         }
     }
 
+    /// Returns the engine's answer to a request without a body.
+    ApiResponse ask(String method, String target) throws IOException {
+        return ask(new Request(method, target, Headers.NONE), new byte[0]);
+    }
+
+    /// Whether the engine has a network of its own by this name or id.
+    boolean hasOwnNetwork(String name) throws IOException {
+        return EngineNetworks.isOwn(name, ask("GET", "/networks/" + Request.escaped(name)));
+    }
+
     /// Receives the engine's events.
     interface EventSink {
         void put(Json.Obj event) throws IOException;
@@ -153,7 +163,7 @@ public final class EngineGateway implements AutoCloseable {
         if (api.isEmpty()) {
             return;
         }
-        try (ClientResponse call = get(patience, target)) {
+        try (ClientResponse call = query(patience, target)) {
             if (call.status() != 200) {
                 throw new IOException("the engine answers with status " + call.status());
             }
@@ -165,45 +175,33 @@ public final class EngineGateway implements AutoCloseable {
     }
 
     private Json.Obj ping() {
-        return ask("/_ping", call -> {
+        try (ClientResponse call = query(TIMEOUTS, "/_ping")) {
             Headers said = call.response().headers();
             Json.Obj found = Json.obj();
             for (String name : ABILITIES) {
                 found = said.has(name) ? found.with(name, said.value(name)) : found;
             }
             return found;
-        });
+        } catch (IOException unavailable) {
+            return Json.obj();
+        }
     }
 
     private Json.Obj object(String target) {
-        return ask(target, call -> call.status() != 200 ? Json.obj()
-                : Json.parse(call.body().readAll(ANSWER_BYTES_MAX)).asObj());
-    }
-
-    /// Reads the result from a response.
-    private interface Reader {
-        Json.Obj read(ClientResponse call) throws IOException, JsonException;
-    }
-
-    /// Returns the engine's answer; empty if it is unavailable.
-    private Json.Obj ask(String target, Reader reader) {
-        if (api.isEmpty()) {
-            return Json.obj();
-        }
-        try (ClientResponse call = get(TIMEOUTS, target)) {
-            return reader.read(call);
-        } catch (IOException | JsonException unavailable) {
+        try (ClientResponse call = query(TIMEOUTS, target)) {
+            return call.status() != 200 ? Json.obj()
+                    : Json.parseOrNull(call.readAll(ANSWER_BYTES_MAX)).asObj();
+        } catch (IOException unavailable) {
             return Json.obj();
         }
     }
 
-    /// Sends a query, unless it would start an engine that was stopped.
-    private ClientResponse get(Timeouts patience, String target) throws IOException {
-        if (engine.stopped()) {
-            throw new ConnectException("the engine was stopped");
+    /// Sends a query, unless there is no Docker engine, or it would start one that was stopped.
+    private ClientResponse query(Timeouts patience, String target) throws IOException {
+        if (api.isEmpty() || engine.stopped()) {
+            throw new ConnectException("no Docker engine runs");
         }
-        return api.orElseThrow().send(patience, new Request("GET", target, Headers.NONE),
-                new byte[0]);
+        return api.get().send(patience, new Request("GET", target, Headers.NONE), new byte[0]);
     }
 
     private void noEngine(Exchange exchange) throws IOException {

@@ -73,8 +73,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
     }
 
     private ApiResponse engineList(Json.Obj filters) throws IOException {
-        return engine.ask(new Request("GET", "/networks?filters="
-                + Request.escaped(filters.text()), Headers.NONE), new byte[0]);
+        return engine.ask("GET", "/networks?filters=" + Request.escaped(filters.text()));
     }
 
     /// Removes the engine's unused networks, after the swarm's. A worker cannot remove those, and
@@ -85,8 +84,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
         List<String> removed =
                 new ArrayList<>(NetworkPrune.removed(swarm(manager, request, route)));
         for (Json.Obj network : asked.ofEngine(engineList(NetworkPrune.UNUSED), Time.wall())) {
-            if (engine.ask(new Request("DELETE", "/networks/" + network.str("Id"), Headers.NONE),
-                    new byte[0]).status() == 204) {
+            if (engine.ask("DELETE", "/networks/" + network.str("Id")).status() == 204) {
                 removed.add(network.str("Name"));
             }
         }
@@ -98,8 +96,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
-        ApiResponse ofEngine = engine.ask(
-                new Request("GET", original.path(), original.headers()), new byte[0]);
+        ApiResponse ofEngine = engine.ask("GET", original.path());
         boolean own = !forService && EngineNetworks.isOwn(name, ofEngine);
         ApiResponse ofSwarm = own ? Messages.notFound("network", name)
                 : swarm(manager, request, route);
@@ -152,9 +149,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                     : ApiResponse.error(500, Messages.NOT_A_MANAGER);
         }
         String name = Json.parseOrNull(request.body()).asObj().str("Name");
-        Optional<ApiResponse> taken = name.isEmpty() ? Optional.empty() : EngineNetworks.taken(name,
-                engine.ask(new Request("GET", "/networks/" + Request.escaped(name), Headers.NONE),
-                        new byte[0]));
-        return taken.isPresent() ? taken.get() : manager.get().answer(request, route);
+        return !name.isEmpty() && engine.hasOwnNetwork(name) ? Messages.networkExists(name)
+                : manager.get().answer(request, route);
     }
 }

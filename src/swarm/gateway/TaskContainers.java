@@ -6,9 +6,7 @@ import swarm.api.ApiResponse;
 import swarm.exec.ContainerCall;
 import swarm.http.Exchange;
 import swarm.http.Handler;
-import swarm.http.Headers;
 import swarm.http.HttpException;
-import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.model.NodeId;
 import swarm.model.Task;
@@ -41,8 +39,7 @@ record TaskContainers(Optional<SwarmNode> member, EngineGateway gateway) impleme
     }
 
     private boolean isLocal(ContainerCall call) throws IOException {
-        return call.exec().isEmpty() && gateway.ask(new Request("GET",
-                "/containers/" + call.container() + "/json", Headers.NONE), new byte[0])
-                .status() == 200;
+        return call.exec().isEmpty()
+                && gateway.ask("GET", "/containers/" + call.container() + "/json").status() == 200;
     }
 }
