@@ -2,6 +2,7 @@ package swarm.api;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// Docker's messages that are used in more than one place.
 public final class Messages {
@@ -97,6 +98,11 @@ public final class Messages {
                         : managers - 1 + " managers")
                 + (managers == 3 ? ", neither of which may then be lost" : ""))
                 + ". Use `--force` to ignore this message.";
+    }
+
+    /// Returns the error if a rule is broken; otherwise empty.
+    static <T> Optional<T> when(boolean broken, T error) {
+        return broken ? Optional.of(error) : Optional.empty();
     }
 
     /// Returns a constant as Docker writes it.

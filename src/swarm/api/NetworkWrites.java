@@ -1,5 +1,7 @@
 package swarm.api;
 
+import static swarm.api.Messages.when;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -92,16 +94,14 @@ final class NetworkWrites {
                         ? "a network of the swarm with several subnets"
                 : !ipam.isEmpty() && !ipam.equals(DEFAULT) ? "the address driver \"" + ipam + "\""
                 : "";
-        return ServiceValidation.name(wanted.name()).or(() -> wanted.name().isEmpty()
-                        ? Optional.of("name must be provided") : Optional.empty())
+        return ServiceValidation.name(wanted.name())
+                .or(() -> when(wanted.name().isEmpty(), "name must be provided"))
                 .map(GrpcCode.INVALID_ARGUMENT::error)
-                .or(() -> Optional.of(unsupported).filter(text -> !text.isEmpty())
-                        .map(Messages::notCarried))
-                .or(() -> wanted.enableIPv4().orElse(true) ? Optional.empty() : Optional.of(
-                        ApiResponse.error(400,
-                                "IPv4 cannot be disabled in a Swarm scoped network")))
-                .or(() -> PREDEFINED.contains(wanted.name()) ? Optional.of(ApiResponse.error(403,
-                        wanted.name() + " is a pre-defined network")) : Optional.empty())
+                .or(() -> when(!unsupported.isEmpty(), Messages.notCarried(unsupported)))
+                .or(() -> when(!wanted.enableIPv4().orElse(true), ApiResponse.error(400,
+                        "IPv4 cannot be disabled in a Swarm scoped network")))
+                .or(() -> when(PREDEFINED.contains(wanted.name()), ApiResponse.error(403,
+                        wanted.name() + " is a pre-defined network")))
                 .or(() -> OPTIONS.stream().filter(wanted.options()::containsKey).flatMap(option ->
                         broken(option, wanted.options().get(option)).stream()).findFirst())
                 .or(() -> (range.subnet() + range.ipRange() + range.gateway()).isEmpty()
@@ -113,7 +113,7 @@ final class NetworkWrites {
         boolean valid = size ? value.matches(MTU)
                 : value.matches("[1-9][0-9]{0,7}")
                         && Long.parseLong(value) <= AddressAllocator.VXLAN_ID_MAX;
-        return valid ? Optional.empty() : Optional.of(ApiResponse.error(400,
+        return when(!valid, ApiResponse.error(400,
                 "invalid network option " + option + " \"" + value + "\": expected "
                 + (size ? "68 to 9999 bytes"
                         : "a number from 1 to " + AddressAllocator.VXLAN_ID_MAX)));
@@ -137,7 +137,7 @@ final class NetworkWrites {
                         ? "the --ip-range " + range.ipRange() + " is not a part of it"
                 : !range.gateway().isEmpty() && !subnet.get().hasHost(range.gateway())
                         ? "it has no host " + range.gateway() + " for the gateway" : "";
-        return wrong.isEmpty() ? Optional.empty() : Optional.of(ApiResponse.error(400,
+        return when(!wrong.isEmpty(), ApiResponse.error(400,
                 "invalid network config:\ninvalid subnet " + range.subnet() + ": " + wrong));
     }
 

@@ -1,5 +1,7 @@
 package swarm.api;
 
+import static swarm.api.Messages.when;
+
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,9 +306,5 @@ final class ServiceValidation {
                 : Optional.of(Messages.lowerCase(files.getFirst().kind())
                         + (missing.size() == 1 ? "" : "s") + " not found: "
                         + String.join(", ", missing));
-    }
-
-    private static Optional<String> when(boolean broken, String message) {
-        return broken ? Optional.of(message) : Optional.empty();
     }
 }

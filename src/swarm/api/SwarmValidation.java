@@ -1,5 +1,7 @@
 package swarm.api;
 
+import static swarm.api.Messages.when;
+
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -114,9 +116,5 @@ final class SwarmValidation {
                 .or(() -> Subnet.parse(pool).flatMap(Subnet::reserved).map(reserved ->
                         "invalid base pool " + pool + ": the addresses " + reserved
                         + " are reserved; choose another --default-addr-pool"));
-    }
-
-    private static Optional<String> when(boolean broken, String message) {
-        return broken ? Optional.of(message) : Optional.empty();
     }
 }
