@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.model.Node;
-import swarm.model.Task;
-import swarm.store.View;
 
 /// The route table: maps the method and path of a request to a [Route]. A path may begin with an
 /// API version, which both this program and the engine must support. Requests that are not about
@@ -100,11 +98,6 @@ public final class ApiRouter {
         return said.contains("not a swarm manager") || said.contains("swarm is not active")
                 ? Optional.of(Messages.notCarried("an object of the whole swarm (a cluster "
                         + "volume)")) : Optional.empty();
-    }
-
-    /// Returns the tasks whose output is requested.
-    public static Lookup<List<Task>> logged(View view, Route.LogTarget target) {
-        return TaskApi.logged(view, target);
     }
 
     /// Returns the route of a request. `maxVersion` is the newest API version

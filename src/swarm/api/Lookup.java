@@ -53,6 +53,14 @@ public sealed interface Lookup<T> {
         return among("task", view.tasks(), text, Task::containerName);
     }
 
+    /// Finds the tasks whose output is requested.
+    static Lookup<List<Task>> logged(View view, Route.LogTarget target) {
+        return target.task()
+                ? task(view, target.id()).fold(task -> new Found<>(List.of(task)), Failed::new)
+                : service(view, target.id()).fold(
+                        service -> new Found<>(view.tasksOf(service.id())), Failed::new);
+    }
+
     /// Finds an object of any kind, by the first of the three ways that has a match.
     static <T extends StoredObject> Lookup<T> among(String kind, List<T> all, String text,
             Function<T, String> name) {

@@ -138,14 +138,4 @@ final class TaskApi {
                 request.flag("timestamps"), request.value("since"), request.value("until"),
                 tail.isEmpty() ? "all" : tail, request.flag("details"))));
     }
-
-    /// Returns the tasks whose output is requested.
-    static Lookup<List<Task>> logged(View view, Route.LogTarget target) {
-        return target.task()
-                ? Lookup.task(view, target.id()).fold(
-                        task -> new Lookup.Found<>(List.of(task)), Lookup.Failed::new)
-                : Lookup.service(view, target.id()).fold(
-                        service -> new Lookup.Found<>(view.tasksOf(service.id())),
-                        Lookup.Failed::new);
-    }
 }

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import swarm.api.ApiResponse;
-import swarm.api.ApiRouter;
 import swarm.api.Lookup;
 import swarm.api.Route;
 import swarm.dispatcher.AgentMessage;
@@ -80,7 +79,7 @@ public final class ServiceLogs implements AutoCloseable {
         if (!(reply instanceof ManagerOutput.ReadView now)) {
             return reply;
         }
-        return switch (ApiRouter.logged(now.view(), target)) {
+        return switch (Lookup.logged(now.view(), target)) {
             case Lookup.Failed<List<Task>>(ApiResponse why) ->
                 new ManagerOutput.Answer(now.token(), why);
             case Lookup.Found<List<Task>>(List<Task> tasks) -> {
@@ -119,7 +118,7 @@ public final class ServiceLogs implements AutoCloseable {
             if (!(read.get() instanceof ManagerOutput.ReadView now)) {
                 throw new IOException("this manager does not lead any more");
             }
-            if (!(ApiRouter.logged(now.view(), target) instanceof Lookup.Found<List<Task>> found)) {
+            if (!(Lookup.logged(now.view(), target) instanceof Lookup.Found<List<Task>> found)) {
                 return;
             }
             add(now.view(), found.object(), sink);

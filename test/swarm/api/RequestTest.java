@@ -110,7 +110,7 @@ final class RequestTest {
         if (!(ApiRouter.route(request, "1.41") instanceof Route.Logs(Route.LogTarget logs))) {
             throw new AssertionError(target);
         }
-        return ApiRouter.logged(swarm.view(), logs).fold(
+        return Lookup.logged(swarm.view(), logs).fold(
                 tasks -> tasks.stream().map(Task::key).toList(),
                 missed -> List.of(missed.status() + " " + missed.message()));
     }
