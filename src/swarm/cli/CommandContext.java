@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,8 +76,12 @@ final class CommandContext {
         return get(path + Request.escaped(name));
     }
 
-    List<Json> list(String path) throws CommandException {
-        return call("GET", path, Json.NULL, Headers.NONE).asArr();
+    List<Json.Obj> list(String path) throws CommandException {
+        List<Json.Obj> objects = new ArrayList<>();
+        for (Json item : call("GET", path, Json.NULL, Headers.NONE).asArr()) {
+            objects.add(item.asObj());
+        }
+        return objects;
     }
 
     Json post(String path, Json body) throws CommandException {

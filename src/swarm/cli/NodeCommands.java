@@ -59,11 +59,11 @@ final class NodeCommands {
     }
 
     private static void list(CommandContext context, Args args) throws CommandException {
-        List<Json> nodes = KIND.find(context, "");
+        List<Json.Obj> nodes = KIND.find(context, "");
         Json.Obj swarm = args.isSet("quiet") ? Json.obj() : context.get("/info").obj("Swarm");
         ArrayList<Json.Obj> rows = new ArrayList<>();
-        for (Json node : nodes) {
-            rows.add(row(node.asObj(), swarm, args.text("format")));
+        for (Json.Obj node : nodes) {
+            rows.add(row(node, swarm, args.text("format")));
         }
         KIND.list(context, rows);
     }

@@ -26,7 +26,7 @@ record ResourceCommands(String path, String order, String columns, String pretty
             "-f, --format" + FORMAT + "--pretty|Readable text instead of JSON\n";
 
     /// Returns the objects that pass the filters of `ls`. `query` has further parameters.
-    List<Json> find(CommandContext context, String query) throws CommandException {
+    List<Json.Obj> find(CommandContext context, String query) throws CommandException {
         String filters = CommandContext.filters(context.args.texts("filter"));
         String all = filters + (filters.isEmpty() || query.isEmpty() ? "" : "&") + query;
         return context.list(path + (all.isEmpty() ? "" : "?" + all));

@@ -51,8 +51,8 @@ final class SecretCommands {
             case "inspect" -> resourceCommands.inspect(context, "");
             case "ls" -> {
                 ArrayList<Json.Obj> rows = new ArrayList<>();
-                for (Json found : resourceCommands.find(context, "")) {
-                    rows.add(row(context, found.asObj()));
+                for (Json.Obj found : resourceCommands.find(context, "")) {
+                    rows.add(row(context, found));
                 }
                 resourceCommands.list(context, rows);
             }

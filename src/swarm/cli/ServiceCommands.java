@@ -54,16 +54,15 @@ final class ServiceCommands {
     private static void list(CommandContext context) throws CommandException {
         boolean counts = !context.args.isSet("quiet") || context.args.has("format");
         ArrayList<Json.Obj> rows = new ArrayList<>();
-        for (Json service : KIND.find(context, counts ? "status=true" : "")) {
-            Json.Obj spec = service.asObj().obj("Spec");
+        for (Json.Obj service : KIND.find(context, counts ? "status=true" : "")) {
+            Json.Obj spec = service.obj("Spec");
             String mode = String.join("", spec.obj("Mode").members().keySet());
-            rows.add(Json.obj().with("ID", TaskCommands.shortened(service.asObj().str("ID")))
+            rows.add(Json.obj().with("ID", TaskCommands.shortened(service.str("ID")))
                     .with("Image", TaskCommands.tagged(spec.obj("TaskTemplate")))
                     .with("Mode", mode.replace("Job", " job").toLowerCase(Locale.ROOT))
                     .with("Name", spec.str("Name"))
-                    .with("Ports",
-                    TaskCommands.ports(service.asObj().obj("Endpoint"), "ingress", ", "))
-                    .with("Replicas", replicas(service.asObj().obj("ServiceStatus"), spec)));
+                    .with("Ports", TaskCommands.ports(service.obj("Endpoint"), "ingress", ", "))
+                    .with("Replicas", replicas(service.obj("ServiceStatus"), spec)));
         }
         KIND.list(context, rows);
     }

@@ -89,14 +89,12 @@ final class ServiceProgress {
         } else if (update.str("State").equals("rollback_started")) {
             show("rollback", update.str("Message"));
         }
-        List<Json.Obj> nodes = context.list("/nodes").stream().map(Json::asObj).toList();
-        List<String> down = nodes.stream()
-                .filter(node -> node.obj("Status").str("State").equals("down"))
+        List<Json.Obj> nodes = context.list("/nodes");
+        List<String> down = nodes.stream().filter(SwarmState::isDown)
                 .map(node -> node.str("ID")).toList();
         TreeMap<String, Integer> states = new TreeMap<>();
         List<Json.Obj> tasks = context.list("/tasks?" + CommandContext.filters(
-                List.of("service=" + service.str("ID"), "_up-to-date=true"))).stream()
-                .map(Json::asObj).toList();
+                List.of("service=" + service.str("ID"), "_up-to-date=true")));
         for (Json.Obj task : tasks) {
             Json.Obj status = task.obj("Status");
             String desired = task.str("DesiredState");

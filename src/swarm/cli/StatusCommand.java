@@ -1,7 +1,6 @@
 package swarm.cli;
 
 import java.util.ArrayList;
-import java.util.List;
 import swarm.json.Json;
 
 /// `swarm status`: the nodes, the services and what is wrong, on one screen.
@@ -96,13 +95,8 @@ final class StatusCommand {
 
     private static SwarmState lists(CommandContext context, Json.Obj info, boolean stale)
             throws CommandException {
-        return new SwarmState(info, list(context, "/nodes" + (stale ? "?stale=1" : "")),
-                list(context, "/services?status=true" + (stale ? "&stale=1" : "")),
-                list(context, "/tasks" + (stale ? "?stale=1" : "")), context.environment.now());
-    }
-
-    private static List<Json.Obj> list(CommandContext context, String path)
-            throws CommandException {
-        return context.list(path).stream().map(Json::asObj).toList();
+        return new SwarmState(info, context.list("/nodes" + (stale ? "?stale=1" : "")),
+                context.list("/services?status=true" + (stale ? "&stale=1" : "")),
+                context.list("/tasks" + (stale ? "?stale=1" : "")), context.environment.now());
     }
 }

@@ -35,12 +35,12 @@ final class TaskCommands {
         CommandException.unless(problems);
     }
 
-    private static void print(CommandContext context, Args args, List<Json> found)
+    private static void print(CommandContext context, Args args, List<Json.Obj> found)
             throws CommandException {
         TreeMap<String, String> names = names(context);
         Comparator<Json.Obj> byName =
                 (a, b) -> ListFormatter.compare(name(a, names), name(b, names));
-        List<Json.Obj> tasks = found.stream().map(Json::asObj).sorted(byName
+        List<Json.Obj> tasks = found.stream().sorted(byName
                 .thenComparing(task -> !task.str("DesiredState").equals("running"))
                 .thenComparing(task -> Instant.parse(task.str("CreatedAt")),
                 Comparator.reverseOrder()))
@@ -84,11 +84,11 @@ final class TaskCommands {
         if (context.args.isSet("no-resolve")) {
             return names;
         }
-        for (Json service : context.list("/services")) {
-            names.put(service.asObj().str("ID"), service.asObj().obj("Spec").str("Name"));
+        for (Json.Obj service : context.list("/services")) {
+            names.put(service.str("ID"), SwarmState.name(service));
         }
-        for (Json node : context.list("/nodes")) {
-            names.put(node.asObj().str("ID"), node.asObj().obj("Description").str("Hostname"));
+        for (Json.Obj node : context.list("/nodes")) {
+            names.put(node.str("ID"), SwarmState.hostname(node));
         }
         return names;
     }
