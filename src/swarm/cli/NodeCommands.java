@@ -68,7 +68,7 @@ final class NodeCommands {
         KIND.list(context, rows);
     }
 
-    private static Json.Obj row(Json.Obj node, Json.Obj swarm, String format) {
+    static Json.Obj row(Json.Obj node, Json.Obj swarm, String format) {
         Json.Obj description = node.obj("Description");
         Json.Obj manager = node.obj("ManagerStatus");
         String reachability = manager.bool("Leader") ? "leader" : manager.str("Reachability");

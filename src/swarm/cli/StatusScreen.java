@@ -21,7 +21,7 @@ final class StatusScreen {
     private static final Pattern COMMAND = Pattern.compile("`[^`]*`");
     private static final char UNBROKEN = '\u00a0';
     private static final String NODES = "Name=NODE,Status=STATUS,Availability=AVAILABILITY,"
-            + "Manager=MANAGER,Tasks=TASKS";
+            + "ManagerStatus=MANAGER,Tasks=TASKS";
     /// A further column while nodes run different versions.
     private static final String VERSION = ",Version=VERSION";
     private static final int VERSION_MAX = 8;
@@ -109,15 +109,10 @@ final class StatusScreen {
         TreeMap<String, TreeMap<String, Integer>> running = state.running("NodeID", "ServiceID");
         ArrayList<Json.Obj> rows = new ArrayList<>();
         for (Json.Obj node : state.nodes()) {
-            Json.Obj manager = node.obj("ManagerStatus");
             int tasks = running.getOrDefault(node.str("ID"), new TreeMap<>()).values().stream()
                     .mapToInt(Integer::intValue).sum();
-            rows.add(Json.obj().with("Name", shortened(SwarmState.hostname(node), nameMax))
-                    .with("Status", HumanFormat.capital(node.obj("Status").str("State")))
-                    .with("Availability",
-                            HumanFormat.capital(node.obj("Spec").str("Availability")))
-                    .with("Manager", HumanFormat.capital(manager.bool("Leader") ? "leader"
-                            : manager.str("Reachability")))
+            rows.add(NodeCommands.row(node, Json.obj(), "")
+                    .with("Name", shortened(SwarmState.hostname(node), nameMax))
                     .with("Tasks", Integer.toString(tasks))
                     .with("Version", version(node).isEmpty() ? "unknown"
                             : shortened(version(node), VERSION_MAX)));
