@@ -17,8 +17,8 @@ final class Args {
     /// What word processors and web pages make of `-` and `--`.
     private static final String DASHES = "\u2010\u2011\u2012\u2013\u2014\u2212";
 
-    private final CommandSpec command;
-    private final List<Flag> flags;
+    final CommandSpec command;
+    final List<Flag> flags;
     private final GlobalFlags global;
     private final Environment environment;
     /// The values of each flag, in the order of its first use. Filled by `parse`.
@@ -107,14 +107,6 @@ final class Args {
             throw command.usageError("invalid argument \"" + value + "\" for \"" + flag.shown()
                     + "\" flag: " + wrong.getMessage());
         }
-    }
-
-    CommandSpec command() {
-        return command;
-    }
-
-    List<Flag> flags() {
-        return flags;
     }
 
     boolean has(String name) {

@@ -2,6 +2,7 @@ package swarm.cli;
 
 import java.io.File;
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import swarm.json.Json;
 final class HostEnvironment implements Environment {
     /// More than the daemon takes in a request. It ends the reading of an endless device.
     private static final int FILE_BYTES_MAX = 16 << 20;
+    private static final File TERMINAL = new File("/dev/tty");
 
     private final GlobalFlags global;
     /// The connection. Opened by the first request and kept until the process ends.
@@ -104,19 +106,19 @@ final class HostEnvironment implements Environment {
     /// Asks `stty`, because the JDK does not tell the size of a terminal.
     @Override
     public int rows() {
-        String size = SecretInput.stty(Redirect.from(new File("/dev/tty")), "size").orElse("");
+        String size = SecretInput.stty(Redirect.from(TERMINAL), "size").orElse("");
         return size.matches("\\d{1,5} \\d+") ? Integer.parseInt(size.split(" ")[0]) : 0;
     }
 
     @Override
     public boolean interactive() {
-        return SecretInput.interactive();
+        return SecretInput.stty(Redirect.INHERIT, "-g").isPresent();
     }
 
     @Override
     public byte[] readHidden(String prompt) throws CommandException {
         try {
-            return SecretInput.fromStandardInput(prompt, this::prompt);
+            return SecretInput.read(Redirect.INHERIT, System.in, prompt, this::prompt);
         } catch (IOException unreadable) {
             throw CommandException.of("read standard input", unreadable);
         }
@@ -124,8 +126,8 @@ final class HostEnvironment implements Environment {
 
     @Override
     public byte[] readHiddenFromTerminal(String prompt) throws CommandException {
-        try {
-            return SecretInput.fromTerminal(prompt, this::prompt);
+        try (InputStream in = new FileInputStream(TERMINAL)) {
+            return SecretInput.read(Redirect.from(TERMINAL), in, prompt, this::prompt);
         } catch (IOException none) {
             throw CommandException.of("cannot ask for the passphrase: there is no terminal; put "
                     + "it on a line before the backup, or name a file");

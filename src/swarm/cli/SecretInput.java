@@ -1,7 +1,5 @@
 package swarm.cli;
 
-import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -14,30 +12,13 @@ import java.util.function.Consumer;
 /// An edge. It runs `stty`, because the JDK's console decodes by the locale, and exists only if
 /// standard output is a terminal too.
 final class SecretInput {
-    private static final File TERMINAL = new File("/dev/tty");
-
     private SecretInput() {
     }
 
-    /// Reads from standard input. If that is a terminal, `show` gets the prompt.
-    static byte[] fromStandardInput(String prompt, Consumer<String> show) throws IOException {
-        return read(Redirect.INHERIT, System.in, prompt, show);
-    }
-
-    /// Reads from the terminal of this process, whatever standard input is.
-    static byte[] fromTerminal(String prompt, Consumer<String> show) throws IOException {
-        try (InputStream in = new FileInputStream(TERMINAL)) {
-            return read(Redirect.from(TERMINAL), in, prompt, show);
-        }
-    }
-
-    /// Whether standard input is a terminal.
-    static boolean interactive() {
-        return stty(Redirect.INHERIT, "-g").isPresent();
-    }
-
-    private static byte[] read(Redirect device, InputStream in, String prompt,
-            Consumer<String> show) throws IOException {
+    /// Reads a line from `in`, the stream of `device`. If the device is a terminal, `show` gets the
+    /// prompt.
+    static byte[] read(Redirect device, InputStream in, String prompt, Consumer<String> show)
+            throws IOException {
         Optional<String> settings = stty(device, "-g");
         if (settings.isEmpty()) {
             return Passphrase.line(in);

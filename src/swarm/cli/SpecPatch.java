@@ -24,7 +24,7 @@ final class SpecPatch {
     /// Applies the given flags, in the order of the command's table.
     static Json.Obj apply(Json.Obj spec, Args args) {
         Json.Obj changed = spec;
-        for (Flag flag : args.flags()) {
+        for (Flag flag : args.flags) {
             if (args.has(flag.name()) && !flag.rule().isEmpty()) {
                 changed = apply(changed, flag.rule(), args.all(flag.name()));
             }

@@ -276,7 +276,7 @@ final class SwarmCommands {
 
     private static void update(CommandContext context, Args args) throws CommandException {
         if (!args.hasAny("")) {
-            context.print(Help.of(args.command(), "", args.flags()));
+            context.print(Help.of(args.command, "", args.flags));
             return;
         }
         String forwarding = args.text("port-forwarding", "");
