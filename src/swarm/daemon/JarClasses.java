@@ -3,7 +3,7 @@ package swarm.daemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Enumeration;
+import java.util.Collections;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import swarm.runtime.EventLog;
@@ -22,28 +22,22 @@ final class JarClasses {
     /// Loads all classes. Does nothing if the program does not run from a jar. If the jar has
     /// already changed, logs a warning: the daemon may run for long, but should be restarted.
     static void loadAll(EventLog log) {
-        try {
-            loadAll();
-        } catch (IOException | ClassNotFoundException | LinkageError changed) {
-            log.warn("cannot load the whole program from its jar: was it replaced during the "
-                    + "start? Start the daemon again", changed);
-        }
-    }
-
-    private static void loadAll() throws IOException, ClassNotFoundException {
         // Not from the code source: with a class cache that was made elsewhere there is none.
         Path jar = Path.of(System.getProperty("java.class.path"));
         if (!Files.isRegularFile(jar)) {
             return;
         }
         try (JarFile file = new JarFile(jar.toFile())) {
-            for (Enumeration<JarEntry> all = file.entries(); all.hasMoreElements();) {
-                String name = all.nextElement().getName();
+            for (JarEntry entry : Collections.list(file.entries())) {
+                String name = entry.getName();
                 if (name.endsWith(CLASS) && !name.equals("module-info.class")) {
                     JarClasses.class.getClassLoader().loadClass(
                             name.substring(0, name.length() - CLASS.length()).replace('/', '.'));
                 }
             }
+        } catch (IOException | ClassNotFoundException | LinkageError changed) {
+            log.warn("cannot load the whole program from its jar: was it replaced during the "
+                    + "start? Start the daemon again", changed);
         }
     }
 }
