@@ -3,7 +3,9 @@ package swarm.http;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import swarm.json.Json;
 
 /// One request on a server's connection, and its response. The handler responds once, in one of
 /// three ways: with a whole response, with a stream, or by taking over the connection. The handler
@@ -148,8 +150,9 @@ public final class Exchange {
     void fail(int status, String message) throws IOException {
         leave();
         if (!begun) {
-            Headers json = Headers.of("Content-Type", "application/json");
-            respond(status, json, HttpWriter.message(message));
+            String json = Json.obj().with("message", message).text() + "\n";
+            respond(status, Headers.of("Content-Type", "application/json"),
+                    json.getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import swarm.json.Json;
 
 /// Writes messages: a head and its whole body in one write, or a body in chunks. As a stream it
 /// sends each write at once as one chunk, so that a client that follows a log receives each line
@@ -28,11 +27,6 @@ final class HttpWriter extends OutputStream {
     static void send(OutputStream out, Response response, Headers headers, byte[] body)
             throws IOException {
         send(out, "HTTP/1.1 " + response.status() + " " + response.reason(), headers, body);
-    }
-
-    /// Returns the body of an error in Docker's format.
-    static byte[] message(String text) {
-        return (Json.obj().with("message", text).text() + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
