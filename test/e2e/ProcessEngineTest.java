@@ -26,6 +26,7 @@ import swarm.engine.Engine;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
+import swarm.engine.TmpfsFiles;
 import swarm.engine.process.ProcessEngine;
 import swarm.model.ContainerSpec;
 import swarm.model.HostSettings;
@@ -143,6 +144,19 @@ class ProcessEngineTest {
         ended(id);
         assertEquals("/usr\n" + odd + "\na b||" + odd + "|none\n",
                 Files.readString(root.resolve(id).resolve("out")));
+    }
+
+    @Test
+    void secretsOfATaskThatCannotBeCreatedAreDeleted() throws IOException {
+        EngineCall.ContainerRequest plain = Specs.request("one", "true");
+        Path away = Files.move(root, dir.resolve("away"));
+        assertTrue(engine.perform(new EngineCall.Create(new EngineCall.ContainerRequest("one",
+                plain.spec(), plain.labels(), Optional.empty(), Optional.empty(), List.of(), "",
+                "default", List.of(), List.of(new EngineCall.ContainerFile("/run/secrets/key", "",
+                        "", 0, new byte[1])), HostSettings.NONE))) instanceof EngineAnswer.Failed);
+        Files.move(away, root);
+        assertEquals(List.of(), listed());
+        assertEquals(List.of(), new TmpfsFiles(root).old());
     }
 
     @Test

@@ -189,7 +189,6 @@ public final class ProcessEngine implements Engine {
 
     private synchronized EngineAnswer create(EngineCall.ContainerRequest request)
             throws IOException {
-        ContainerSpec spec = request.spec();
         Optional<String> refusal = refusal(request);
         if (refusal.isPresent()) {
             return failed(EngineAnswer.Cause.REFUSED, refusal.get());
@@ -198,10 +197,6 @@ public final class ProcessEngine implements Engine {
             return failed(EngineAnswer.Cause.CONFLICT, "The container name \"" + request.name()
                     + "\" is already in use");
         }
-        byte[] drawn = new byte[ID_BYTES];
-        random.nextBytes(drawn);
-        Path dir = root.resolve(HexFormat.of().formatHex(drawn));
-        TreeMap<String, String> variables = TaskScript.environment(spec, environment);
         Path given;
         try {
             given = files.write(request.name(), request.files().stream().map(file ->
@@ -210,6 +205,20 @@ public final class ProcessEngine implements Engine {
         } catch (IOException refused) {
             return failed(EngineAnswer.Cause.REFUSED, refused.getMessage());
         }
+        try {
+            return createWith(given, request);
+        } finally {
+            files.made(given);
+        }
+    }
+
+    private EngineAnswer createWith(Path given, EngineCall.ContainerRequest request)
+            throws IOException {
+        byte[] drawn = new byte[ID_BYTES];
+        random.nextBytes(drawn);
+        Path dir = root.resolve(HexFormat.of().formatHex(drawn));
+        ContainerSpec spec = request.spec();
+        TreeMap<String, String> variables = TaskScript.environment(spec, environment);
         if (!request.files().isEmpty()) {
             variables.put(FILES, given.toString());
         }
@@ -222,7 +231,6 @@ public final class ProcessEngine implements Engine {
                         TaskScript.places(spec, variables), spec.stopSignal(), ports),
                         TaskScript.of(dir.toString(), spec, variables));
         containers.put(task.id(), task);
-        files.made(given);
         return new EngineAnswer.Created(task.id());
     }
 
