@@ -40,9 +40,9 @@ final class AttachingUser {
     void act() {
         existing.removeIf(container -> !container.member());
         removed.removeIf(container -> !container.member());
-        if (!world.calm() && (existing.isEmpty() || random.nextInt(3) > 0)) {
+        if (!world.calm && (existing.isEmpty() || random.nextInt(3) > 0)) {
             attach(world.hosts().get(random.nextInt(world.hosts().size())));
-        } else if (!world.calm()) {
+        } else if (!world.calm) {
             remove(existing.getFirst());
         }
         world.time.schedule(random.nextLong(THINK_US), this::act);

@@ -23,12 +23,11 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
     private final ClusterWorld world;
 
     ClusterFaults(ClusterWorld world, RandomGenerator random) {
-        super(Kind.values(), world.time, world::calm, random, new Gap(1, 6));
+        super(Kind.values(), world, random, new Gap(1, 6));
         this.world = world;
     }
 
-    /// Repairs everything and starts all hosts.
-    void heal() {
+    @Override void heal() {
         world.network.heal();
         for (SimHost host : world.hosts()) {
             host.disk().slowSync(0);
@@ -50,8 +49,6 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
         Optional<SimHost> leader = world.leader().map(manager -> manager.host);
         SimHost likely = leader.filter(_ -> random.nextInt(3) == 0).orElse(victim);
         long lastsUs = random.nextLong(random.nextBoolean() ? 12 * SECOND_US : SECOND_US);
-        count(kind);
-        world.timeline.mix(kind.ordinal());
         likely.note(kind);
         switch (kind) {
             case KILL -> kill(victim, false, lastsUs);
@@ -134,7 +131,7 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
         host.agent().ifPresent(agent -> host.later(0, agent::announceStop));
         host.later(random.nextLong(SECOND_US / 2), () -> {
             kill(host, false, lastsUs);
-            if (world.calm()) {
+            if (world.calm) {
                 host.start();
             }
         });

@@ -14,23 +14,20 @@ final class ClusterSimulationTest {
 
     @Test void everythingHoldsInAllSeeds() {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            ClusterWorld.Summary summary = run(seed);
-            assertTrue(summary.faultCount() > 0 && summary.tasks() > 0, summary.toString());
+            ClusterWorld world = run(seed);
+            assertTrue(world.faults.total() > 0 && world.oracle.tasks() > 0, world.summary());
         }
     }
 
     /// The seed alone decides the history.
     @Test void oneSeedIsOneHistory() {
-        assertEquals(run(5).toString(), run(5).toString());
+        assertEquals(run(5).summary(), run(5).summary());
     }
 
-    private static ClusterWorld.Summary run(long seed) {
+    private static ClusterWorld run(long seed) {
         ClusterWorld world = new ClusterWorld(seed);
-        try {
-            return world.run(ONE_FAULT_PERIOD);
-        } catch (RuntimeException e) {
-            throw new AssertionError("make sim WORLD=cluster SEED=" + seed + " N=1\n"
-                    + world.tail(60), e);
-        }
+        world.test("make sim WORLD=cluster SEED=" + seed + " N=1",
+                () -> world.run(ONE_FAULT_PERIOD));
+        return world;
     }
 }

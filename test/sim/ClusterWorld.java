@@ -12,14 +12,11 @@ import swarm.raft.MemberId;
 /// daemon's round and log on simulated disks, the real agents on simulated engines, a network, and
 /// users. After each period of faults everything must come to rest in the state that the users
 /// requested.
-final class ClusterWorld {
-    private static final long SECOND_US = 1_000_000;
+final class ClusterWorld extends World {
     /// After a heal everything is at rest within this time: a node is given up, its tasks are
     /// placed again, restarts wait for their delay, and updates replace one task after the other.
     private static final long PATIENCE_US = 120 * SECOND_US;
 
-    final Simulator time = new Simulator();
-    final Timeline timeline = new Timeline();
     final SimTcpNetwork network;
     final SimMembership membership;
     final Users users;
@@ -29,29 +26,12 @@ final class ClusterWorld {
     /// The raft ids that hosts have joined with.
     final TreeSet<Long> raftIds = new TreeSet<>();
 
-    private final long seed;
     private final RandomGenerator random;
     private final TreeMap<Integer, SimHost> hosts = new TreeMap<>();
-    private boolean calm = true;
-
-    /// The summary of a run.
-    record Summary(long seed, int hosts, long events,
-            TreeMap<ClusterFaults.Kind, Integer> faults, long leaders, long committed,
-            long operations, long tasks, long virtualS, String digest) {
-        int faultCount() {
-            return faults.values().stream().mapToInt(Integer::intValue).sum();
-        }
-
-        @Override public String toString() {
-            return "seed " + seed + ": hosts " + hosts + ", events " + events + ", faults "
-                    + faultCount() + " " + faults + ", leaders " + leaders + ", committed "
-                    + committed + ", operations " + operations + ", tasks " + tasks
-                    + ", virtual s " + virtualS + ", digest " + digest;
-        }
-    }
 
     ClusterWorld(long seed) {
-        this.seed = seed;
+        super(seed);
+        calm = true;
         SplittableRandom root = new SplittableRandom(seed);
         random = root.split();
         network = new SimTcpNetwork(this, root.split());
@@ -70,10 +50,6 @@ final class ClusterWorld {
         membership.initSwarm(hosts.get(1), 20 + random.nextInt(1_000));
     }
 
-    long ms() {
-        return time.nowUs() / 1000;
-    }
-
     List<SimHost> hosts() {
         return List.copyOf(hosts.values());
     }
@@ -90,10 +66,6 @@ final class ClusterWorld {
                 .max((a, b) -> Long.compare(a.view().index(), b.view().index()));
     }
 
-    boolean calm() {
-        return calm;
-    }
-
     /// Starts all hosts, and returns when they are a swarm at rest. Faults may begin then.
     void begin() {
         hosts.values().forEach(SimHost::start);
@@ -102,24 +74,24 @@ final class ClusterWorld {
         calm = false;
     }
 
-    /// Runs the whole simulation. Throws a [Violation], or an exception of the code under test.
-    Summary run(long virtualSeconds) {
+    @Override void run(long virtualSeconds) {
         begin();
         users.start();
         do {
-            calm = false;
-            faults.begin();
-            time.runUntil(time.nowUs() + (20 + random.nextInt(30)) * SECOND_US);
-            calm = true;
-            faults.heal();
+            runFaults(faults, (20 + random.nextInt(30)) * SECOND_US);
             awaitRest("the repair");
             users.checkOwnServices();
             changeLeader();
         } while (time.nowUs() < virtualSeconds * SECOND_US);
         users.checkHistories();
-        return new Summary(seed, hosts.size(), time.executed(), faults.counts(),
-                oracle.leaders(), leader().orElseThrow().view().index(), users.operations(),
-                oracle.tasks(), time.nowUs() / SECOND_US, timeline.digest());
+    }
+
+    @Override String summary() {
+        return "seed " + seed + ": hosts " + hosts.size() + ", events " + time.executed() + ", "
+                + faults + ", leaders " + oracle.leaders() + ", committed "
+                + leader().orElseThrow().view().index() + ", operations " + users.operations()
+                + ", tasks " + oracle.tasks() + ", virtual s " + ms() / 1000 + ", digest "
+                + timeline.digest();
     }
 
     /// Changes the leader and restarts another daemon within the grace period. No
@@ -137,10 +109,10 @@ final class ClusterWorld {
         if (other.raftId.isEmpty()) {
             other.kill("to restart it", false);
         }
-        time.runUntil(time.nowUs() + random.nextLong(SECOND_US));
+        time.runFor(random.nextLong(SECOND_US));
         led.start();
         other.start();
-        time.runUntil(time.nowUs() + 2 * SECOND_US);
+        time.runFor(2 * SECOND_US);
         awaitRest("the change of leader");
         before.requireSame(RunningContainers.of(this));
     }
@@ -151,15 +123,10 @@ final class ClusterWorld {
         while (!reason.isEmpty()) {
             Violation.unless(time.nowUs() - began < PATIENCE_US,
                     "not at rest " + PATIENCE_US / SECOND_US + " s after " + since + ": " + reason);
-            time.runUntil(time.nowUs() + 100_000);
+            time.runFor(100_000);
             reason = oracle.whyNotAtRest();
         }
         timeline.add(time.nowUs(), new MemberId(0), "rest");
         oracle.checkAtRest();
-    }
-
-    /// Returns the end of the timeline, for a post-mortem.
-    String tail(int count) {
-        return timeline.tail(count);
     }
 }

@@ -52,7 +52,7 @@ final class DataUser {
 
     private void changeLater(String name) {
         world.time.schedule(1_000_000 + random.nextLong(NEXT_US), () -> {
-            if (!world.calm()) {
+            if (!world.calm) {
                 users.ask("GET", "/v1.41/services/" + name, "", answer -> {
                     if (answer.status() == 200) {
                         change(Users.json(answer));

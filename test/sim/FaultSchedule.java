@@ -2,21 +2,19 @@ package sim;
 
 import java.util.Arrays;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /// Draws the faults of a world and their times within a period of faults. Each seed prefers some
 /// kinds of faults, so that over many seeds all mixtures occur. Every seed has the first kind.
 abstract class FaultSchedule<K extends Enum<K>> {
-    static final long SECOND_US = 1_000_000;
+    static final long SECOND_US = World.SECOND_US;
 
     /// The longest time between two faults: `minS` seconds plus a random number of seconds below
     /// `spreadS`, drawn once for each seed.
     record Gap(int minS, int spreadS) { }
 
     final RandomGenerator random;
-    private final Simulator time;
-    private final BooleanSupplier calm;
+    private final World world;
     private final K[] kinds;
     private final int[] weights;
     private final TreeMap<K, Integer> counts = new TreeMap<>();
@@ -27,11 +25,9 @@ abstract class FaultSchedule<K extends Enum<K>> {
     /// Counts the periods of faults. Actions planned in one of them do not run in the next.
     private int period;
 
-    FaultSchedule(K[] kinds, Simulator time, BooleanSupplier calm, RandomGenerator random,
-            Gap gap) {
+    FaultSchedule(K[] kinds, World world, RandomGenerator random, Gap gap) {
         this.kinds = kinds;
-        this.time = time;
-        this.calm = calm;
+        this.world = world;
         this.random = random;
         weights = new int[kinds.length];
         for (int i = 0; i < weights.length; i++) {
@@ -44,8 +40,19 @@ abstract class FaultSchedule<K extends Enum<K>> {
     /// Applies a fault.
     abstract void inject(K kind);
 
+    /// Repairs everything and starts all processes.
+    abstract void heal();
+
     TreeMap<K, Integer> counts() {
         return counts;
+    }
+
+    int total() {
+        return counts.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    @Override public String toString() {
+        return "faults " + total() + " " + counts;
     }
 
     void count(K kind) {
@@ -59,7 +66,10 @@ abstract class FaultSchedule<K extends Enum<K>> {
 
     private void scheduleNext() {
         later(random.nextLong(gapUs), () -> {
-            inject(randomKind());
+            K kind = randomKind();
+            count(kind);
+            world.timeline.mix(kind.ordinal());
+            inject(kind);
             scheduleNext();
         });
     }
@@ -67,8 +77,8 @@ abstract class FaultSchedule<K extends Enum<K>> {
     /// Runs an action later, if the same period of faults still lasts.
     void later(long delayUs, Runnable action) {
         int thisPeriod = period;
-        time.schedule(delayUs, () -> {
-            if (period == thisPeriod && !calm.getAsBoolean()) {
+        world.time.schedule(delayUs, () -> {
+            if (period == thisPeriod && !world.calm) {
                 action.run();
             }
         });

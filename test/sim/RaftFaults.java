@@ -31,12 +31,11 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
     private int leadersToFail;
 
     RaftFaults(RaftWorld world, RandomGenerator random) {
-        super(Kind.values(), world.time, world::calm, random, new Gap(2, 8));
+        super(Kind.values(), world, random, new Gap(2, 8));
         this.world = world;
     }
 
-    /// Repairs everything and starts all nodes.
-    void heal() {
+    @Override void heal() {
         leadersToFail = 0;
         world.network.heal();
         for (SimNode node : world.nodes()) {
@@ -57,8 +56,6 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
         Optional<SimNode> leader = world.leader();
         SimNode likely = leader.filter(_ -> random.nextInt(3) == 0).orElse(victim);
         long lastsUs = random.nextLong(random.nextBoolean() ? 8 * SECOND_US : SECOND_US / 2);
-        count(kind);
-        world.timeline.mix(kind.ordinal());
         likely.note(kind);
         switch (kind) {
             case CRASH -> crash(victim, lastsUs);
@@ -112,7 +109,7 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
 
     /// Runs when a node has won an election.
     void onLeader(SimNode node) {
-        if (leadersToFail > 0 && !world.calm()) {
+        if (leadersToFail > 0 && !world.calm) {
             leadersToFail--;
             count(Kind.FAIL_NEXT_LEADERS);
             long lastsUs = random.nextLong(3 * SECOND_US);

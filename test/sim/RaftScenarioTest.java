@@ -34,29 +34,20 @@ final class RaftScenarioTest {
 
     private RaftWorld world;
 
-    /// The events of one scenario.
-    private interface Scenario {
-        void play();
-    }
-
     /// Runs a scenario with several seeds, each on a new cluster.
-    private void each(int voters, Scenario scenario) {
+    private void each(int voters, Runnable scenario) {
         eachOf(RaftWorld.disks(voters), scenario);
     }
 
-    private void eachOf(List<RecoveredState> disks, Scenario scenario) {
+    private void eachOf(List<RecoveredState> disks, Runnable scenario) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             world = new RaftWorld(seed, disks);
-            try {
-                scenario.play();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("seed " + seed + "\n" + world.tail(60), e);
-            }
+            world.test("seed " + seed, scenario);
         }
     }
 
     private void pass(long ms) {
-        world.time.runUntil(world.time.nowUs() + ms * 1000);
+        world.time.runFor(ms * 1000);
     }
 
     /// Returns the time until a leader is ready, in ms. Nodes in `leftOut` do not count.

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Runs whole clusters through periods of faults, seed by seed; `make sim` gives each ten minutes.
@@ -24,32 +22,25 @@ final class RaftSimulationTest {
         }
     }
 
-    @Test void everythingHoldsInSeedsThatOnceFailed() {
+    @Test void everythingHoldsInSeedsThatOnceFailed() throws IOException {
         Path file = Path.of(System.getProperty("test.dir", "test"), "sim", "seeds.txt");
-        try {
-            List<String> lines = Files.readAllLines(file);
-            lines.stream().filter(line -> !line.startsWith("#") && !line.isBlank())
-                    .forEach(line -> run(Long.parseLong(line.split(" ")[0]), 600));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Files.readAllLines(file).stream().filter(line -> !line.startsWith("#") && !line.isBlank())
+                .forEach(line -> run(Long.parseLong(line.split(" ")[0]), 600));
     }
 
     /// The seed alone decides the history, and one run has enough events and faults to be useful.
     @Test void oneSeedIsOneHistory() {
-        RaftWorld.Summary first = run(7, 600);
-        assertEquals(first.toString(), run(7, 600).toString());
-        assertTrue(first.events() >= 5000, first.toString());
-        assertTrue(first.faultCount() >= 20 && first.faults().size() >= 6, first.toString());
-        assertTrue(first.leaders() >= 2 && first.virtualMs() >= 600_000, first.toString());
+        RaftWorld first = run(7, 600);
+        String summary = first.summary();
+        assertEquals(summary, run(7, 600).summary());
+        assertTrue(first.time.executed() >= 5000, summary);
+        assertTrue(first.faults.total() >= 20 && first.faults.counts().size() >= 6, summary);
+        assertTrue(first.leaders >= 2 && first.ms() >= 600_000, summary);
     }
 
-    private static RaftWorld.Summary run(long seed, long virtualSeconds) {
+    private static RaftWorld run(long seed, long virtualSeconds) {
         RaftWorld world = new RaftWorld(seed);
-        try {
-            return world.run(virtualSeconds);
-        } catch (RuntimeException e) {
-            throw new AssertionError("make sim SEED=" + seed + " N=1\n" + world.tail(60), e);
-        }
+        world.test("make sim SEED=" + seed + " N=1", () -> world.run(virtualSeconds));
+        return world;
     }
 }

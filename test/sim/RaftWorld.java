@@ -20,13 +20,10 @@ import swarm.raft.SnapshotMeta;
 
 /// A whole raft cluster in one thread, made and driven by one seed. Periods of faults
 /// alternate with calms, in which every operation must finish.
-final class RaftWorld {
-    private static final long SECOND_US = 1_000_000;
+final class RaftWorld extends World {
     /// Ten election time-outs. In a calm everything must be settled within this time.
     private static final long PATIENCE_US = 15 * SECOND_US;
 
-    final Simulator time = new Simulator();
-    final Timeline timeline = new Timeline();
     final RaftOracle oracle = new RaftOracle(this);
     final SimNetwork network;
     final RaftFaults faults;
@@ -42,29 +39,13 @@ final class RaftWorld {
     final long keptEntries;
     final long thinkUs;
 
-    private final long seed;
     private final RandomGenerator random;
     private final TreeMap<MemberId, SimNode> nodes = new TreeMap<>();
-    private boolean calm;
     private long tokens;
     private long lastMember;
-    private long leaders;
 
-    /// The summary of a run.
-    record Summary(long seed, boolean realDisks, long events,
-                   TreeMap<RaftFaults.Kind, Integer> faults, long leaders, long committed,
-                   long operations, long virtualMs, String digest) {
-        int faultCount() {
-            return faults.values().stream().mapToInt(Integer::intValue).sum();
-        }
-
-        @Override public String toString() {
-            return "seed " + seed + (realDisks ? " on real disks" : "") + ": events " + events
-                    + ", faults " + faultCount() + " " + faults + ", leaders " + leaders
-                    + ", committed " + committed + ", operations " + operations + ", virtual s "
-                    + virtualMs / 1000 + ", digest " + digest;
-        }
-    }
+    /// The number of elections won.
+    long leaders;
 
     /// Creates a world whose parameters are drawn from the seed.
     RaftWorld(long seed) {
@@ -81,14 +62,13 @@ final class RaftWorld {
     }
 
     private RaftWorld(long seed, RaftConfig.Limits least) {
-        this.seed = seed;
+        super(seed);
         SplittableRandom root = new SplittableRandom(seed);
         random = root.split();
         network = new SimNetwork(time, timeline, root.split());
         faults = new RaftFaults(this, root.split());
-        clients =
-                new RegisterClients(this, root.split(), 3 + random.nextInt(8), 1
-                + random.nextInt(4));
+        clients = new RegisterClients(this, root.split(), 3 + random.nextInt(8),
+                1 + random.nextInt(4));
         realDisks = random.nextInt(4) == 0;
         snapshotEvery = 10 + random.nextInt(60);
         thinkUs = SECOND_US / 4 * (1 + random.nextInt(8));
@@ -131,21 +111,21 @@ final class RaftWorld {
         return id;
     }
 
-    /// Runs the whole simulation. Throws a [Violation], or an exception of raft.
-    Summary run(long virtualSeconds) {
+    @Override void run(long virtualSeconds) {
         while (time.nowUs() < virtualSeconds * SECOND_US) {
-            calm = false;
-            faults.begin();
-            time.runUntil(time.nowUs() + (30 + random.nextInt(30)) * SECOND_US);
-            calm = true;
-            faults.heal();
+            runFaults(faults, (30 + random.nextInt(30)) * SECOND_US);
             awaitRest();
             retireNonMembers();
         }
         clients.checkHistories();
         timeline.mix(oracle.commitIndex());
-        return new Summary(seed, realDisks, time.executed(), faults.counts(), leaders,
-                oracle.commitIndex(), clients.operations(), time.nowUs() / 1000, timeline.digest());
+    }
+
+    @Override String summary() {
+        return "seed " + seed + (realDisks ? " on real disks" : "") + ": events " + time.executed()
+                + ", " + faults + ", leaders " + leaders + ", committed " + oracle.commitIndex()
+                + ", operations " + clients.operations() + ", virtual s " + ms() / 1000
+                + ", digest " + timeline.digest();
     }
 
     private void awaitRest() {
@@ -153,7 +133,7 @@ final class RaftWorld {
         while (!isAtRest()) {
             Violation.unless(time.nowUs() - began < PATIENCE_US,
                     "not at rest after the repair: " + clients.pending() + " requests pending");
-            time.runUntil(time.nowUs() + 50_000);
+            time.runFor(50_000);
         }
     }
 
@@ -162,7 +142,7 @@ final class RaftWorld {
     private boolean isAtRest() {
         return clients.pending() == 0 && leader().filter(leader -> {
             Raft raft = leader.raft().orElseThrow();
-            List<MemberId> members = new ArrayList<>(raft.configuration().others(leader.id));
+            List<MemberId> members = raft.configuration().others(leader.id);
             return raft.hasCommittedInTerm() && raft.lastIndex() == raft.commitIndex()
                     && members.stream().allMatch(id -> find(id).orElseThrow().replica().applied()
                             == raft.commitIndex());
@@ -187,10 +167,6 @@ final class RaftWorld {
         }
     }
 
-    boolean calm() {
-        return calm;
-    }
-
     Optional<SimNode> find(MemberId id) {
         return Optional.ofNullable(nodes.get(id));
     }
@@ -209,20 +185,11 @@ final class RaftWorld {
         return ++tokens;
     }
 
-    int keyOfRead(long token) {
-        return clients.keyOfRead(token);
-    }
-
     void onEvent(SimNode node, RaftEvent event) {
         if (event instanceof RaftEvent.BecameLeader) {
             leaders++;
             faults.onLeader(node);
         }
-    }
-
-    /// Returns the end of the timeline, for a post-mortem.
-    String tail(int lines) {
-        return timeline.tail(lines);
     }
 
     void requestChange(SimNode leader, Configuration.Change change) {

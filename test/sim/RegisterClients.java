@@ -59,7 +59,7 @@ final class RegisterClients {
 
     private void idle(int client) {
         world.time.schedule(random.nextLong(world.thinkUs), () -> {
-            if (world.calm()) {
+            if (world.calm) {
                 idle(client);
             } else {
                 startOperation(client);
@@ -96,7 +96,7 @@ final class RegisterClients {
             return;
         }
         boolean timedOut = world.time.nowUs() - a.operation.invokedUs > GIVE_UP_US;
-        if (timedOut && !world.calm()) {
+        if (timedOut && !world.calm) {
             finish(a);
             return;
         }

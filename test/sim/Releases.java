@@ -85,7 +85,7 @@ final class Releases {
         Json.Obj template = service.obj("Spec").obj("TaskTemplate");
         boolean needed = state.endsWith("paused") || state.endsWith("completed")
                 && template.obj("ContainerSpec").text().contains(FAILING);
-        if (!needed && world.calm()) {
+        if (!needed && world.calm) {
             return;
         }
         version++;

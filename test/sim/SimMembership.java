@@ -78,7 +78,7 @@ final class SimMembership {
     /// nor the node itself: all were replaced while it was away. Only its user can
     /// bring it back, by joining again.
     private boolean isStranded(SimHost host) {
-        return world.calm() && host.inSwarm && host.running()
+        return world.calm && host.inSwarm && host.running()
                 && world.leader().map(SimManager::view).filter(view -> view.node(host.node)
                         .filter(row -> row.status().state() == Node.State.DOWN).isPresent()
                         && RpcDecision.managers(view).stream()

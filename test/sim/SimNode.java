@@ -380,8 +380,8 @@ final class SimNode extends SimProcess {
     private void readReady(long token, long index) {
         Violation.unless(replica.applied() >= index, "a read is ready before its entries are");
         world.oracle.beforeAnswer(this, token, index);
-        Optional.ofNullable(requests.remove(token))
-                .ifPresent(handler -> handler.done(replica.read(world.keyOfRead(token))));
+        Optional.ofNullable(requests.remove(token)).ifPresent(handler ->
+                handler.done(replica.read(world.clients.keyOfRead(token))));
     }
 
     private void answer(long token, long value) {

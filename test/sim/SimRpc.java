@@ -150,7 +150,7 @@ final class SimRpc {
                             from.later(attempt.replyMs() * 1000,
                                     () -> onReply.accept(Optional.empty()));
                             connection.send(true, () -> serve(connection, request, reply -> {
-                                if (!from.world.calm() && from.random.nextInt(LOSES_REPLY) == 0) {
+                                if (!from.world.calm && from.random.nextInt(LOSES_REPLY) == 0) {
                                     connection.close(false);
                                     return;
                                 }

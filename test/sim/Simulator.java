@@ -38,8 +38,9 @@ final class Simulator {
         actions.add(new Action(nowUs + delayUs, scheduled++, action));
     }
 
-    /// Runs all actions that are planned up to this time.
-    void runUntil(long untilUs) {
+    /// Advances the time, and runs all actions that become due.
+    void runFor(long us) {
+        long untilUs = nowUs + us;
         while (!actions.isEmpty() && actions.peek().atUs <= untilUs) {
             Action next = actions.poll();
             nowUs = next.atUs;

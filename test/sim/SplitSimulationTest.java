@@ -39,11 +39,7 @@ final class SplitSimulationTest {
     private void run(long seed, Runnable life) {
         world = new ClusterWorld(seed);
         splits = world.splits;
-        try {
-            life.run();
-        } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError("seed " + seed + "\n" + world.tail(60), e);
-        }
+        world.test("seed " + seed, life);
     }
 
     private void write(SimHost host) {

@@ -24,7 +24,6 @@ import swarm.model.StoredObject;
 /// At all times, no node leaves an epoch in which it reaches a leader, and no manager leaves one
 /// with an acknowledged secret that the other side lacks.
 final class Splits {
-    private static final long SECOND_US = 1_000_000;
     /// Longer than elections, surveys and the agents' dials take.
     private static final long SETTLE_MS = 15_000;
     /// A leader that is younger may have been elected after a node asked for it.
@@ -48,7 +47,7 @@ final class Splits {
     /// Runs a swarm through random splits, and returns a summary.
     String run(long seconds) {
         world.begin();
-        long endUs = world.time.nowUs() + seconds * SECOND_US;
+        long endUs = world.time.nowUs() + seconds * World.SECOND_US;
         int writesInTen = random.nextInt(4);
         while (world.time.nowUs() < endUs) {
             List<SimHost> managers = managers();
@@ -139,7 +138,7 @@ final class Splits {
                     ledSinceMs.putIfAbsent(host.number, world.ms());
                 }
             }
-            world.time.runUntil(world.time.nowUs() + 1000 * Math.min(50, endMs - world.ms()));
+            world.time.runFor(1000 * Math.min(50, endMs - world.ms()));
         } while (world.ms() < endMs);
     }
 

@@ -91,7 +91,7 @@ final class Users {
 
     private void idle(int user) {
         world.time.schedule(random.nextLong(THINK_US), () -> {
-            if (world.calm()) {
+            if (world.calm) {
                 idle(user);
             } else if (random.nextInt(5) < 2) {
                 changeOwn(user);
@@ -339,7 +339,7 @@ final class Users {
                     }
                     operateNodes();
                 }));
-        if (!world.calm() && random.nextInt(8) == 0) {
+        if (!world.calm && random.nextInt(8) == 0) {
             rotate();
         }
     }
@@ -379,12 +379,12 @@ final class Users {
                 } else {
                     ask("DELETE", "/v1.41/nodes/" + node.str("ID"), "", _ -> { });
                 }
-            } else if (ours && world.calm() && !active) {
+            } else if (ours && world.calm && !active) {
                 updateNode(node, "Availability", "active");
-            } else if (ours && !world.calm() && random.nextInt(12) == 0) {
+            } else if (ours && !world.calm && random.nextInt(12) == 0) {
                 updateNode(node, "Availability",
                         List.of("drain", "pause", "active").get(random.nextInt(3)));
-            } else if (ours && !world.calm() && random.nextInt(8) == 0
+            } else if (ours && !world.calm && random.nextInt(8) == 0
                     && (isManager(node) ? managers > MANAGERS_MIN : managers < MANAGERS_MAX)) {
                 managers += isManager(node) ? -1 : 1;
                 updateNode(node, "Role", isManager(node) ? "worker" : "manager");
