@@ -45,9 +45,7 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
             node.disk.heal();
             node.changeClock(1_000_000, 0);
             node.resume();
-            if (!node.running()) {
-                node.start();
-            }
+            node.start();
         }
     }
 
@@ -73,12 +71,12 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
             case BRIDGE -> bridge(victim.id, lastsUs);
             case FLAP -> flap(Paths.betweenSides(randomSide()), 2 + random.nextInt(10));
             case LOSS -> {
-                world.network.lose(random.nextDouble(0.3));
-                later(lastsUs, () -> world.network.lose(0));
+                world.network.lossRate = random.nextDouble(0.3);
+                later(lastsUs, () -> world.network.lossRate = 0);
             }
             case DUPLICATE -> {
-                world.network.duplicate(random.nextDouble(0.5));
-                later(lastsUs, () -> world.network.duplicate(0));
+                world.network.duplicateRate = random.nextDouble(0.5);
+                later(lastsUs, () -> world.network.duplicateRate = 0);
             }
             case DELAY -> delay(lastsUs);
             case SLOW_DISK -> slowDisk(likely, lastsUs);
@@ -133,15 +131,7 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
 
     private void crash(SimNode node, long lastsUs) {
         node.crash("power");
-        restart(node, lastsUs);
-    }
-
-    private void restart(SimNode node, long afterUs) {
-        later(afterUs, () -> {
-            if (!node.running()) {
-                node.start();
-            }
-        });
+        later(lastsUs, node::start);
     }
 
     private void crashAtOutput(SimNode node, long lastsUs) {
@@ -150,12 +140,12 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
         } else {
             node.outputsUntilCrash = random.nextInt(12);
         }
-        restart(node, lastsUs);
+        later(lastsUs, node::start);
     }
 
     private void failSync(SimNode node, long lastsUs) {
         node.failSync = true;
-        restart(node, lastsUs);
+        later(lastsUs, node::start);
     }
 
     private void cut(BiPredicate<MemberId, MemberId> paths, long lastsUs) {
@@ -211,10 +201,10 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
         if (!strangers.isEmpty() && random.nextBoolean()) {
             return strangers.get(random.nextInt(strangers.size()));
         }
-        MemberId added = world.newMember(new RecoveredState(HardState.START, SnapshotMeta.NONE,
+        SimNode added = world.newMember(new RecoveredState(HardState.START, SnapshotMeta.NONE,
                 List.of()));
-        world.find(added).orElseThrow().start();
-        return added;
+        added.start();
+        return added.id;
     }
 
     /// Requests membership changes one after the other, faster than they commit, perhaps from a

@@ -95,20 +95,18 @@ final class RaftWorld extends World {
 
     private void begin(List<RecoveredState> disks) {
         oracle.start(disks);
-        for (RecoveredState disk : disks) {
-            newMember(disk);
-        }
+        disks.forEach(this::newMember);
         nodes.values().forEach(SimNode::start);
     }
 
     /// Adds a machine with this state on its disk. Its process is not started.
-    MemberId newMember(RecoveredState disk) {
+    SimNode newMember(RecoveredState disk) {
         MemberId id = new MemberId(++lastMember);
         SimNode node = new SimNode(id, this, random);
         nodes.put(id, node);
         network.connect(node);
         node.disk.begin(disk);
-        return id;
+        return node;
     }
 
     @Override void run(long virtualSeconds) {
@@ -186,6 +184,7 @@ final class RaftWorld extends World {
     }
 
     void onEvent(SimNode node, RaftEvent event) {
+        node.note(event);
         if (event instanceof RaftEvent.BecameLeader) {
             leaders++;
             faults.onLeader(node);

@@ -34,13 +34,10 @@ final class SimClock {
         return Math.max(0, (ms * 1000 - nowUs()) * 1_000_000 / pace + 2);
     }
 
-    void run(long newPace) {
-        leap(0);
-        pace = newPace;
-    }
-
-    void leap(long byUs) {
-        localUs = nowUs() + byUs;
+    /// Sets the pace, and moves the clock forward by `leapUs`.
+    void change(long newPace, long leapUs) {
+        localUs = nowUs() + leapUs;
         worldUs = time.nowUs();
+        pace = newPace;
     }
 }

@@ -38,9 +38,7 @@ final class SimHost extends SimProcess {
 
     final int number;
     final ClusterWorld world;
-    final SimClock clock;
     final SimEngine engine;
-    final RandomGenerator random;
     private final long clockOffsetMs;
     private SimDisk disk;
 
@@ -70,11 +68,9 @@ final class SimHost extends SimProcess {
     private Optional<SimRoleReconciler> roleReconciler = Optional.empty();
 
     SimHost(int number, ClusterWorld world, RandomGenerator random) {
-        super(world.time);
+        super(world, new MemberId(number), random);
         this.number = number;
         this.world = world;
-        this.random = random;
-        this.clock = new SimClock(world.time, random);
         this.engine = new SimEngine(random);
         this.clockOffsetMs = random.nextLong(CLOCK_OFFSET_MAX_MS);
         replaceDisk();
@@ -99,7 +95,7 @@ final class SimHost extends SimProcess {
     }
 
     String addr() {
-        return "10.0.0." + number + ":2377";
+        return ip() + ":2377";
     }
 
     String ip() {
@@ -119,7 +115,7 @@ final class SimHost extends SimProcess {
     }
 
     Instant wallClock() {
-        return EPOCH.plusMillis(clockOffsetMs + world.time.nowUs() / 1000);
+        return EPOCH.plusMillis(clockOffsetMs + world.ms());
     }
 
     boolean powered() {
@@ -198,8 +194,7 @@ final class SimHost extends SimProcess {
         });
     }
 
-    /// Kills the process without a clean shutdown, and with `power` also the host.
-    void kill(String how, boolean power) {
+    @Override void kill(String how, boolean power) {
         if (power) {
             powered = false;
             engine.powerOff(world.ms());
@@ -228,18 +223,9 @@ final class SimHost extends SimProcess {
 
     /// Changes the clock's pace, or moves it forward; the process notices.
     void changeClock(long pace, long leapUs) {
-        clock.run(pace);
-        clock.leap(leapUs);
+        clock.change(pace, leapUs);
         manager.ifPresent(process -> later(0, process::wakeLater));
         agent.ifPresent(process -> later(0, process::wakeLater));
-    }
-
-    @Override void onFailure(String how, boolean power) {
-        kill(how, power);
-    }
-
-    @Override void note(Object what) {
-        world.timeline.add(world.time.nowUs(), new MemberId(number), what);
     }
 
     // Changes of the state directory when the node joins or leaves.

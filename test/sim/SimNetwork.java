@@ -5,6 +5,7 @@ import java.util.random.RandomGenerator;
 import swarm.raft.MemberId;
 import swarm.raft.Message;
 import swarm.raft.MessageCodec;
+import swarm.raft.RaftInput;
 
 /// The network between the nodes. It carries bytes, and delays, loses, duplicates and reorders
 /// them, or cuts one direction of a path. It does not interpret the bytes.
@@ -18,8 +19,8 @@ final class SimNetwork extends Paths<MemberId> {
 
     /// The shares of packets that are lost, duplicated and late, and the maximum delay. Each is 0
     /// at first and stays in force until it is changed.
-    private double lossRate;
-    private double duplicateRate;
+    double lossRate;
+    double duplicateRate;
     private double delayRate;
     private long delayMaxUs;
 
@@ -33,14 +34,6 @@ final class SimNetwork extends Paths<MemberId> {
         nodes.put(node.id, node);
     }
 
-    void lose(double rate) {
-        lossRate = rate;
-    }
-
-    void duplicate(double rate) {
-        duplicateRate = rate;
-    }
-
     /// Delays this share of all packets by up to `byUs`.
     void delay(double rate, long byUs) {
         delayRate = rate;
@@ -49,8 +42,8 @@ final class SimNetwork extends Paths<MemberId> {
 
     @Override void heal() {
         super.heal();
-        lose(0);
-        duplicate(0);
+        lossRate = 0;
+        duplicateRate = 0;
         delay(0, 0);
     }
 
@@ -93,7 +86,7 @@ final class SimNetwork extends Paths<MemberId> {
     void onProcessEnd(MemberId ended) {
         for (SimNode node : nodes.values()) {
             if (!node.id.equals(ended) && isOpen(ended, node.id)) {
-                time.schedule(delayUs(), () -> node.peerClosed(ended));
+                time.schedule(delayUs(), () -> node.put(new RaftInput.ConnectionClosed(ended)));
             }
         }
     }
@@ -104,7 +97,7 @@ final class SimNetwork extends Paths<MemberId> {
         time.schedule(2 * delayUs(), () -> {
             SimNode target = nodes.get(to);
             if (target != null && !target.running() && isOpen(from, to) && isOpen(to, from)) {
-                nodes.get(from).peerRefused(to);
+                nodes.get(from).put(new RaftInput.ConnectionRefused(to));
             }
         });
     }

@@ -11,7 +11,6 @@ import swarm.raft.Entry;
 import swarm.raft.MemberId;
 import swarm.raft.Message;
 import swarm.raft.Raft;
-import swarm.raft.RaftConfig;
 import swarm.raft.RaftEvent;
 import swarm.raft.RaftInput;
 import swarm.raft.RaftOutput;
@@ -27,8 +26,6 @@ final class SimNode extends SimProcess {
     final MemberId id;
     final DiskModel disk;
     private final RaftWorld world;
-    private final RandomGenerator random;
-    private final SimClock clock;
 
     /// Empty while the process is not running.
     private Optional<Raft> raft = Optional.empty();
@@ -68,11 +65,9 @@ final class SimNode extends SimProcess {
     private record PendingWrite(long token, long term) {}
 
     SimNode(MemberId id, RaftWorld world, RandomGenerator random) {
-        super(world.time);
+        super(world, id, random);
         this.id = id;
         this.world = world;
-        this.random = random;
-        this.clock = new SimClock(world.time, random);
         this.disk = new DiskModel(world.realDisks
                 ? Optional.of(new RealDisk(random.nextLong())) : Optional.empty());
     }
@@ -91,8 +86,7 @@ final class SimNode extends SimProcess {
 
     /// Changes the clock's pace, or moves it forward; the process notices.
     void changeClock(long pace, long leapUs) {
-        clock.run(pace);
-        clock.leap(leapUs);
+        clock.change(pace, leapUs);
         if (running()) {
             later(0, this::wake);
         }
@@ -101,6 +95,9 @@ final class SimNode extends SimProcess {
     // Start and end of the process.
 
     void start() {
+        if (running()) {
+            return;
+        }
         beginLife();
         busy = false;
         wakesAtUs = Long.MAX_VALUE;
@@ -108,8 +105,7 @@ final class SimNode extends SimProcess {
         failSync = false;
         RecoveredState found = recover();
         replica = Replica.restore(disk.durable().bytes());
-        RaftConfig config = world.config;
-        raft = Optional.of(new Raft(config, id, found, random, clock.nowMs()));
+        raft = Optional.of(new Raft(world.config, id, found, random, clock.nowMs()));
         note("starts");
         wakeLater();
     }
@@ -126,10 +122,10 @@ final class SimNode extends SimProcess {
     }
 
     void crash(String how) {
-        onFailure(how, true);
+        kill(how, true);
     }
 
-    @Override void onFailure(String how, boolean power) {
+    @Override void kill(String how, boolean power) {
         if (!running()) {
             return;
         }
@@ -153,24 +149,12 @@ final class SimNode extends SimProcess {
         return retired;
     }
 
-    @Override void note(Object what) {
-        world.timeline.add(world.time.nowUs(), id, what);
-    }
-
     // Inputs.
 
     void receive(MemberId from, Message message) {
         if (mailbox.size() < MAILBOX_MAX) {
             put(new RaftInput.Received(from, message));
         }
-    }
-
-    void peerClosed(MemberId peer) {
-        put(new RaftInput.ConnectionClosed(peer));
-    }
-
-    void peerRefused(MemberId peer) {
-        put(new RaftInput.ConnectionRefused(peer));
     }
 
     void put(RaftInput input) {
@@ -268,7 +252,7 @@ final class SimNode extends SimProcess {
 
     private void afterSync(List<RaftOutput> rest) {
         if (failSync && !disk.failSync()) {
-            onFailure("a sync failed", false);
+            kill("a sync failed", false);
             return;
         }
         disk.sync();
@@ -317,7 +301,7 @@ final class SimNode extends SimProcess {
             case RaftOutput.Refused(long token, RaftOutput.Refusal reason) ->
                 refuse(token, reason);
             case RaftOutput.ProbeConnection(MemberId peer) -> world.network.dial(id, peer);
-            case RaftOutput.Event(RaftEvent event) -> onEvent(event);
+            case RaftOutput.Event(RaftEvent event) -> world.onEvent(this, event);
         }
     }
 
@@ -395,11 +379,6 @@ final class SimNode extends SimProcess {
             case RaftOutput.Invalid _ -> Optional.empty();
         };
         Optional.ofNullable(requests.remove(token)).ifPresent(handler -> handler.refused(leader));
-    }
-
-    private void onEvent(RaftEvent event) {
-        note(event);
-        world.onEvent(this, event);
     }
 
     Configuration configuration() {

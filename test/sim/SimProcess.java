@@ -3,26 +3,38 @@ package sim;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
+import swarm.raft.MemberId;
 
 /// A process that starts, pauses and dies, again and again.
 abstract class SimProcess {
-    private final Simulator time;
+    final RandomGenerator random;
+    final SimClock clock;
+    private final World world;
+
+    /// The column of this process in the timeline.
+    private final MemberId column;
 
     /// Counts starts and deaths. Actions planned in an earlier life do not run.
     private int life;
     private boolean paused;
     private final List<Runnable> whilePaused = new ArrayList<>();
 
-    SimProcess(Simulator time) {
-        this.time = time;
+    SimProcess(World world, MemberId column, RandomGenerator random) {
+        this.world = world;
+        this.column = column;
+        this.random = random;
+        this.clock = new SimClock(world.time, random);
     }
 
     abstract boolean running();
 
-    abstract void note(Object what);
+    /// Ends the process without a clean shutdown, and with `power` also its machine.
+    abstract void kill(String how, boolean power);
 
-    /// Handles a failed disk or, with `power`, a power failure of the host.
-    abstract void onFailure(String how, boolean power);
+    void note(Object what) {
+        world.timeline.add(world.time.nowUs(), column, what);
+    }
 
     int life() {
         return life;
@@ -64,7 +76,7 @@ abstract class SimProcess {
     /// action waits until it resumes.
     void later(long delayUs, Runnable action) {
         int thisLife = life;
-        time.schedule(delayUs, () -> {
+        world.time.schedule(delayUs, () -> {
             if (life == thisLife && running()) {
                 if (paused) {
                     whilePaused.add(action);
@@ -80,9 +92,9 @@ abstract class SimProcess {
         try {
             action.run();
         } catch (UncheckedIOException e) {
-            onFailure("a disk failed: " + e.getMessage(), false);
+            kill("a disk failed: " + e.getMessage(), false);
         } catch (SimDisk.Crashed e) {
-            onFailure("power, while the disk was busy", true);
+            kill("power, while the disk was busy", true);
         }
     }
 }
