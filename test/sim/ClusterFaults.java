@@ -128,7 +128,8 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
 
     /// Restarts a daemon that announces its stop, whether a manager has stored that or not.
     private void stopInOrder(SimHost host, long lastsUs) {
-        host.agent().ifPresent(agent -> host.later(0, agent::announceStop));
+        host.agent().ifPresent(agent ->
+                host.later(0, () -> agent.step(new AgentInput.AnnounceStop())));
         host.later(random.nextLong(SECOND_US / 2), () -> {
             kill(host, false, lastsUs);
             if (world.calm) {

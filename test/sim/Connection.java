@@ -5,7 +5,7 @@ import swarm.wire.Protocol;
 
 /// A connection between two processes, with two directions. Each keeps the order of its messages.
 final class Connection {
-    private final SimTcpNetwork network;
+    private final ClusterWorld world;
     final SimHost dialer;
     final SimHost listener;
     final Protocol protocol;
@@ -16,8 +16,8 @@ final class Connection {
     Runnable onEndAtDialer = () -> { };
     Runnable onEndAtListener = () -> { };
 
-    Connection(SimTcpNetwork network, SimHost dialer, SimHost listener, Protocol protocol) {
-        this.network = network;
+    Connection(SimHost dialer, SimHost listener, Protocol protocol) {
+        this.world = dialer.world;
         this.dialer = dialer;
         this.listener = listener;
         this.protocol = protocol;
@@ -41,20 +41,18 @@ final class Connection {
         Pipe out = byDialer ? toListener : toDialer;
         out.send(byDialer ? onEndAtListener : onEndAtDialer);
         out.writeClosed = true;
-        network.remove(this);
+        world.network.remove(this);
     }
 
     /// Ends the connection of a process that has died. After a power failure the
     /// other end is not notified.
     void onProcessEnd(SimHost host, boolean power) {
         if (dialer.equals(listener)) {
-            toListener.readClosed = true;
-            toDialer.readClosed = true;
-            network.remove(this);
-            return;
+            world.network.remove(this);
+        } else {
+            close(dialer.equals(host));
         }
-        close(dialer.equals(host));
-        if (power) {
+        if (power || dialer.equals(listener)) {
             toListener.readClosed = true;
             toDialer.readClosed = true;
         }
@@ -82,18 +80,18 @@ final class Connection {
 
         void send(Runnable onArrival) {
             if (!readClosed && !writeClosed) {
-                long now = network.world().time.nowUs();
-                lastUs = Math.max(lastUs + 1, now + network.delayUs(from, to));
+                long now = world.time.nowUs();
+                lastUs = Math.max(lastUs + 1, now + world.network.delayUs(from, to));
                 inFlight.add(new Packet(lastUs, onArrival));
-                network.world().time.schedule(lastUs - now, this::deliverDue);
+                world.time.schedule(lastUs - now, this::deliverDue);
             }
         }
 
         private void deliverDue() {
             while (!readClosed && to.life() == life && !inFlight.isEmpty()
-                    && inFlight.peek().dueUs <= network.world().time.nowUs()) {
-                if (!network.isOpen(from, to)) {
-                    network.world().time.schedule(SimTcpNetwork.RETRANSMIT_US, this::deliverDue);
+                    && inFlight.peek().dueUs <= world.time.nowUs()) {
+                if (!world.network.isOpen(from, to)) {
+                    world.time.schedule(SimTcpNetwork.RETRANSMIT_US, this::deliverDue);
                     return;
                 }
                 to.later(0, inFlight.poll().onArrival);

@@ -10,9 +10,7 @@ import swarm.ca.SecureRandomAdapter;
 import swarm.model.Cluster;
 import swarm.model.ClusterSpec;
 import swarm.model.Epoch;
-import swarm.model.TlsInfo;
 import swarm.model.Version;
-import swarm.store.View;
 
 /// Builds the swarm object that a log begins with.
 final class InitialLog {
@@ -33,14 +31,5 @@ final class InitialLog {
                 ClusterCa.tlsInfo(root.certificate(), root.certificate()), false, List.of(), 24,
                 4789, ClusterCa.tokens(root.certificate(), random),
                 Cluster.Signer.of(root.key().pem()), "", EPOCH, true);
-    }
-
-    /// Returns what a certificate signed now shows: the swarm's root and the CA that signs.
-    static TlsInfo issuer(View view) {
-        Cluster cluster = view.cluster().orElseThrow();
-        TlsInfo signer = cluster.signer().next().map(Cluster.Rotation::tlsInfo)
-                .orElse(cluster.tlsInfo());
-        return new TlsInfo(cluster.tlsInfo().trustRoot(), signer.certIssuerSubject(),
-                signer.certIssuerPublicKey());
     }
 }

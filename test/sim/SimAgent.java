@@ -19,6 +19,7 @@ import swarm.model.Ids;
 import swarm.model.NodeId;
 import swarm.model.Peer;
 import swarm.overlay.RouteTables;
+import swarm.roles.RoleInput;
 import swarm.transport.ManagerAddress;
 import swarm.transport.RpcReply;
 import swarm.transport.RpcRequest;
@@ -28,7 +29,6 @@ import swarm.wire.Protocol;
 /// managers, which it opens like the daemon. The last dial wins: once it is connected, the previous
 /// connection is closed. Connections to the other managers are kept in reserve.
 final class SimAgent {
-    private static final long CONNECT_MS = 250;
     private static final long ASK_MS = 5_000;
     private static final int DIALS_MAX = 4;
 
@@ -87,15 +87,6 @@ final class SimAgent {
                 .filter(node -> peers.stream().anyMatch(peer -> peer.node().equals(node))).toList();
         host.later(answered.size() < peers.size() ? PROBE_US : 1_000,
                 () -> step(new AgentInput.Probed(answered)));
-    }
-
-    /// Informs the agent that the host has another certificate or trusts another root.
-    void onNewCertificate() {
-        step(new AgentInput.CertificateChanged(host.tls));
-    }
-
-    void announceStop() {
-        step(new AgentInput.AnnounceStop());
     }
 
     /// The agent's thread gets no turn from now on, or again.
@@ -171,7 +162,8 @@ final class SimAgent {
                                     .findFirst()
                                     .orElse(new ManagerAddress(0, addr))).toList();
                 }
-                host.roleReconciler().ifPresent(roles -> roles.onRoleAndManagers(roleAndManagers));
+                host.roleReconciler().ifPresent(roles ->
+                        roles.put(new RoleInput.FromSession(roleAndManagers)));
             }
             case AgentOutput.ReleaseAddresses(List<String> ids) ->
                 askLeader(new RpcRequest.DetachContainers(ids, ""), () -> { });
@@ -216,12 +208,7 @@ final class SimAgent {
             dials.pollFirstEntry();
         }
         int others = to.isPresent() && activeLink.isPresent() ? 0 : managers().size();
-        List<Optional<String>> turns = new ArrayList<>();
-        to.ifPresent(addr -> turns.add(Optional.of(addr)));
-        for (int i = 0; i < others; i++) {
-            turns.add(Optional.empty());
-        }
-        dial(lastDialNumber, turns);
+        dial(lastDialNumber, to, to.isPresent() ? others + 1 : others);
     }
 
     /// Returns the addresses of the managers, with this host's own manager first.
@@ -234,13 +221,14 @@ final class SimAgent {
         return all;
     }
 
-    private void dial(long number, List<Optional<String>> turns) {
+    /// Dials `first` if it is given, and then one manager after the other.
+    private void dial(long number, Optional<String> first, int attempts) {
         List<String> known = managers();
-        if (turns.isEmpty() || !dials.containsKey(number) || known.isEmpty()) {
+        if (attempts == 0 || !dials.containsKey(number) || known.isEmpty()) {
             dials.remove(number);
             return;
         }
-        lastDialed = turns.getFirst().or(() -> known.stream().filter(standbyLinks::containsKey)
+        lastDialed = first.or(() -> known.stream().filter(standbyLinks::containsKey)
                 .findFirst()).orElse(known.get((known.indexOf(lastDialed) + 1) % known.size()));
         Optional<Connection> idle = Optional.ofNullable(standbyLinks.remove(lastDialed));
         if (idle.isPresent()) {
@@ -248,37 +236,25 @@ final class SimAgent {
             activate(number, idle.get());
             return;
         }
-        host.world.network.dial(host, lastDialed, Protocol.AGENT, CONNECT_MS,
-                new SimTcpNetwork.DialCallback() {
-                    @Override public void connected(Connection connection) {
-                        if (dials.containsKey(number)) {
-                            dials.remove(number);
-                            activate(number, connection);
-                        } else {
-                            connection.close(true);
-                        }
-                    }
-
-                    @Override public void failed(boolean refused) {
-                        dial(number, turns.subList(1, turns.size()));
-                    }
-                });
+        host.world.network.dial(host, lastDialed, Protocol.AGENT, connection -> {
+            if (dials.containsKey(number)) {
+                dials.remove(number);
+                activate(number, connection);
+            } else {
+                connection.close(true);
+            }
+        }, _ -> dial(number, Optional.empty(), attempts - 1));
     }
 
     private void openStandbyLink(String addr) {
         if (standbyLinks.containsKey(addr)) {
             return;
         }
-        host.world.network.dial(host, addr, Protocol.AGENT, CONNECT_MS,
-                new SimTcpNetwork.DialCallback() {
-            @Override public void connected(Connection connection) {
-                Optional.ofNullable(standbyLinks.put(addr, connection))
-                        .ifPresent(older -> older.close(true));
-                connection.onEndAtDialer = () -> onLinkEnd(connection);
-            }
-
-            @Override public void failed(boolean refused) { }
-        });
+        host.world.network.dial(host, addr, Protocol.AGENT, connection -> {
+            Optional.ofNullable(standbyLinks.put(addr, connection))
+                    .ifPresent(older -> older.close(true));
+            connection.onEndAtDialer = () -> onLinkEnd(connection);
+        }, _ -> { });
     }
 
     private void onLinkEnd(Connection connection) {

@@ -138,10 +138,19 @@ final class SimHost extends SimProcess {
         return roleReconciler;
     }
 
+    /// Returns the saved addresses of the managers, except this host's own.
+    List<String> otherManagers() {
+        return managerAddresses.stream().map(ManagerAddress::addr)
+                .filter(other -> !other.equals(addr())).toList();
+    }
+
+    private NodeSubject.Role role() {
+        return raftId.isPresent() ? NodeSubject.Role.MANAGER : NodeSubject.Role.WORKER;
+    }
+
     /// Returns the exchange of greetings when this host dials another.
     GreetingExchange greetings(SimHost other) {
-        return new GreetingExchange(epochs, raftId.isPresent() ? NodeSubject.Role.MANAGER
-                : NodeSubject.Role.WORKER, other.epochs, other.addr(), Since.RELEASE);
+        return new GreetingExchange(epochs, role(), other.epochs, other.addr(), Since.RELEASE);
     }
 
     // Access for others that dial.
@@ -159,10 +168,8 @@ final class SimHost extends SimProcess {
         if (!from.epochs.epoch().equals(epochs.epoch()) && !from.greetings(this).dial()) {
             return false;
         }
-        NodeSubject.Role role = from.raftId.isPresent()
-                ? NodeSubject.Role.MANAGER : NodeSubject.Role.WORKER;
         Optional<String> refusal = AccessRules.refusal(protocol,
-                Optional.of(new NodeSubject(from.node.text(), role, CLUSTER)), CLUSTER,
+                Optional.of(new NodeSubject(from.node.text(), from.role(), CLUSTER)), CLUSTER,
                 protocol == Protocol.RAFT
                 ? manager.get().known().raftStatus(Optional.of(from.node))
                 : manager.get().peerStatus(from.node));

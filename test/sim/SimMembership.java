@@ -43,7 +43,7 @@ final class SimMembership {
 
     /// Creates the swarm on the first host.
     void initSwarm(SimHost host, long snapshotInterval) {
-        MemberId raftId = new MemberId(random.nextLong(1, 1L << 40));
+        MemberId raftId = new MemberId(newRaftId());
         Cluster cluster = InitialLog.cluster(host, snapshotInterval);
         NodeState self = new NodeState(host.node, SimHost.CLUSTER, 0, raftId.number(), host.ip(),
                 2377, host.addr());
@@ -184,7 +184,7 @@ final class SimMembership {
     }
 
     /// Returns a raft id that was never used.
-    long newRaftId() {
+    private long newRaftId() {
         return random.nextLong(1, 1L << 40);
     }
 
@@ -207,10 +207,8 @@ final class SimMembership {
         leaving.put(host.number, host.life());
         host.note("leaves");
         transferLeadership(host);
-        List<String> others = host.managerAddresses.stream().map(ManagerAddress::addr)
-                .filter(addr -> !addr.equals(host.addr())).toList();
         new SimRpc.Call(host, Protocol.ASK, new RpcRequest.Leave(host.joinedMs))
-                .sendToLeader(others, LEAVE_MS, reply -> {
+                .sendToLeader(host.otherManagers(), LEAVE_MS, reply -> {
                     if (reply.isPresent() && reply.get() instanceof RpcReply.Result(var answer)
                             && answer.status() < 300) {
                         world.oracle.onManagerStopped(host);

@@ -24,7 +24,6 @@ final class SimRaftLinks {
     private static final int QUEUE_MAX = 4_096;
     private static final long ACK_TIMEOUT_MS = 1_500;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long DIAL_MS = 1_000;
     private static final long RETRY_MS = 50;
     private static final long RETRY_MAX_MS = 400;
 
@@ -87,45 +86,40 @@ final class SimRaftLinks {
             failed(link);
             return;
         }
-        manager.host.world.network.dial(manager.host, addr.get(), Protocol.RAFT, DIAL_MS,
-                new SimTcpNetwork.DialCallback() {
-                    @Override public void connected(Connection connection) {
-                        link.dialing = false;
-                        if (connection.listener.manager().filter(other ->
-                                other.member.equals(to)).isEmpty() || links.get(to) != link) {
-                            connection.close(true);
-                            SimRaftLinks.this.failed(link);
-                            return;
-                        }
-                        link.connection = Optional.of(connection);
-                        link.unackedSinceMs = NEVER;
-                        link.retryMs = RETRY_MS;
-                        connection.onEndAtDialer = () -> {
-                            if (link.connection.equals(Optional.of(connection))) {
-                                link.connection = Optional.empty();
-                            }
-                        };
-                        SimRaftLinks accepting =
-                                connection.listener.manager().orElseThrow().raftLinks;
-                        MemberId member = manager.member;
-                        accepting.announcedAddresses.put(member, manager.host.addr());
-                        accepting.manager.put(new ManagerInput.Linked(member, Since.RELEASE));
-                        manager.put(new ManagerInput.Linked(to, Since.RELEASE));
-                        connection.onEndAtListener = () -> accepting.onConnectionClosed(member);
-                        sendQueued(to, link);
-                    }
+        manager.host.world.network.dial(manager.host, addr.get(), Protocol.RAFT,
+                connection -> onConnected(to, link, connection), _ -> failed(link));
+    }
 
-                    @Override public void failed(boolean refused) {
-                        SimRaftLinks.this.failed(link);
-                    }
-                });
+    private void onConnected(MemberId to, Link link, Connection connection) {
+        Optional<SimManager> peer =
+                connection.listener.manager().filter(other -> other.member.equals(to));
+        if (peer.isEmpty() || links.get(to) != link) {
+            connection.close(true);
+            failed(link);
+            return;
+        }
+        link.dialing = false;
+        link.connection = Optional.of(connection);
+        link.unackedSinceMs = NEVER;
+        link.retryMs = RETRY_MS;
+        connection.onEndAtDialer = () -> {
+            if (link.connection.equals(Optional.of(connection))) {
+                link.connection = Optional.empty();
+            }
+        };
+        SimRaftLinks accepting = peer.get().raftLinks;
+        MemberId member = manager.member;
+        accepting.announcedAddresses.put(member, manager.host.addr());
+        accepting.manager.put(new ManagerInput.Linked(member, Since.RELEASE));
+        manager.put(new ManagerInput.Linked(to, Since.RELEASE));
+        connection.onEndAtListener = () -> accepting.put(new RaftInput.ConnectionClosed(member));
+        sendQueued(to, link);
     }
 
     private void failed(Link link) {
         link.queue.clear();
         manager.host.later(link.retryMs * 1000, () -> link.dialing = false);
         link.retryMs = Math.min(2 * link.retryMs, RETRY_MAX_MS);
-        link.dialing = true;
     }
 
     /// Delivers a message at the other end, which acknowledges it.
@@ -136,25 +130,15 @@ final class SimRaftLinks {
                 other.raftLinks.put(new RaftInput.Received(from, SimNetwork.decoded(bytes))));
     }
 
-    private void onConnectionClosed(MemberId peer) {
-        put(new RaftInput.ConnectionClosed(peer));
-    }
-
     private void put(RaftInput input) {
         manager.put(new ManagerInput.ToRaft(input));
     }
 
     void probe(MemberId peer) {
         addr(peer).ifPresent(addr -> manager.host.world.network.dial(manager.host, addr,
-                Protocol.RAFT, DIAL_MS, new SimTcpNetwork.DialCallback() {
-                    @Override public void connected(Connection connection) {
-                        connection.close(true);
-                    }
-
-                    @Override public void failed(boolean refused) {
-                        if (refused) {
-                            put(new RaftInput.ConnectionRefused(peer));
-                        }
+                Protocol.RAFT, connection -> connection.close(true), refused -> {
+                    if (refused) {
+                        put(new RaftInput.ConnectionRefused(peer));
                     }
                 }));
     }

@@ -1,11 +1,10 @@
 package sim;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.agent.AgentOutput;
+import swarm.agent.AgentInput;
 import swarm.dispatcher.AgentMessage;
 import swarm.model.Epoch;
 import swarm.model.Node;
@@ -14,7 +13,6 @@ import swarm.raft.MemberId;
 import swarm.roles.RoleInput;
 import swarm.roles.RoleMachine;
 import swarm.roles.RoleOutput;
-import swarm.transport.ManagerAddress;
 import swarm.transport.RpcReply;
 import swarm.transport.RpcRequest;
 import swarm.wire.Greeting;
@@ -47,10 +45,6 @@ final class SimRoleReconciler {
         put(new RoleInput.Signer(message.signer()));
     }
 
-    void onRoleAndManagers(AgentOutput.RoleAndManagers message) {
-        put(new RoleInput.FromSession(message));
-    }
-
     void put(RoleInput input) {
         host.later(0, () -> step(input));
     }
@@ -62,17 +56,11 @@ final class SimRoleReconciler {
         }
         RoleMachine.Self self = new RoleMachine.Self(
                 new Node.Manager(host.raftId.map(MemberId::number).orElse(0L), host.addr()),
-                host.manager().isPresent(), host.inSession,
-                host.managerAddresses.stream().map(ManagerAddress::addr)
-                        .filter(addr -> !addr.equals(host.addr())).toList(),
+                host.manager().isPresent(), host.inSession, host.otherManagers(),
                 new RoleMachine.Certificate(false, host.tls.certIssuerPublicKey(), false, false),
                 host.epochs.status());
-        try {
-            for (RoleOutput output : machine.step(host.clock.nowMs(), self, input)) {
-                perform(output);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (RoleOutput output : machine.step(host.clock.nowMs(), self, input)) {
+            Io.run(() -> perform(output));
         }
         long planned = ++timer;
         if (machine.deadline() != Long.MAX_VALUE) {
@@ -121,7 +109,7 @@ final class SimRoleReconciler {
 
     private void setTls(TlsInfo tls) {
         host.tls = tls;
-        host.agent().ifPresent(SimAgent::onNewCertificate);
+        host.agent().ifPresent(agent -> agent.step(new AgentInput.CertificateChanged(tls)));
     }
 
     private void greet(RoleOutput.Greet greet) throws IOException {

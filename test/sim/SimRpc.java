@@ -17,6 +17,7 @@ import swarm.manager.Manager;
 import swarm.manager.ManagerInput;
 import swarm.manager.ManagerOutput;
 import swarm.membership.RpcDecision;
+import swarm.model.Cluster;
 import swarm.model.Ids;
 import swarm.model.TlsInfo;
 import swarm.store.View;
@@ -32,7 +33,6 @@ import swarm.wire.Protocol;
 /// the links and the threads are simulated.
 final class SimRpc {
     static final String VERSION = "1.41";
-    private static final long DIAL_MS = 1_000;
     private static final Optional<RpcReply> UNREACHABLE = Optional.of(new RpcReply.NotLeader(""));
     /// During a period of faults, one connection in this many ends before its reply, after the
     /// request was performed.
@@ -143,28 +143,20 @@ final class SimRpc {
                     done.accept(reply);
                 }
             };
-            from.world.network.dial(from, attempt.addr(), protocol, DIAL_MS,
-                    new SimTcpNetwork.DialCallback() {
-                        @Override public void connected(Connection connection) {
-                            connection.onEndAtDialer = () -> onReply.accept(Optional.empty());
-                            from.later(attempt.replyMs() * 1000,
-                                    () -> onReply.accept(Optional.empty()));
-                            connection.send(true, () -> serve(connection, request, reply -> {
-                                if (!from.world.calm && from.random.nextInt(LOSES_REPLY) == 0) {
-                                    connection.close(false);
-                                    return;
-                                }
-                                connection.send(false, () -> {
-                                    connection.close(true);
-                                    onReply.accept(Optional.of(reply));
-                                });
-                            }));
-                        }
-
-                        @Override public void failed(boolean refused) {
-                            unreachable.run();
-                        }
+            from.world.network.dial(from, attempt.addr(), protocol, connection -> {
+                connection.onEndAtDialer = () -> onReply.accept(Optional.empty());
+                from.later(attempt.replyMs() * 1000, () -> onReply.accept(Optional.empty()));
+                connection.send(true, () -> serve(connection, request, reply -> {
+                    if (!from.world.calm && from.random.nextInt(LOSES_REPLY) == 0) {
+                        connection.close(false);
+                        return;
+                    }
+                    connection.send(false, () -> {
+                        connection.close(true);
+                        onReply.accept(Optional.of(reply));
                     });
+                }));
+            }, _ -> unreachable.run());
         }
     }
 
@@ -188,18 +180,15 @@ final class SimRpc {
             case RpcRequest.IssueCertificate _ -> decide(at, reply, view ->
                     reply.accept(RpcDecision.issueCertificate(view, caller.node,
                             _ -> certificate(view))));
-            case RpcRequest.Leave leave -> write(at, Ids.random(at.random), Membership.leave(
-                    new Membership.Requester(caller.node, leave.joinedMs())),
-                    deadlineMs(at), answer -> reply.accept(RpcDecision.reply(answer)));
-            case RpcRequest.AttachContainer attach -> write(at, Ids.random(at.random),
-                    NetworkAttachments.attach(attach.network(), attach.container()),
-                    deadlineMs(at), answer -> reply.accept(RpcDecision.reply(answer)));
-            case RpcRequest.DetachContainers gone -> write(at, Ids.random(at.random),
-                    NetworkAttachments.detach(caller.node, gone.ids(), gone.network()),
-                    deadlineMs(at), answer -> reply.accept(RpcDecision.reply(answer)));
-            case RpcRequest.UpdateContainers update -> write(at, Ids.random(at.random),
-                    NetworkAttachments.update(caller.node, update.statuses()),
-                    deadlineMs(at), answer -> reply.accept(RpcDecision.reply(answer)));
+            case RpcRequest.Leave leave -> write(at, Membership.leave(
+                    new Membership.Requester(caller.node, leave.joinedMs())), reply);
+            case RpcRequest.AttachContainer attach ->
+                write(at, NetworkAttachments.attach(attach.network(), attach.container()), reply);
+            case RpcRequest.DetachContainers gone ->
+                write(at, NetworkAttachments.detach(caller.node, gone.ids(), gone.network()),
+                        reply);
+            case RpcRequest.UpdateContainers update ->
+                write(at, NetworkAttachments.update(caller.node, update.statuses()), reply);
             case RpcRequest.Forward(String requestId, ApiRequest forwarded) -> {
                 if (ApiRouter.route(forwarded, VERSION) instanceof Route.Swarm route) {
                     handle(at, requestId, route, deadlineMs(at),
@@ -229,32 +218,31 @@ final class SimRpc {
         switch (decision) {
             case RpcDecision.Reply(RpcReply now) -> reply.accept(now);
             case RpcDecision.Write(WriteOperation operation, Supplier<RpcReply> done) ->
-                write(at, Ids.random(at.random), operation, deadlineMs(at), answer -> {
-                    RpcReply written = RpcDecision.reply(answer);
-                    reply.accept(written.done() ? done.get() : written);
-                });
+                write(at, operation,
+                        written -> reply.accept(written.done() ? done.get() : written));
         }
+    }
+
+    /// Performs a write for another host, under a new request id.
+    private static void write(SimHost at, WriteOperation operation, Consumer<RpcReply> reply) {
+        write(at, Ids.random(at.random), operation, deadlineMs(at),
+                answer -> reply.accept(RpcDecision.reply(answer)));
     }
 
     /// Dials the host that is to become a manager, as the leader does.
     private static void dialBack(SimHost at, SimHost caller, Consumer<RpcReply> reply,
             Runnable reached) {
-        at.world.network.dial(at, caller.addr(), Protocol.HELLO, 2_000,
-                new SimTcpNetwork.DialCallback() {
-                    @Override public void connected(Connection connection) {
-                        connection.close(true);
-                        reached.run();
-                    }
-
-                    @Override public void failed(boolean refused) {
-                        reply.accept(RpcReply.error(503, "not reached"));
-                    }
-                });
+        at.world.network.dial(at, caller.addr(), Protocol.HELLO, connection -> {
+            connection.close(true);
+            reached.run();
+        }, _ -> reply.accept(RpcReply.error(503, "not reached")));
     }
 
     /// Returns what stands for a certificate here: the CA that signs now.
     private static String certificate(View view) {
-        TlsInfo issuer = InitialLog.issuer(view);
+        Cluster cluster = view.cluster().orElseThrow();
+        TlsInfo issuer = cluster.signer().next().map(Cluster.Rotation::tlsInfo)
+                .orElse(cluster.tlsInfo());
         return issuer.certIssuerSubject() + " " + issuer.certIssuerPublicKey();
     }
 

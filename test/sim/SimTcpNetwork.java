@@ -2,6 +2,7 @@ package sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import swarm.wire.Protocol;
 
@@ -55,37 +56,38 @@ final class SimTcpNetwork extends Paths<Integer> {
         return 200 + random.nextLong(300) + delayUs + retransmitUs;
     }
 
-    /// The result of a dial.
-    interface DialCallback {
-        void connected(Connection connection);
-
-        /// There is no connection: no process listens there, the dialer has no access, or the dial
-        /// timed out. `refused` is true in the first case.
-        void failed(boolean refused);
-    }
-
-    /// Dials the host at an address. Its manager checks the access rules.
-    void dial(SimHost from, String addr, Protocol protocol, long patienceMs,
-            DialCallback callback) {
+    /// Dials the host at an address. Its manager checks the access rules. `failed` gets true if
+    /// the dial is refused because no process listens there, and false if the dialer has no access
+    /// or the dial times out.
+    void dial(SimHost from, String addr, Protocol protocol, Consumer<Connection> connected,
+            Consumer<Boolean> failed) {
         SimHost to = world.hostAt(addr);
         long roundTripUs = delayUs(from, to) + delayUs(to, from);
         boolean reachable = isOpen(from, to) && isOpen(to, from) && to.powered() && !to.paused();
         if (!reachable) {
-            from.later(patienceMs * 1000, () -> callback.failed(false));
+            from.later(dialTimeoutMs(protocol) * 1000, () -> failed.accept(false));
         } else if (!to.listens(protocol)) {
-            from.later(roundTripUs, () -> callback.failed(true));
+            from.later(roundTripUs, () -> failed.accept(true));
         } else {
             int life = to.life();
             from.later(roundTripUs, () -> {
                 if (to.life() == life && to.listens(protocol) && to.admits(protocol, from)) {
-                    Connection connection = new Connection(this, from, to, protocol);
+                    Connection connection = new Connection(from, to, protocol);
                     connections.add(connection);
-                    callback.connected(connection);
+                    connected.accept(connection);
                 } else {
-                    callback.failed(false);
+                    failed.accept(false);
                 }
             });
         }
+    }
+
+    private static long dialTimeoutMs(Protocol protocol) {
+        return switch (protocol) {
+            case AGENT -> 250;
+            case JOIN, ASK, RAFT, DATA -> 1_000;
+            case HELLO -> 2_000;
+        };
     }
 
     void remove(Connection connection) {
@@ -113,9 +115,5 @@ final class SimTcpNetwork extends Paths<Integer> {
                 connection.close(true);
             }
         }
-    }
-
-    ClusterWorld world() {
-        return world;
     }
 }
