@@ -31,23 +31,15 @@ final class DataUser {
     /// `patienceUs` is the part of the wait that the oracle demands: the clocks of hosts leap.
     private void create(String name, Json.Obj labels, long patienceUs) {
         boolean overlaps = random.nextInt(3) == 0;
-        Json.Obj spec = Users.spec(name, replicas(2), random.nextBoolean() ? "run" : "stubborn",
-                "any");
-        Json.Obj template = spec.obj("TaskTemplate");
+        Json.Obj spec = Users.spec(name, Users.replicas(2),
+                random.nextBoolean() ? "run" : "stubborn", "any").with("Labels", labels);
         Json.Obj volume = Json.obj().with("Type", "volume").with("Target", "/data")
                 .with("Source", name + "{{.Task.Slot}}");
-        users.askUntilKnown("POST", "/v1.41/services/create", spec.with("Labels", labels)
-                .with("TaskTemplate", template.with("ContainerSpec", template.obj("ContainerSpec")
-                        .with("Mounts", new Json.Arr(List.of(volume)))))
-                .with("UpdateConfig", Json.obj().with("Parallelism", 1L)
-                        .with("FailureAction", "continue")
-                        .with("Order", overlaps ? "start-first" : "stop-first"))
-                .text(), _ -> changeLater(name));
+        users.askUntilKnown("POST", "/v1.41/services/create",
+                Users.withContainer(spec, "Mounts", new Json.Arr(List.of(volume)))
+                        .with("UpdateConfig", Users.updateConfig(1, "continue", overlaps)).text(),
+                _ -> changeLater(name));
         new DataOracle(world, name, patienceUs, overlaps).watch();
-    }
-
-    private static Json.Obj replicas(long count) {
-        return Json.obj().with("Replicated", Json.obj().with("Replicas", count));
     }
 
     private void changeLater(String name) {
@@ -68,7 +60,7 @@ final class DataUser {
         Json.Obj template = spec.obj("TaskTemplate");
         boolean none = spec.obj("Mode").obj("Replicated").num("Replicas") == 0;
         Json.Obj changed = none || random.nextInt(3) == 0
-                ? spec.with("Mode", replicas(none ? 2 : 0))
+                ? spec.with("Mode", Users.replicas(none ? 2 : 0))
                 : spec.with("TaskTemplate",
                         template.with("ForceUpdate", template.num("ForceUpdate") + 1));
         users.ask("POST", Users.target(service), changed.text(), _ -> { });

@@ -58,6 +58,16 @@ public final class Linearizable {
 
     private Linearizable() {}
 
+    /// Checks a whole history, register by register. A violation names the register by `prefix`
+    /// and its key.
+    static void checkRegisters(List<Operation> history, int keys, String prefix) {
+        for (int key = 0; key < keys; key++) {
+            int register = key;
+            Violation.unless(check(history.stream().filter(o -> o.key == register).toList()),
+                    "the history of " + prefix + key + " is not linearizable");
+        }
+    }
+
     /// Whether the operations are linearizable. They are those of one
     /// register, which begins with 0.
     public static boolean check(List<Operation> all) {

@@ -155,13 +155,7 @@ final class RegisterClients {
         idle(a.operation.client - 1);
     }
 
-    /// Checks the whole history, register by register.
     void checkHistories() {
-        for (int key = 0; key < keys; key++) {
-            int register = key;
-            List<Operation> some = history.stream().filter(o -> o.key == register).toList();
-            Violation.unless(Linearizable.check(some),
-                    "the history of register " + key + " is not linearizable");
-        }
+        Linearizable.checkRegisters(history, keys, "register ");
     }
 }

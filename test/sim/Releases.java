@@ -34,12 +34,9 @@ final class Releases {
     }
 
     void begin() {
-        Json.Obj three = Json.obj().with("Replicated", Json.obj().with("Replicas", 3L));
-        users.askUntilKnown("POST", "/v1.41/services/create", Users.spec(NAME, three, "run", "any")
-                .with("UpdateConfig", Json.obj().with("Parallelism", 1L + random.nextInt(3))
-                        .with("FailureAction", "rollback")
-                        .with("Order", random.nextBoolean() ? "stop-first" : "start-first"))
-                .text(), _ -> releaseLater());
+        Json.Obj spec = Users.spec(NAME, Users.replicas(3), "run", "any").with("UpdateConfig",
+                Users.updateConfig(1 + random.nextInt(3), "rollback", !random.nextBoolean()));
+        users.askUntilKnown("POST", "/v1.41/services/create", spec.text(), _ -> releaseLater());
         watch();
     }
 
@@ -90,10 +87,9 @@ final class Releases {
         }
         version++;
         boolean good = needed || random.nextBoolean();
-        Json.Obj container = template.obj("ContainerSpec")
-                .with("Args", Users.words(good ? "run" : FAILING + " 1 " + random.nextInt(1_000)))
-                .with("Env", new Json.Arr(List.of(new Json.Str("VERSION=" + version))));
-        users.ask("POST", Users.target(service), service.obj("Spec")
-                .with("TaskTemplate", template.with("ContainerSpec", container)).text(), _ -> { });
+        Json.Obj spec = Users.withContainer(service.obj("Spec"), "Args",
+                Users.words(good ? "run" : FAILING + " 1 " + random.nextInt(1_000)));
+        spec = Users.withContainer(spec, "Env", Json.arr(List.of("VERSION=" + version)));
+        users.ask("POST", Users.target(service), spec.text(), _ -> { });
     }
 }

@@ -2,7 +2,6 @@ package sim;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -147,8 +146,12 @@ final class Users {
     }
 
     static Json.Obj json(ApiResponse answer) {
+        return parse(answer).asObj();
+    }
+
+    private static Json parse(ApiResponse answer) {
         try {
-            return Json.parse(answer.body()).asObj();
+            return Json.parse(answer.body());
         } catch (JsonException e) {
             throw new Violation("an answer is no JSON: " + e.getMessage());
         }
@@ -163,31 +166,17 @@ final class Users {
         return spec.with("Labels", spec.obj("Labels").with("value", Long.toString(value)));
     }
 
-    private Json.Obj withRandomReplicas(Json.Obj spec) {
-        return spec.with("Mode", Json.obj().with("Replicated",
-                Json.obj().with("Replicas", (long) random.nextInt(5))));
-    }
-
-    /// Changes the environment, so that all tasks must be replaced.
-    private Json.Obj withNewEnvironment(Json.Obj spec, long value) {
-        Json.Obj template = spec.obj("TaskTemplate");
-        Json.Obj container = template.obj("ContainerSpec");
-        return spec.with("TaskTemplate", template.with("ContainerSpec", container.with("Env",
-                new Json.Arr(List.of(new Json.Str("V=" + value))))));
-    }
-
     private void create(String name, long value, String args, Consumer<ApiResponse> done) {
         boolean quiet = name.equals(QUIET);
         boolean global = args.equals("run") && !quiet && random.nextInt(4) == 0;
         Json.Obj mode = global ? Json.obj().with("Global", Json.obj())
-                : Json.obj().with("Replicated", Json.obj().with("Replicas", quiet ? QUIET_REPLICAS
-                        : args.startsWith("exit") ? 1 : (long) random.nextInt(5)));
+                : replicas(quiet ? QUIET_REPLICAS
+                        : args.startsWith("exit") ? 1 : random.nextInt(5));
         Json.Obj spec = withSecret(onNetwork(spec(name, mode, args, "any"), !quiet))
                 .with("EndpointSpec", Json.obj().with("Ports", new Json.Arr(args.startsWith("exit")
                         ? List.of() : List.of(Json.obj().with("TargetPort", 80L)))))
-                .with("UpdateConfig", Json.obj().with("Parallelism", (long) random.nextInt(3))
-                        .with("FailureAction", "continue")
-                        .with("Order", random.nextBoolean() ? "stop-first" : "start-first"));
+                .with("UpdateConfig",
+                        updateConfig(random.nextInt(3), "continue", !random.nextBoolean()));
         if (value == 0) {
             askUntilKnown("POST", "/v1.41/services/create", spec.text(), done);
         } else {
@@ -206,11 +195,10 @@ final class Users {
     }
 
     private Json.Obj withSecret(Json.Obj spec) {
-        Json.Obj template = spec.obj("TaskTemplate");
         Json.Obj secret = Json.obj().with("SecretID", secretId).with("SecretName", SECRET)
                 .with("File", Json.obj().with("Name", SECRET).with("UID", "0").with("GID", "0"));
-        return secretId.isEmpty() ? spec : spec.with("TaskTemplate", template.with("ContainerSpec",
-                template.obj("ContainerSpec").with("Secrets", new Json.Arr(List.of(secret)))));
+        return secretId.isEmpty() ? spec
+                : withContainer(spec, "Secrets", new Json.Arr(List.of(secret)));
     }
 
     private static Json.Obj onNetwork(Json.Obj spec, boolean attached) {
@@ -219,7 +207,23 @@ final class Users {
     }
 
     static Json.Arr words(String args) {
-        return new Json.Arr(Arrays.stream(args.split(" ")).<Json>map(Json.Str::new).toList());
+        return Json.arr(List.of(args.split(" ")));
+    }
+
+    static Json.Obj replicas(long count) {
+        return Json.obj().with("Replicated", Json.obj().with("Replicas", count));
+    }
+
+    static Json.Obj updateConfig(long parallelism, String failureAction, boolean startFirst) {
+        return Json.obj().with("Parallelism", parallelism).with("FailureAction", failureAction)
+                .with("Order", startFirst ? "start-first" : "stop-first");
+    }
+
+    /// Returns a service's spec with another value in one field of its container.
+    static Json.Obj withContainer(Json.Obj spec, String field, Json value) {
+        Json.Obj template = spec.obj("TaskTemplate");
+        return spec.with("TaskTemplate",
+                template.with("ContainerSpec", template.obj("ContainerSpec").with(field, value)));
     }
 
     static Json.Obj spec(String name, Json.Obj mode, String args, String restart) {
@@ -279,8 +283,9 @@ final class Users {
         Json.Obj spec = withValue(service.obj("Spec"), value);
         boolean replicated = spec.obj("Mode").find("Replicated").isPresent();
         Json.Obj other = switch (random.nextInt(3)) {
-            case 0 -> replicated ? withRandomReplicas(spec) : spec;
-            case 1 -> withNewEnvironment(spec, value);
+            case 0 -> replicated ? spec.with("Mode", replicas(random.nextInt(5))) : spec;
+            // A new environment replaces all tasks.
+            case 1 -> withContainer(spec, "Env", Json.arr(List.of("V=" + value)));
             default -> spec;
         };
         return other.text();
@@ -335,7 +340,7 @@ final class Users {
         world.time.schedule(1_000_000 + random.nextLong(THINK_US), () ->
                 ask("GET", "/v1.41/nodes", "", answer -> {
                     if (answer.status() == 200) {
-                        operateNodes(answer);
+                        operateNodes(parse(answer).asArr());
                     }
                     operateNodes();
                 }));
@@ -360,13 +365,7 @@ final class Users {
         });
     }
 
-    private void operateNodes(ApiResponse answer) {
-        List<Json> nodes;
-        try {
-            nodes = Json.parse(answer.body()).asArr();
-        } catch (JsonException e) {
-            throw new Violation("the nodes are no JSON: " + e.getMessage());
-        }
+    private void operateNodes(List<Json> nodes) {
         long managers = nodes.stream().filter(Users::isManager).count();
         for (Json each : nodes) {
             Json.Obj node = each.asObj();
@@ -418,12 +417,7 @@ final class Users {
     }
 
     void checkHistories() {
-        for (int key = 0; key < SHARED; key++) {
-            int register = key;
-            Violation.unless(Linearizable.check(history.stream()
-                    .filter(o -> o.key == register).toList()),
-                    "what was read and written of service shared" + key + " is not linearizable");
-        }
+        Linearizable.checkRegisters(history, SHARED, "service shared");
     }
 
     /// Whether all nodes are active, as the operator wants them in a calm.
