@@ -50,7 +50,7 @@ public final class AgentWorld {
     private final RandomGenerator random;
     private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
     private final Deque<Commit> commits = new ArrayDeque<>();
-    private final List<ScheduledAction> scheduled = new ArrayList<>();
+    private final Agenda scheduled = new Agenda();
     private Dispatcher dispatcher;
     private View latestView = View.empty();
     private View committed = View.empty();
@@ -58,7 +58,6 @@ public final class AgentWorld {
     private int misdialOneIn;
     private long electedAt;
     private long now = 1_000_000;
-    private long lastScheduled;
 
     /// One machine: its agent while that runs, its engine, and the content of its disk.
     public static final class Host {
@@ -110,8 +109,6 @@ public final class AgentWorld {
     }
 
     private record Commit(long at, View view, List<StoreEvent> events) { }
-
-    private record ScheduledAction(long at, long number, Runnable action) { }
 
     public AgentWorld(RandomGenerator random, List<String> nodes) {
         this.random = random;
@@ -212,7 +209,7 @@ public final class AgentWorld {
     public void holdElection(long ms) {
         replaceLeader();
         electedAt = now + ms;
-        schedule(ms, this::startDispatcher);
+        scheduled.add(now + ms, this::startDispatcher);
     }
 
     /// Replaces the leader by one that has only the committed state. All links close.
@@ -261,11 +258,7 @@ public final class AgentWorld {
             committed = commit.view;
             commit.events.forEach(dispatcher::onCommitted);
         }
-        scheduled.stream().filter(scheduledAction -> scheduledAction.at <= now)
-                .min((a, b) -> Long.compare(a.number, b.number)).ifPresent(scheduledAction -> {
-                    scheduled.remove(scheduledAction);
-                    scheduledAction.action.run();
-                });
+        scheduled.runOne(now);
         for (Host host : hosts.values()) {
             for (AgentInput input : host.engine.run(now)) {
                 step(host, input);
@@ -278,11 +271,8 @@ public final class AgentWorld {
     }
 
     private long nextEventTime() {
-        long next = dispatcher.deadline();
+        long next = Math.min(dispatcher.deadline(), scheduled.next());
         next = commits.isEmpty() ? next : Math.min(next, commits.peek().at);
-        for (ScheduledAction scheduledAction : scheduled) {
-            next = Math.min(next, scheduledAction.at);
-        }
         for (Host host : hosts.values()) {
             next = Math.min(next, host.engine.next());
             next = Math.min(next, host.agent.map(Agent::deadline).orElse(Long.MAX_VALUE));
@@ -309,7 +299,7 @@ public final class AgentWorld {
 
     private void sendToAgent(Host host, AgentMessage.ToAgent message) {
         int connectionNumber = host.connectionNumber;
-        schedule(LINK_MS, () -> {
+        scheduled.add(now + LINK_MS, () -> {
             if (isDelivered(host, connectionNumber)) {
                 host.received.add(message);
                 step(host, new AgentInput.FromManager(message));
@@ -353,7 +343,7 @@ public final class AgentWorld {
             case AgentOutput.ToManager to -> {
                 host.sent.add(to.message());
                 int connectionNumber = host.connectionNumber;
-                schedule(LINK_MS, () -> {
+                scheduled.add(now + LINK_MS, () -> {
                     if (isDelivered(host, connectionNumber)) {
                         receive(host, to.message());
                     }
@@ -365,7 +355,7 @@ public final class AgentWorld {
                 Optional<Agent> dialer = host.agent;
                 boolean misdialed = misdialOneIn > 0 && redial.to().isEmpty()
                         && random.nextInt(misdialOneIn) == 0;
-                schedule(DIAL_MS, () -> {
+                scheduled.add(now + DIAL_MS, () -> {
                     if (!host.cut && host.agent.equals(dialer)) {
                         host.connected = true;
                         host.toLeader = !misdialed;
@@ -379,7 +369,7 @@ public final class AgentWorld {
                     AgentOutput.ReleaseAddresses _, AgentOutput.ReportAttached _ -> { }
             case AgentOutput.AwaitNetworks(long number) -> {
                 Runnable connect = host.engine.connectBridges();
-                schedule(host.kernelMs, () -> {
+                scheduled.add(now + host.kernelMs, () -> {
                     connect.run();
                     step(host, new AgentInput.NetworksApplied(number));
                 });
@@ -393,10 +383,6 @@ public final class AgentWorld {
     private boolean isDelivered(Host host, int connectionNumber) {
         boolean dropped = dropOneIn > 0 && random.nextInt(dropOneIn) == 0;
         return host.connected && !host.cut && host.connectionNumber == connectionNumber && !dropped;
-    }
-
-    private void schedule(long ms, Runnable action) {
-        scheduled.add(new ScheduledAction(now + ms, ++lastScheduled, action));
     }
 
     private static SavedTasks restored(Host host) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import swarm.agent.AgentInput;
 import swarm.engine.Container;
@@ -36,11 +37,10 @@ public final class SimEngine {
     private final SortedMap<String, SimContainer> containers = new TreeMap<>();
     /// The containers of users on the swarm's networks, by the id of their attachment.
     private final SortedMap<String, SimContainer> attached = new TreeMap<>();
-    private final List<ScheduledAction> scheduled = new ArrayList<>();
+    private final Agenda scheduled = new Agenda();
     private final SortedMap<String, Integer> starts = new TreeMap<>();
     private final List<EngineCall> calls = new ArrayList<>();
     private long lastContainer;
-    private long lastScheduled;
 
     /// The time until which the engine is unreachable. Calls then fail at
     /// once, or hang if `hanging`.
@@ -74,7 +74,6 @@ public final class SimEngine {
         private long startedAt;
         private long exitAt = Long.MAX_VALUE;
         private long exitWith;
-        private String error = "";
         private Optional<Container.Health> health = Optional.empty();
         private long healthAt = Long.MAX_VALUE;
 
@@ -89,8 +88,6 @@ public final class SimEngine {
         }
     }
 
-    private record ScheduledAction(long at, long number, Runnable action) { }
-
     private final List<AgentInput> inputs = new ArrayList<>();
 
     public SimEngine(RandomGenerator random) {
@@ -102,7 +99,7 @@ public final class SimEngine {
         calls.add(call);
         int callerLife = life;
         if (call instanceof EngineCall.FindEnded) {
-            schedule(now + 1, () -> answer(callerLife, callId, effect(call, now + 1)));
+            scheduled.add(now + 1, () -> answer(callerLife, callId, effect(call, now + 1)));
             return;
         }
         if (call instanceof EngineCall.Inspect || call instanceof EngineCall.Create
@@ -113,12 +110,13 @@ public final class SimEngine {
         long delay = 1 + random.nextLong(20);
         int fate = lossy == 0 ? 2 : random.nextInt(lossy);
         if (now < downUntil) {
-            schedule(hanging ? Math.min(now + 2 * TIMEOUT_MS, downUntil) : now + 5,
+            scheduled.add(hanging ? Math.min(now + 2 * TIMEOUT_MS, downUntil) : now + 5,
                     () -> unavailable(callerLife, callId));
         } else if (fate == 0) {
-            schedule(now + delay, () -> unavailable(callerLife, callId));
+            scheduled.add(now + delay, () -> unavailable(callerLife, callId));
         } else {
-            schedule(now + delay, () -> execute(callerLife, callId, call, now + delay, fate == 1));
+            scheduled.add(now + delay,
+                    () -> execute(callerLife, callId, call, now + delay, fate == 1));
         }
     }
 
@@ -130,11 +128,7 @@ public final class SimEngine {
                 wasDown = false;
                 inputs.add(new AgentInput.FromEngine(new EngineEvent.Resync()));
             }
-            scheduled.stream().filter(scheduledAction -> scheduledAction.at <= at)
-                    .min((a, b) -> Long.compare(a.number, b.number)).ifPresent(scheduledAction -> {
-                        scheduled.remove(scheduledAction);
-                        scheduledAction.action.run();
-                    });
+            scheduled.runOne(at);
             for (SimContainer container : List.copyOf(containers.values())) {
                 advance(container, at);
             }
@@ -146,10 +140,7 @@ public final class SimEngine {
 
     /// Returns the time of the next event.
     public long next() {
-        long next = wasDown ? downUntil : Long.MAX_VALUE;
-        for (ScheduledAction scheduledAction : scheduled) {
-            next = Math.min(next, scheduledAction.at);
-        }
+        long next = Math.min(wasDown ? downUntil : Long.MAX_VALUE, scheduled.next());
         for (SimContainer container : containers.values()) {
             next = Math.min(next, container.alive() ? Math.min(container.exitAt, container.healthAt)
                     : Long.MAX_VALUE);
@@ -240,7 +231,7 @@ public final class SimEngine {
         });
     }
 
-    /// Creates a container that has another owner, or that was left behind.
+    /// Creates a container and returns its id. Tests add those of other owners, and leftovers.
     public String addContainer(EngineCall.ContainerRequest request, boolean running) {
         SimContainer container = new SimContainer("box" + ++lastContainer, request);
         container.state = running ? Container.State.RUNNING : Container.State.CREATED;
@@ -287,10 +278,6 @@ public final class SimEngine {
         return calls;
     }
 
-    private void schedule(long at, Runnable action) {
-        scheduled.add(new ScheduledAction(at, ++lastScheduled, action));
-    }
-
     private void answer(int callerLife, long callId, EngineAnswer answer) {
         inProgress.remove(callId);
         if (callerLife == life) {
@@ -311,7 +298,7 @@ public final class SimEngine {
         }
         EngineAnswer answer = effect(call, now);
         if (lost) {
-            schedule(now + TIMEOUT_MS, () -> unavailable(callerLife, callId));
+            scheduled.add(now + TIMEOUT_MS, () -> unavailable(callerLife, callId));
         } else {
             answer(callerLife, callId, answer);
         }
@@ -333,33 +320,31 @@ public final class SimEngine {
                         .map(SimEngine::inspected).toList());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
                     .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList());
-            case EngineCall.Inspect inspect -> byNameOrId(inspect.container())
-                    .<EngineAnswer>map(container ->
-                    new EngineAnswer.Inspected(inspected(container)))
-                    .orElseGet(() -> noSuchContainer(inspect.container()));
+            case EngineCall.Inspect inspect -> withContainer(inspect.container(),
+                    container -> new EngineAnswer.Inspected(inspected(container)));
             case EngineCall.EnsureImage image -> image.image().equals("missing")
                     ? new EngineAnswer.Failed(EngineAnswer.Cause.NOT_FOUND,
                             "No such image: missing") : new EngineAnswer.Done();
             case EngineCall.Create create -> create(create.request());
-            case EngineCall.Start start -> byNameOrId(start.container())
-                    .map(container -> start(container, now))
-                            .orElseGet(() -> noSuchContainer(start.container()));
+            case EngineCall.Start start ->
+                withContainer(start.container(), container -> start(container, now));
             case EngineCall.Stop stop -> noSuchContainer(stop.container());
-            case EngineCall.Remove remove -> byNameOrId(remove.container())
-                    .<EngineAnswer>map(container -> {
+            case EngineCall.Remove remove -> withContainer(remove.container(), container -> {
                 containers.remove(container.id);
                 return new EngineAnswer.Done();
-            }).orElseGet(() -> noSuchContainer(remove.container()));
+            });
         };
+    }
+
+    private EngineAnswer withContainer(String name, Function<SimContainer, EngineAnswer> effect) {
+        return byNameOrId(name).map(effect).orElseGet(() -> noSuchContainer(name));
     }
 
     private EngineAnswer create(EngineCall.ContainerRequest request) {
         if (byNameOrId(request.name()).isPresent()) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.CONFLICT, "name in use");
         }
-        SimContainer container = new SimContainer("box" + ++lastContainer, request);
-        containers.put(container.id, container);
-        return new EngineAnswer.Created(container.id);
+        return new EngineAnswer.Created(addContainer(request, false));
     }
 
     private EngineAnswer start(SimContainer container, long now) {
@@ -398,7 +383,7 @@ public final class SimEngine {
         boolean stubborn = container.request.spec().args().getFirst().equals("stubborn");
         long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
                 : 1 + random.nextLong(50);
-        schedule(now + durationMs, () -> {
+        scheduled.add(now + durationMs, () -> {
             if (container.alive()) {
                 exit(container, stubborn ? KILLED : TERMINATED);
                 sendEvent(container);
@@ -452,7 +437,7 @@ public final class SimEngine {
     private static Container inspected(SimContainer container) {
         return new Container(container.id, container.name, container.request.labels(),
                 container.state,
-                container.alive() ? 100 : 0, container.exitCode, false, container.error,
+                container.alive() ? 100 : 0, container.exitCode, false, "",
                 Optional.of(Instant.EPOCH).filter(_ -> container.startedAt > 0), Optional.empty(),
                 container.health, container.request.hostPorts().stream()
                         .map(port -> bound(port, container)).toList(),
