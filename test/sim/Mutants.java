@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
@@ -65,7 +64,7 @@ public final class Mutants {
 
     /// Returns all planted bugs. Each must match exactly one place in the sources.
     static List<Mutant> all(Path tests) throws IOException {
-        List<Mutant> all = parse(Files.readAllLines(tests.resolve("sim/mutants.txt")));
+        List<Mutant> all = parse(Files.readString(tests.resolve("sim/mutants.txt")));
         for (Mutant mutant : all) {
             for (Edit edit : mutant.edits) {
                 apply(Files.readString(tests.resolveSibling(edit.file)), edit, mutant.name);
@@ -147,29 +146,21 @@ public final class Mutants {
         }
     }
 
-    private static List<Mutant> parse(List<String> lines) {
+    private static List<Mutant> parse(String text) {
         List<Mutant> mutants = new ArrayList<>();
-        List<String> block = new ArrayList<>();
-        for (String line : lines) {
-            if (line.isEmpty()) {
-                parseBlock(block).ifPresent(mutants::add);
-                block.clear();
-            } else if (!line.startsWith("#")) {
-                block.add(line);
+        for (String block : text.split("\n\n+")) {
+            List<String> lines = block.lines().filter(line -> !line.startsWith("#")).toList();
+            if (!lines.isEmpty()) {
+                mutants.add(parseBlock(lines));
             }
         }
-        parseBlock(block).ifPresent(mutants::add);
         return mutants;
     }
 
-    private static Optional<Mutant> parseBlock(List<String> lines) {
-        if (lines.isEmpty()) {
-            return Optional.empty();
-        }
+    private static Mutant parseBlock(List<String> lines) {
         List<Edit> edits = new ArrayList<>();
-        String test = lines.get(1).startsWith(DETECTED_BY) ? lines.get(1)
-                .substring(DETECTED_BY.length())
-                        : MutantRunner.RAFT;
+        String test = lines.get(1).startsWith(DETECTED_BY)
+                ? lines.get(1).substring(DETECTED_BY.length()) : MutantRunner.RAFT;
         String file = "";
         StringBuilder removed = new StringBuilder();
         StringBuilder added = new StringBuilder();
@@ -189,6 +180,6 @@ public final class Mutants {
             }
         }
         edits.add(new Edit(file, removed.toString(), added.toString()));
-        return Optional.of(new Mutant(lines.getFirst(), test, edits));
+        return new Mutant(lines.getFirst(), test, edits);
     }
 }
