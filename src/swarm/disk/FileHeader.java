@@ -2,7 +2,6 @@ package swarm.disk;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /// The first 64 bytes of a log segment, a snapshot or a backup: the type of the file,
 /// and the salt of its key.
@@ -56,7 +55,7 @@ record FileHeader(Kind kind, int fileBytes, long number, byte[] salt, byte[] key
 
     byte[] encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).put(about()).put(salt).put(keyCheck);
-        bytes.putInt(BYTES - 4, crc(bytes.array()));
+        bytes.putInt(BYTES - 4, RecordHeader.crc(bytes.array(), 0, BYTES - 4));
         return bytes.array();
     }
 
@@ -66,7 +65,7 @@ record FileHeader(Kind kind, int fileBytes, long number, byte[] salt, byte[] key
             throw new CorruptLogException(place, 0, "it ends in its header");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (in.getInt(BYTES - 4) != crc(bytes)) {
+        if (in.getInt(BYTES - 4) != RecordHeader.crc(bytes, 0, BYTES - 4)) {
             throw new CorruptLogException(place, 0, "the header's checksum does not match");
         }
         if (in.getLong() != kind.magic) {
@@ -82,11 +81,5 @@ record FileHeader(Kind kind, int fileBytes, long number, byte[] salt, byte[] key
         return new FileHeader(kind, in.getInt(), in.getLong(),
                 Arrays.copyOfRange(bytes, TAG_AT, TAG_AT + SALT_BYTES),
                 Arrays.copyOfRange(bytes, 40, 40 + CHECK_BYTES));
-    }
-
-    private static int crc(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, BYTES - 4);
-        return (int) crc.getValue();
     }
 }

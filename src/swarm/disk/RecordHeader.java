@@ -89,7 +89,7 @@ record RecordHeader(long tag, int number, int batch, int sealedBytes, int crc) {
                 .putLong(tag).putInt(number).putInt(batch).array();
     }
 
-    private static int crc(byte[] bytes, int offset, int length) {
+    static int crc(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Comparator;
@@ -85,8 +84,6 @@ public final class StateDir implements AutoCloseable {
                     ROUTES, "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final Path root;
     private final FileLock lock;
@@ -144,7 +141,7 @@ public final class StateDir implements AutoCloseable {
 
     private static FileLock lock(Path root) throws IOException {
         FileChannel channel = FileChannel.open(root.resolve(LOCK), Set.of(StandardOpenOption.CREATE,
-                StandardOpenOption.READ, StandardOpenOption.WRITE), OWNER_ONLY);
+                StandardOpenOption.READ, StandardOpenOption.WRITE), FileDisk.OWNER_ONLY);
         Optional<FileLock> taken = tryLock(channel);
         if (taken.isEmpty()) {
             ByteBuffer pid = ByteBuffer.allocate(20);
