@@ -91,8 +91,8 @@ final class NodeCommands {
     /// Sets the role of each node. After a promotion waits until the nodes are managers.
     private static void changeRoles(CommandContext context, boolean up) throws CommandException {
         String role = up ? "manager" : "worker";
-        long managers = context.get("/nodes").asArr().stream()
-                .filter(node -> node.asObj().obj("Spec").str("Role").equals("manager")).count();
+        long managers = context.list("/nodes").stream()
+                .filter(node -> node.obj("Spec").str("Role").equals("manager")).count();
         List<String> changed = new ArrayList<>();
         for (String name : context.args.positional) {
             Json.Obj node = context.get("/nodes/", context.node(name));

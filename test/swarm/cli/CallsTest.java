@@ -178,7 +178,10 @@ class CallsTest {
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", before),
                 Json.obj().with("Swarm", before.with("Managers", 1).with("Warnings",
                         new Json.Arr(List.of(new Json.Str("one is none"))))));
-        assertEquals(0, run("node", "demote", "node3"), world.err.toString());
+        Json.Obj manager = Json.obj().with("Spec", Json.obj().with("Role", "manager"));
+        world.respondWith("GET /nodes", 200, new Json.Arr(List.of(manager, manager)));
+        world.pausesMax = 2;
+        assertEquals(0, run("node", "demote", "node3"), "it ends once the number has changed");
         assertEquals("Warning: one is none\n", world.err.toString());
     }
 
