@@ -1,86 +1,79 @@
 package swarm.store;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// An immutable sorted map. It is an AVL tree: a change copies the path from the root and shares
 /// the rest. In a view of 100,000 tasks a change thus costs some twenty small objects, and a
 /// reader's copy costs nothing. Empty subtrees are one shared leaf, not null.
 ///
 /// Invariant: the heights of two siblings differ by at most one. (Knuth, TAOCP 3, §6.2.3)
-final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> {
-    private final Tree<K, V> root;
-
-    private ImmutableTreeMap(Tree<K, V> root) {
-        this.root = root;
-    }
-
+sealed interface ImmutableTreeMap<K extends Comparable<K>, V> {
     /// Returns a map without entries.
     static <K extends Comparable<K>, V> ImmutableTreeMap<K, V> empty() {
-        return new ImmutableTreeMap<>(new Leaf<K, V>());
+        return new Leaf<>();
     }
+
+    int height();
 
     /// The number of entries.
-    int size() {
-        return root.size();
-    }
+    int size();
 
     /// Returns the value of a key.
-    Optional<V> find(K key) {
-        return root.find(key);
-    }
+    Optional<V> find(K key);
 
     /// Returns a map in which the key has this value.
-    ImmutableTreeMap<K, V> with(K key, V value) {
-        return new ImmutableTreeMap<>(root.with(key, value));
-    }
+    ImmutableTreeMap<K, V> with(K key, V value);
 
     /// Returns a map without the key; this map if it does not have the key.
-    ImmutableTreeMap<K, V> without(K key) {
-        return root.find(key).isPresent() ? new ImmutableTreeMap<>(root.without(key)) : this;
-    }
+    ImmutableTreeMap<K, V> without(K key);
 
-    /// Iterates over the values in the order of their keys.
-    @Override public Iterator<V> iterator() {
-        return new Walk<>(root);
+    /// Returns the value of the least key.
+    ///
+    /// @throws NoSuchElementException if the map is empty
+    default V first() {
+        if (this instanceof Branch<K, V> branch) {
+            return branch.least().value;
+        }
+        throw new NoSuchElementException();
     }
 
     /// Returns the values in the order of their keys.
-    List<V> values() {
+    default List<V> values() {
         List<V> all = new ArrayList<>(size());
-        for (V value : this) {
-            all.add(value);
-        }
+        collect(_ -> true, _ -> true, all);
         return all;
     }
 
     /// Returns the values whose keys are at least `from` and below `to`, in order.
-    List<V> between(K from, K to) {
+    default List<V> between(K from, K to) {
         List<V> found = new ArrayList<>();
-        root.collect(from, to, found);
+        collect(key -> key.compareTo(from) >= 0, key -> key.compareTo(to) < 0, found);
         return found;
     }
 
-    private sealed interface Tree<K extends Comparable<K>, V> {
-        int height();
-
-        int size();
-
-        Optional<V> find(K key);
-
-        Tree<K, V> with(K key, V value);
-
-        Tree<K, V> without(K key);
-
-        void collect(K from, K to, List<V> into);
+    /// Adds the values whose keys satisfy both bounds, in order.
+    private void collect(Predicate<K> lower, Predicate<K> upper, List<V> into) {
+        if (this instanceof Branch<K, V> branch) {
+            boolean notBefore = lower.test(branch.key);
+            boolean notAfter = upper.test(branch.key);
+            if (notBefore) {
+                branch.left.collect(lower, upper, into);
+            }
+            if (notBefore && notAfter) {
+                into.add(branch.value);
+            }
+            if (notAfter) {
+                branch.right.collect(lower, upper, into);
+            }
+        }
     }
 
-    private record Leaf<K extends Comparable<K>, V>() implements Tree<K, V> {
+    /// The map without entries.
+    record Leaf<K extends Comparable<K>, V>() implements ImmutableTreeMap<K, V> {
         @Override public int height() {
             return 0;
         }
@@ -93,21 +86,20 @@ final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> 
             return Optional.empty();
         }
 
-        @Override public Tree<K, V> with(K key, V value) {
+        @Override public ImmutableTreeMap<K, V> with(K key, V value) {
             return new Branch<>(this, key, value, this);
         }
 
-        @Override public Tree<K, V> without(K key) {
+        @Override public ImmutableTreeMap<K, V> without(K key) {
             return this;
         }
-
-        @Override public void collect(K from, K to, List<V> into) { }
     }
 
-    private record Branch<K extends Comparable<K>, V>(Tree<K, V> left, K key, V value,
-            Tree<K, V> right, int height, int size) implements Tree<K, V> {
+    /// One entry, with the maps of the lesser and the greater keys.
+    record Branch<K extends Comparable<K>, V>(ImmutableTreeMap<K, V> left, K key, V value,
+            ImmutableTreeMap<K, V> right, int height, int size) implements ImmutableTreeMap<K, V> {
 
-        Branch(Tree<K, V> left, K key, V value, Tree<K, V> right) {
+        Branch(ImmutableTreeMap<K, V> left, K key, V value, ImmutableTreeMap<K, V> right) {
             this(left, key, value, right, 1 + Math.max(left.height(), right.height()),
                     1 + left.size() + right.size());
         }
@@ -120,7 +112,7 @@ final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> 
             return (order < 0 ? left : right).find(wanted);
         }
 
-        @Override public Tree<K, V> with(K added, V its) {
+        @Override public ImmutableTreeMap<K, V> with(K added, V its) {
             int order = added.compareTo(key);
             if (order == 0) {
                 return new Branch<>(left, added, its, right, height, size);
@@ -129,41 +121,29 @@ final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> 
                     : balanced(left, key, value, right.with(added, its));
         }
 
-        @Override public Tree<K, V> without(K gone) {
+        @Override public ImmutableTreeMap<K, V> without(K gone) {
             int order = gone.compareTo(key);
             if (order < 0) {
-                return balanced(left.without(gone), key, value, right);
+                ImmutableTreeMap<K, V> less = left.without(gone);
+                return less == left ? this : balanced(less, key, value, right);
             }
             if (order > 0) {
-                return balanced(left, key, value, right.without(gone));
+                ImmutableTreeMap<K, V> greater = right.without(gone);
+                return greater == right ? this : balanced(left, key, value, greater);
             }
             if (!(right instanceof Branch<K, V> heir)) {
                 return left;
             }
-            Branch<K, V> next = heir.first();
+            Branch<K, V> next = heir.least();
             return balanced(left, next.key, next.value, right.without(next.key));
         }
 
-        @Override public void collect(K from, K to, List<V> into) {
-            boolean notBefore = key.compareTo(from) >= 0;
-            boolean inside = notBefore && key.compareTo(to) < 0;
-            if (notBefore) {
-                left.collect(from, to, into);
-            }
-            if (inside) {
-                into.add(value);
-            }
-            if (key.compareTo(to) < 0) {
-                right.collect(from, to, into);
-            }
+        private Branch<K, V> least() {
+            return left instanceof Branch<K, V> less ? less.least() : this;
         }
 
-        private Branch<K, V> first() {
-            return left instanceof Branch<K, V> less ? less.first() : this;
-        }
-
-        private static <K extends Comparable<K>, V> Tree<K, V> balanced(Tree<K, V> left, K key,
-                V value, Tree<K, V> right) {
+        private static <K extends Comparable<K>, V> ImmutableTreeMap<K, V> balanced(
+                ImmutableTreeMap<K, V> left, K key, V value, ImmutableTreeMap<K, V> right) {
             int lean = left.height() - right.height();
             if (lean > 1 && left instanceof Branch<K, V> l) {
                 return liftLeft(l, key, value, right);
@@ -174,8 +154,8 @@ final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> 
             return new Branch<>(left, key, value, right);
         }
 
-        private static <K extends Comparable<K>, V> Tree<K, V> liftLeft(Branch<K, V> l, K key,
-                V value, Tree<K, V> right) {
+        private static <K extends Comparable<K>, V> ImmutableTreeMap<K, V> liftLeft(
+                Branch<K, V> l, K key, V value, ImmutableTreeMap<K, V> right) {
             if (l.right.height() > l.left.height() && l.right instanceof Branch<K, V> mid) {
                 return new Branch<>(new Branch<>(l.left, l.key, l.value, mid.left), mid.key,
                         mid.value, new Branch<>(mid.right, key, value, right));
@@ -183,44 +163,13 @@ final class ImmutableTreeMap<K extends Comparable<K>, V> implements Iterable<V> 
             return new Branch<>(l.left, l.key, l.value, new Branch<>(l.right, key, value, right));
         }
 
-        private static <K extends Comparable<K>, V> Tree<K, V> liftRight(Tree<K, V> left, K key,
-                V value, Branch<K, V> r) {
+        private static <K extends Comparable<K>, V> ImmutableTreeMap<K, V> liftRight(
+                ImmutableTreeMap<K, V> left, K key, V value, Branch<K, V> r) {
             if (r.left.height() > r.right.height() && r.left instanceof Branch<K, V> mid) {
                 return new Branch<>(new Branch<>(left, key, value, mid.left), mid.key, mid.value,
                         new Branch<>(mid.right, r.key, r.value, r.right));
             }
             return new Branch<>(new Branch<>(left, key, value, r.left), r.key, r.value, r.right);
-        }
-    }
-
-    /// Iterates from the least key. `open` holds the branches whose own value and right subtree
-    /// are still to be visited.
-    private static final class Walk<K extends Comparable<K>, V> implements Iterator<V> {
-        private final Deque<Branch<K, V>> open = new ArrayDeque<>();
-
-        Walk(Tree<K, V> root) {
-            descend(root);
-        }
-
-        @Override public boolean hasNext() {
-            return !open.isEmpty();
-        }
-
-        @Override public V next() {
-            if (open.isEmpty()) {
-                throw new NoSuchElementException();
-            }
-            Branch<K, V> branch = open.pop();
-            descend(branch.right);
-            return branch.value;
-        }
-
-        private void descend(Tree<K, V> tree) {
-            Tree<K, V> at = tree;
-            while (at instanceof Branch<K, V> branch) {
-                open.push(branch);
-                at = branch.left;
-            }
         }
     }
 }

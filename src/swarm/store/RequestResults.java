@@ -45,7 +45,7 @@ public final class RequestResults {
                 byRequest.with(result.requestId(), result);
         ImmutableTreeMap<Long, RequestResult> ages = byAge.with(result.number(), result);
         if (ages.size() > KEPT) {
-            RequestResult oldest = ages.iterator().next();
+            RequestResult oldest = ages.first();
             requests = requests.without(oldest.requestId());
             ages = ages.without(oldest.number());
         }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -82,9 +81,10 @@ class ImmutableTreeMapTest {
     }
 
     @Test
-    void errorEndsTheIteration() {
-        Iterator<Integer> walk = ImmutableTreeMap.<Integer, Integer>empty().with(1, 7).iterator();
-        assertEquals(7, walk.next());
-        assertThrows(NoSuchElementException.class, walk::next);
+    void emptyMapHasNoFirstValue() {
+        ImmutableTreeMap<Integer, Integer> table = ImmutableTreeMap.<Integer, Integer>empty()
+                .with(2, 5).with(1, 7);
+        assertEquals(7, table.first());
+        assertThrows(NoSuchElementException.class, table.without(1).without(2)::first);
     }
 }
