@@ -65,20 +65,16 @@ public final class Snapshot {
     ///
     /// @throws JsonException if a line was not made by [#write]
     public static View read(List<byte[]> pieces) throws JsonException {
-        View.Indexes indexes = new View.Indexes();
+        View view = View.empty();
         List<RequestResults.RequestResult> answers = new ArrayList<>();
-        long index = 0;
         for (byte[] line : lines(pieces)) {
             switch (FirstRelease.read(Line.class, line).part()) {
-                case Part.Head head -> {
-                    index = head.index();
-                    indexes.need((int) head.format());
-                }
-                case Part.Stored stored -> indexes.put(stored.object());
+                case Part.Head head -> view = view.after(head.index(), (int) head.format());
+                case Part.Stored stored -> view = view.with(stored.object());
                 case Part.Answered answered -> answers.add(answered.answer());
             }
         }
-        return View.empty().after(index, indexes, RequestResults.of(answers));
+        return view.withAnswers(RequestResults.of(answers));
     }
 
     private static List<byte[]> lines(List<byte[]> pieces) {

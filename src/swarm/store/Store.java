@@ -37,9 +37,8 @@ public final class Store {
             outcomes.add(outcome);
             events.addAll(attempt.events);
         }
-        View.Indexes indexes = at.tables();
-        indexes.need(RecordCodec.release(command));
-        return new Applied(at.after(index, indexes, at.answers()), command.at(), events, outcomes);
+        return new Applied(at.after(index, RecordCodec.release(command)), command.at(), events,
+                outcomes);
     }
 
     /// The same for a command in the bytes of the log.
@@ -53,7 +52,7 @@ public final class Store {
 
     /// Returns the view after an entry without a command.
     public static View skip(View view, long index) {
-        return view.after(index, view.tables(), view.answers());
+        return view.after(index, view.release());
     }
 
     /// The execution of one transaction. A repeated request is not run, so it changes
@@ -88,9 +87,8 @@ public final class Store {
 
         View finish(Transaction transaction, Outcome outcome) {
             boolean repeated = base.answer(transaction.requestId()).isPresent();
-            RequestResults results = transaction.requestId().isEmpty() || repeated ? base.answers()
-                    : base.answers().with(transaction.requestId(), outcome);
-            return now.after(base.index(), now.tables(), results);
+            return transaction.requestId().isEmpty() || repeated ? now
+                    : now.withAnswers(base.answers().with(transaction.requestId(), outcome));
         }
 
         private Optional<Outcome> make(Change change) {
@@ -112,7 +110,7 @@ public final class Store {
                 return refused(Outcome.Reason.NAME_TAKEN, object.key());
             }
             StoredObject stored = object.withMeta(new Version(index), at, at);
-            put(stored);
+            now = now.with(stored);
             events.add(new StoreEvent.Created(stored));
             return Optional.empty();
         }
@@ -131,9 +129,9 @@ public final class Store {
             }
             StoredObject stored = object.withMeta(new Version(index), before.createdAt(), at);
             if (!View.Indexes.samePlace(before, stored)) {
-                remove(before);
+                now = now.without(before);
             }
-            put(stored);
+            now = now.with(stored);
             events.add(new StoreEvent.Updated(before, stored));
             return Optional.empty();
         }
@@ -146,21 +144,9 @@ public final class Store {
             if (!found.get().version().equals(delete.expected())) {
                 return refused(Outcome.Reason.OUT_OF_SEQUENCE, delete.key());
             }
-            remove(found.get());
+            now = now.without(found.get());
             events.add(new StoreEvent.Deleted(found.get()));
             return Optional.empty();
-        }
-
-        private void put(StoredObject object) {
-            View.Indexes indexes = now.tables();
-            indexes.put(object);
-            now = now.after(base.index(), indexes, base.answers());
-        }
-
-        private void remove(StoredObject object) {
-            View.Indexes indexes = now.tables();
-            indexes.remove(object);
-            now = now.after(base.index(), indexes, base.answers());
         }
 
         private static Optional<Outcome> refused(Outcome.Reason reason, String what) {

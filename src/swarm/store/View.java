@@ -184,14 +184,29 @@ public final class View {
         };
     }
 
-    /// Returns a copy of the indexes that can be changed.
-    Indexes tables() {
-        return new Indexes(indexes);
+    /// Returns a copy that has this object. An object with the same id must be in the same place
+    /// of all indexes, or have been removed.
+    View with(StoredObject object) {
+        Indexes changed = new Indexes(indexes);
+        changed.put(object);
+        return new View(index, changed, results);
     }
 
-    /// Returns the view after an entry. The caller must not change the indexes afterwards.
-    View after(long entry, Indexes indexes, RequestResults results) {
-        return new View(entry, indexes, results);
+    View without(StoredObject object) {
+        Indexes changed = new Indexes(indexes);
+        changed.remove(object);
+        return new View(index, changed, results);
+    }
+
+    View withAnswers(RequestResults answers) {
+        return new View(index, indexes, answers);
+    }
+
+    /// Returns the view after an entry that managers can read from the release `since` on.
+    View after(long entry, int since) {
+        Indexes changed = new Indexes(indexes);
+        changed.release = Math.max(indexes.release, since);
+        return new View(entry, changed, results);
     }
 
     /// The indexes while an entry is applied. Each field is replaced by a changed copy; the view
@@ -236,11 +251,6 @@ public final class View {
             release = other.release;
         }
 
-        /// Takes in that a command is read from this release on.
-        void need(int since) {
-            release = Math.max(release, since);
-        }
-
         /// Whether both versions of an object have the same keys in all indexes. If not, the old
         /// one must be removed before the new one is put. A task never changes its service.
         static boolean samePlace(StoredObject before, StoredObject after) {
@@ -251,8 +261,7 @@ public final class View {
             };
         }
 
-        /// Stores an object. An object with the same id must have the same
-        /// keys, or have been removed.
+        /// Stores an object in all indexes.
         void put(StoredObject object) {
             switch (object) {
                 case Cluster c -> cluster = Optional.of(c);
