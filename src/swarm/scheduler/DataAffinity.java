@@ -129,8 +129,7 @@ final class DataAffinity {
                 .filter(other -> DataLocations.wanted(other) && !other.state().terminal()
                         && other.specVersion().equals(task.specVersion()))
                 .flatMap(other -> other.nodeId().map(nodes::get).stream())
-                .anyMatch(node -> Filter.of(task, view).stream()
-                        .allMatch(its -> its.admits(node, task)));
+                .anyMatch(node -> Filter.allAdmit(Filter.of(task, view), node, task));
         return returned ? new Verdict.Wait("") : new Verdict.Free();
     }
 
@@ -167,8 +166,7 @@ final class DataAffinity {
             View view) {
         return service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST
                 && old.stream().allMatch(its -> its.state() == TaskState.RUNNING)
-                && Filter.of(task, view).stream().allMatch(filter ->
-                        filter instanceof Filter.MaxReplicas || filter.admits(node, task));
+                && Filter.allAdmit(Filter.exceptMaxReplicas(task, view), node, task);
     }
 
     private void release(Task task) {
@@ -184,8 +182,7 @@ final class DataAffinity {
         return node.spec().availability() != Node.Availability.DRAIN
                 && Constraint.parseAll(task.spec().constraints()).stream().allMatch(constraint ->
                         constraint.matches(node) || !described && concernsEngine(constraint))
-                && (!described || new Filter.Platforms(task.spec().placementOrAnywhere()
-                        .platforms()).admits(info, task));
+                && (!described || Filter.platforms(task).admits(info, task));
     }
 
     private static boolean concernsEngine(Constraint constraint) {
@@ -203,7 +200,7 @@ final class DataAffinity {
 
     private static String explain(Filter obstacle, Node node) {
         if (node.schedulable()) {
-            return obstacle.explain(1).replace("1 node", "the node");
+            return obstacle.explain("the node");
         }
         return "the node is " + (down(node) ? "down"
                 : node.spec().availability() == Node.Availability.PAUSE ? "paused" : "not ready");

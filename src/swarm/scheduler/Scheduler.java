@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import swarm.model.DataLocation;
 import swarm.model.Network;
 import swarm.model.Node;
@@ -280,7 +281,7 @@ public final class Scheduler implements ControlLoop {
         List<Filter> filters = Filter.of(first, view);
         PlacementTree best = tree.filter(kept -> kept.isFor(first)).orElseGet(() ->
                 new PlacementTree(first, List.copyOf(nodes.values()),
-                        node -> admits(filters, node, first), moment.nowMs()));
+                        node -> Filter.allAdmit(filters, node, first), moment.nowMs()));
         tree = Optional.of(best);
         List<Change> changes = new ArrayList<>();
         Optional<String> full = Optional.empty();
@@ -289,8 +290,8 @@ public final class Scheduler implements ControlLoop {
             Optional<List<TaskNetwork>> networks = addresses.attach(task.spec());
             boolean bound = task.nodeId().isPresent();
             Optional<NodeInfo> node = networks.isEmpty() ? Optional.empty() : bound
-                    ? info(task).filter(own -> admits(filters, own, task))
-                    : best.pick(candidate -> admits(filters, candidate, task));
+                    ? info(task).filter(own -> Filter.allAdmit(filters, own, task))
+                    : best.pick(candidate -> Filter.allAdmit(filters, candidate, task));
             if (networks.isEmpty()) {
                 refuse(task, NO_ADDRESS).ifPresent(changes::add);
             } else if (node.isPresent()) {
@@ -324,32 +325,22 @@ public final class Scheduler implements ControlLoop {
 
     /// Returns Docker's message: the reasons with their number of nodes, most nodes first.
     private String explain(Task task, List<Filter> filters) {
-        TreeMap<Integer, Integer> failed = new TreeMap<>();
+        int[] rejected = new int[filters.size()];
         for (NodeInfo node : nodes.values()) {
             if (task.nodeId().isEmpty() || task.nodeId().get().equals(node.node().id())) {
-                firstFailing(filters, node, task).ifPresent(at ->
-                        failed.merge(at, 1, Integer::sum));
+                IntStream.range(0, filters.size()).filter(i -> !filters.get(i).admits(node, task))
+                        .findFirst().ifPresent(i -> rejected[i]++);
             }
         }
-        List<Map.Entry<Integer, Integer>> most = new ArrayList<>(failed.entrySet());
-        most.sort(Map.Entry.<Integer, Integer>comparingByValue().reversed());
-        List<String> reasons = most.stream()
-                .map(entry -> filters.get(entry.getKey()).explain(entry.getValue())).toList();
+        List<String> reasons = IntStream.range(0, filters.size()).filter(i -> rejected[i] > 0)
+                .boxed().sorted(Comparator.comparing(i -> -rejected[i]))
+                .map(i -> filters.get(i).explain(counted(rejected[i]))).toList();
         return reasons.isEmpty() ? "no suitable node"
                 : "no suitable node (" + String.join("; ", reasons) + ")";
     }
 
-    private static Optional<Integer> firstFailing(List<Filter> filters, NodeInfo node, Task task) {
-        for (int i = 0; i < filters.size(); i++) {
-            if (!filters.get(i).admits(node, task)) {
-                return Optional.of(i);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static boolean admits(List<Filter> filters, NodeInfo node, Task task) {
-        return firstFailing(filters, node, task).isEmpty();
+    private static String counted(int nodes) {
+        return nodes == 1 ? "1 node" : nodes + " nodes";
     }
 
     /// Returns whether the task needs to be scheduled. A task that is no longer wanted does not.
