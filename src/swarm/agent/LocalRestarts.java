@@ -42,7 +42,7 @@ final class LocalRestarts {
         return switch (policy.conditionOrAny()) {
             case NONE -> false;
             case ON_FAILURE -> state.failure();
-            case ANY -> state.failure() || state == TaskState.COMPLETE;
+            case ANY -> state.finished();
         };
     }
 

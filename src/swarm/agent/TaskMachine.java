@@ -184,7 +184,7 @@ final class TaskMachine {
                 || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
             return;
         }
-        if (stopping()) {
+        if (task.shouldStop()) {
             move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
         } else if (ran) {
             end(wallClock, TaskState.FAILED,
@@ -233,7 +233,7 @@ final class TaskMachine {
     /// Sets the time at which a task that should stop does. `routed` tells whether some node may
     /// still lead clients to it. Called before each [#advance].
     void planStop(boolean routed, long now) {
-        if (stopping()) {
+        if (task.shouldStop()) {
             boolean found = !status.portStatus().inner().isEmpty() || !task.networks().isEmpty();
             leaveBy = Math.min(leaveBy, now + (found ? LEAVE_MAX_MS : 0));
             leaveAt = Math.min(leaveBy, routed ? leaveBy : Math.min(leaveAt, now + LEAVE_MS));
@@ -275,7 +275,7 @@ final class TaskMachine {
             return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName())));
         }
         if (observed.alive() && mustEnd()) {
-            boolean leaves = stopping() && !unhealthy && now < leaveAt;
+            boolean leaves = task.shouldStop() && !unhealthy && now < leaveAt;
             return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
                     task.spec().container().graceNs()));
         }
@@ -338,12 +338,8 @@ final class TaskMachine {
         return call.isEmpty() && !observed.isStale();
     }
 
-    private boolean stopping() {
-        return !task.desiredState().before(TaskState.SHUTDOWN);
-    }
-
     private boolean mustEnd() {
-        return forgotten || stopping() || unhealthy || status.state().terminal();
+        return forgotten || task.shouldStop() || unhealthy || status.state().terminal();
     }
 
     private boolean step(long now, Instant wallClock) {
@@ -351,7 +347,7 @@ final class TaskMachine {
         if (state.terminal()) {
             return false;
         }
-        if (stopping()) {
+        if (task.shouldStop()) {
             return settled() && !observed.alive()
                     && move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
         }
@@ -437,7 +433,7 @@ final class TaskMachine {
     /// failed, which ends the task.
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
-        if (status.state() != TaskState.PREPARING || stopping() || !imageThere
+        if (status.state() != TaskState.PREPARING || task.shouldStop() || !imageThere
                 || plan.isPresent() || !held.completeFor(task)) {
             return false;
         }

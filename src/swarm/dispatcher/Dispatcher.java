@@ -107,7 +107,7 @@ public final class Dispatcher implements ControlLoop {
         endpoints.onStart(view);
         view.cluster().ifPresent(this::follow);
         for (Node node : view.nodes()) {
-            if (node.status().state() == Node.State.DOWN) {
+            if (node.down()) {
                 liveness.down(node.id(), moment.nowMs());
             } else {
                 liveness.unheard(node.id(), moment.nowMs(), periodMs);

@@ -156,7 +156,7 @@ final class NetworkEndpoints {
     }
 
     private Optional<SortedMap<String, Attached>> of(Task task, View view) {
-        Optional<Node> node = task.nodeId().flatMap(view::node)
+        Optional<Node> node = view.nodeOf(task)
                 .filter(_ -> !task.state().terminal() && !task.networks().isEmpty());
         if (node.isEmpty()) {
             return Optional.empty();

@@ -83,7 +83,7 @@ final class Peers {
             return peers;
         }
         TreeMap<String, Integer> sharing = new TreeMap<>();
-        view.nodes().stream().filter(node -> node.status().state() != Node.State.DOWN)
+        view.nodes().stream().filter(node -> !node.down())
                 .forEach(node -> sharing.merge(node.host(), 1, Integer::sum));
         view.nodes().stream().filter(node -> !node.left()).forEach(node ->
                 peers.put(node.id(), of(node, sharing.getOrDefault(node.host(), 0) < 2)));

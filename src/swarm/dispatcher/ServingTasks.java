@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.model.Node;
 import swarm.model.ServiceId;
 import swarm.model.Task;
 import swarm.model.TaskId;
@@ -37,10 +36,9 @@ final class ServingTasks {
     }
 
     private static Optional<Candidate> of(Task task, View view) {
-        boolean runs = task.state() == TaskState.RUNNING
-                && task.desiredState().before(TaskState.SHUTDOWN);
-        return task.nodeId().flatMap(view::node).filter(node -> runs && !node.left()).map(node ->
-                new Candidate(task.serviceId(), node.status().state() == Node.State.DOWN));
+        boolean runs = task.state() == TaskState.RUNNING && !task.shouldStop();
+        return view.nodeOf(task).filter(node -> runs && !node.left())
+                .map(node -> new Candidate(task.serviceId(), node.down()));
     }
 
     void onStart(View view) {

@@ -41,7 +41,7 @@ final class Withdrawals {
     }
 
     private static boolean leaves(Task task) {
-        return task.state() == TaskState.RUNNING && !task.desiredState().before(TaskState.SHUTDOWN)
+        return task.state() == TaskState.RUNNING && task.shouldStop()
                 && ServingTasks.hasClients(task);
     }
 

@@ -179,15 +179,23 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         return description.dataPath().isPresent() || IpAddress.isLoopback(status.addr());
     }
 
+    public boolean down() {
+        return status.state() == State.DOWN;
+    }
+
+    public boolean drained() {
+        return spec.availability() == Availability.DRAIN;
+    }
+
     /// True if the node's tasks must run elsewhere, because it is down or drained. A paused or
     /// unknown node keeps its tasks.
     public boolean invalid() {
-        return status.state() == State.DOWN || spec.availability() == Availability.DRAIN;
+        return down() || drained();
     }
 
     /// True if the node has left the swarm.
     public boolean left() {
-        return status.state() == State.DOWN && status.message().equals(LEFT);
+        return down() && status.message().equals(LEFT);
     }
 
     /// True if the node's state and availability allow new tasks.

@@ -57,15 +57,21 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns the settings by which tasks are replaced now: those for rollbacks during a rollback.
     public UpdateConfig updateConfig() {
-        return updateStatus.filter(its -> its.state() == UpdateStatus.State.ROLLBACK_STARTED)
-                .isPresent() ? spec.rollback() : spec.update();
+        return rollingBack() ? spec.rollback() : spec.update();
+    }
+
+    public boolean rollingBack() {
+        return updateIs(UpdateStatus.State.ROLLBACK_STARTED);
+    }
+
+    /// Returns whether the service has an update status, and in this state.
+    public boolean updateIs(UpdateStatus.State state) {
+        return updateStatus.filter(its -> its.state() == state).isPresent();
     }
 
     /// Returns whether a failure has paused the service's update or rollback.
     public boolean updatePaused() {
-        return updateStatus.map(UpdateStatus::state).filter(state ->
-                state == UpdateStatus.State.PAUSED || state == UpdateStatus.State.ROLLBACK_PAUSED)
-                .isPresent();
+        return updateIs(UpdateStatus.State.PAUSED) || updateIs(UpdateStatus.State.ROLLBACK_PAUSED);
     }
 
     /// Returns a copy with another update status.

@@ -95,7 +95,7 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     /// Returns the secrets and configs that the node must have for this task. Empty if the task is
     /// to stop.
     public List<FileReference> files() {
-        return !desiredState.before(TaskState.SHUTDOWN) ? List.of()
+        return shouldStop() ? List.of()
                 : spec.containerSpec().map(ContainerSpec::files).orElse(List.of());
     }
 
@@ -109,6 +109,11 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     /// Returns the observed state.
     public TaskState state() {
         return status.state();
+    }
+
+    /// Returns whether the task should no longer run or complete.
+    public boolean shouldStop() {
+        return desiredState.after(TaskState.COMPLETE);
     }
 
     /// Returns Docker's name of the task and its container: `web.1.<task id>`, or `web.<node

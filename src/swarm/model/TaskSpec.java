@@ -67,6 +67,11 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
         return placementOrAnywhere().constraints();
     }
 
+    /// Returns whether the node satisfies the constraints.
+    public boolean allows(Node node) {
+        return Constraint.allMatch(constraints(), node);
+    }
+
     /// Returns a copy with other settings of the host.
     public TaskSpec withHost(HostSettings settings) {
         return new TaskSpec(containerSpec, resources, restartPolicy, placement, logDriver,

@@ -26,4 +26,9 @@ public enum TaskState {
     public boolean failure() {
         return this == FAILED || this == REJECTED;
     }
+
+    /// True if the task has completed or failed, and was not shut down or given up.
+    public boolean finished() {
+        return this == COMPLETE || failure();
+    }
 }

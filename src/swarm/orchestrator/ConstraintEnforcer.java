@@ -3,7 +3,6 @@ package swarm.orchestrator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import swarm.model.Constraint;
 import swarm.model.GenericResource;
 import swarm.model.Node;
 import swarm.model.NodeId;
@@ -91,8 +90,8 @@ public final class ConstraintEnforcer implements ControlLoop {
     }
 
     private static boolean placed(Task task) {
-        return !task.desiredState().after(TaskState.COMPLETE)
-                && !task.state().before(TaskState.ASSIGNED) && !task.state().terminal();
+        return !task.shouldStop() && !task.state().before(TaskState.ASSIGNED)
+                && !task.state().terminal();
     }
 
     /// Returns whether the node satisfies the current constraints of the service, which
@@ -100,6 +99,6 @@ public final class ConstraintEnforcer implements ControlLoop {
     private static boolean fits(Task task, Node node, View view) {
         TaskSpec spec = view.service(task.serviceId())
                 .map(service -> service.spec().taskTemplate()).orElse(task.spec());
-        return Constraint.allMatch(spec.constraints(), node);
+        return spec.allows(node);
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.model.Constraint;
 import swarm.model.Node;
 import swarm.model.Service;
 import swarm.model.ServiceMode;
@@ -56,7 +55,7 @@ public final class GlobalLoop extends ServiceLoop {
     private List<Transaction> reconcile(Service service, Node node, List<Task> here,
             Context context) {
         List<Task> live = SlotOrder.wanted(here);
-        if (node.spec().availability() == Node.Availability.DRAIN || !fits(service, node)) {
+        if (node.drained() || !service.spec().taskTemplate().allows(node)) {
             return live.stream()
                     .map(task -> Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)))
                     .toList();
@@ -80,12 +79,7 @@ public final class GlobalLoop extends ServiceLoop {
             return true;
         }
         Task newest = here.getLast();
-        boolean finished = newest.state() == TaskState.COMPLETE || newest.state().failure();
-        return !finished || NewTask.isOutdated(newest, service, view)
+        return !newest.state().finished() || NewTask.isOutdated(newest, service, view)
                 || restarter.restarts().shouldRestart(newest);
-    }
-
-    private static boolean fits(Service service, Node node) {
-        return Constraint.allMatch(service.spec().taskTemplate().constraints(), node);
     }
 }

@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import swarm.model.Constraint;
 import swarm.model.DataLocation;
-import swarm.model.Node;
 import swarm.model.Service;
 import swarm.model.ServiceMode;
 import swarm.model.Task;
@@ -82,8 +80,8 @@ public final class JobLoop extends ServiceLoop {
             return Stream.empty();
         }
         Task first = tasks.getFirst();
-        boolean awaited = first.nodeId().flatMap(view::node).filter(node -> node.invalid()
-                && node.spec().availability() != Node.Availability.DRAIN).isPresent();
+        boolean awaited = view.nodeOf(first).filter(node -> node.down() && !node.drained())
+                .isPresent();
         if (tasks.size() == 1) {
             return !awaited ? Stream.empty() : Stream.of(Transaction.of(
                     NewTask.create(Slot.of(first), job, TaskState.COMPLETE, view, moment)));
@@ -99,8 +97,7 @@ public final class JobLoop extends ServiceLoop {
 
     /// Returns whether the task is still expected to complete.
     private static boolean runs(Task task) {
-        return task.state() != TaskState.COMPLETE
-                && !task.desiredState().after(TaskState.COMPLETE);
+        return task.state() != TaskState.COMPLETE && !task.shouldStop();
     }
 
     /// Returns whether the slot needs another task because its newest one was shut down before it
@@ -113,9 +110,8 @@ public final class JobLoop extends ServiceLoop {
     /// Returns whether the task has lost its node. A global job's task
     /// stays on an unreachable node.
     private static boolean sentAway(Task task, View view) {
-        Optional<Node> node = task.nodeId().flatMap(view::node);
-        return task.nodeId().isPresent() && node.isEmpty() || node.filter(at -> task.slot() > 0
-                ? at.invalid() : at.spec().availability() == Node.Availability.DRAIN).isPresent();
+        return task.nodeId().isPresent() && view.nodeOf(task)
+                .map(node -> task.slot() > 0 ? node.invalid() : node.drained()).orElse(true);
     }
 
     private static Stream<Slot> places(Service job, View view) {
@@ -123,7 +119,7 @@ public final class JobLoop extends ServiceLoop {
                 ? LongStream.rangeClosed(1, mode.totalCompletions().orElse(1L))
                         .mapToObj(slot -> Slot.numbered(job.id(), slot))
                 : view.nodes().stream().filter(node -> node.schedulable()
-                        && Constraint.allMatch(job.spec().taskTemplate().constraints(), node))
+                        && job.spec().taskTemplate().allows(node))
                         .map(node -> Slot.on(node.id(), job.id()));
     }
 

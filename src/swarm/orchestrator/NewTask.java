@@ -2,7 +2,6 @@ package swarm.orchestrator;
 
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.model.Constraint;
 import swarm.model.Ids;
 import swarm.model.Service;
 import swarm.model.Task;
@@ -49,8 +48,7 @@ public final class NewTask {
         boolean prepared = !task.state().before(TaskState.READY) && !task.state().terminal();
         TaskSpec own = prepared ? task.spec().withContainer(task.spec().container()
                 .withRegistryAuth(wanted.container().registryAuth())) : task.spec();
-        boolean fits = task.nodeId().flatMap(view::node)
-                .filter(node -> Constraint.allMatch(wanted.constraints(), node)).isPresent();
+        boolean fits = view.nodeOf(task).filter(wanted::allows).isPresent();
         return !(fits ? own.withPlacement(wanted.placement()) : own).equals(wanted)
                 || !task.endpoint().equals(Optional.of(service.spec().endpoint()))
                 || !task.jobIteration().equals(

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.TreeMap;
 import swarm.model.ServiceId;
 import swarm.model.Task;
-import swarm.model.TaskState;
 import swarm.store.Moment;
 
 /// Limits the rate of restarts of tasks that end soon after their creation, so that thousands of
@@ -35,8 +34,7 @@ final class RestartRate {
     }
 
     private static boolean endedSoon(Task task) {
-        boolean ended = task.state().failure() || task.state() == TaskState.COMPLETE;
-        return ended && task.status().appliedAt()
+        return task.state().finished() && task.status().appliedAt()
                 .orElse(task.status().timestamp()).isBefore(task.createdAt().plus(SOON));
     }
 }

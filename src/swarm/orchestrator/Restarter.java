@@ -84,7 +84,7 @@ public final class Restarter {
 
     private Change successor(Service service, Task task, View view, Moment moment) {
         Change.Create made = NewTask.create(Slot.of(task), service, TaskState.READY, view, moment);
-        boolean ownEnd = task.nodeId().isEmpty() || task.nodeId().flatMap(view::node)
+        boolean ownEnd = task.nodeId().isEmpty() || view.nodeOf(task)
                 .filter(node -> !node.invalid() && node.engineError().isEmpty()).isPresent();
         long delay = ownEnd ? task.spec().restart().delayNs() / NANOS_PER_MS : 0;
         long dueAt = rate.startAt(task, moment.nowMs() + delay, moment);
@@ -138,16 +138,11 @@ public final class Restarter {
         return queue.isEmpty() ? ControlLoop.NEVER : queue.first().at();
     }
 
+    /// Returns whether a start need not wait for its old task. The end of a task will not be
+    /// reported soon if its node is down or removed, or if it has none.
     private static boolean ready(Start start, View view, Moment moment) {
         Optional<Task> old = start.old().flatMap(view::task);
         return moment.nowMs() >= start.latest() || old.isEmpty() || old.get().state().terminal()
-                || lost(old.get(), view);
-    }
-
-    /// Returns whether the end of the task will not be reported soon: its node is down or
-    /// removed, or it has none.
-    private static boolean lost(Task task, View view) {
-        Optional<Node> node = task.nodeId().flatMap(view::node);
-        return node.isEmpty() || node.get().status().state() == Node.State.DOWN;
+                || view.nodeOf(old.get()).map(Node::down).orElse(true);
     }
 }

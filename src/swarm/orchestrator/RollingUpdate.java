@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.model.Constraint;
 import swarm.model.DataLocation;
 import swarm.model.Node;
 import swarm.model.Service;
@@ -63,16 +62,8 @@ final class RollingUpdate {
 
     /// The input of one step.
     private record Context(Service service, View view, Moment moment) {
-        Optional<UpdateStatus.State> state() {
-            return service.updateStatus().map(UpdateStatus::state);
-        }
-
-        boolean rollingBack() {
-            return state().equals(Optional.of(UpdateStatus.State.ROLLBACK_STARTED));
-        }
-
         boolean underWay() {
-            return rollingBack() || state().equals(Optional.of(UpdateStatus.State.UPDATING));
+            return service.rollingBack() || service.updateIs(UpdateStatus.State.UPDATING);
         }
 
         Optional<Instant> startedAt() {
@@ -87,9 +78,9 @@ final class RollingUpdate {
         /// replacement has to wait for the node, which has the data and accepts no task now.
         boolean stopFirst(Task old) {
             boolean awaited = DataLocation.isKeptFor(old) && old.state() == TaskState.RUNNING
-                    && old.nodeId().flatMap(view::node).filter(node -> !node.engineError().isEmpty()
-                            || !node.schedulable() && Constraint.allMatch(
-                                    service.spec().taskTemplate().constraints(), node)).isPresent();
+                    && view.nodeOf(old).filter(node -> !node.engineError().isEmpty()
+                            || !node.schedulable() && service.spec().taskTemplate().allows(node))
+                            .isPresent();
             return config().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST && !awaited;
         }
 
@@ -137,7 +128,7 @@ final class RollingUpdate {
     boolean holds(Task task, View view, Moment moment) {
         Context context = new Context(view.service(task.serviceId()).orElseThrow(), view, moment);
         UpdateConfig config = context.config();
-        return failures.contains(Slot.of(task)) && !context.rollingBack()
+        return failures.contains(Slot.of(task)) && !context.service.rollingBack()
                 && config.actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
                 && (failures.size() + 1.0) / all.size() > config.maxFailureRatio()
                 && (startingSlots.containsValue(ControlLoop.NEVER)
@@ -221,7 +212,8 @@ final class RollingUpdate {
         boolean nowhere = context.service.spec().modeOrReplicated() instanceof ServiceMode.Global
                 && context.view.tasksOf(context.service.id()).stream().noneMatch(task ->
                         SlotOrder.wanted(task) && open(Slot.of(task), context));
-        boolean unsaid = context.service.previousSpec().isPresent() && context.state().isEmpty();
+        boolean unsaid = context.service.previousSpec().isPresent()
+                && context.service.updateStatus().isEmpty();
         return nowhere && unsaid ? completed(context) : List.of();
     }
 
@@ -232,7 +224,7 @@ final class RollingUpdate {
     /// Departs: Docker does not monitor an update that has nothing to replace.
     private boolean overtaken(Context context) {
         Service service = context.service;
-        boolean justChanged = context.state().isEmpty() && context.moment.wallClock()
+        boolean justChanged = service.updateStatus().isEmpty() && context.moment.wallClock()
                 .isBefore(service.updatedAt().plusMillis(context.watchMs()));
         return justChanged && service.previousSpec().filter(before ->
                         !before.taskTemplate().equals(service.spec().taskTemplate())).isPresent()
@@ -270,8 +262,7 @@ final class RollingUpdate {
                         : ControlLoop.NEVER, Math::min);
             }
             long since = newTasks.getOrDefault(task.id(), Long.MIN_VALUE);
-            boolean ended = task.state().failure() || task.state() == TaskState.COMPLETE;
-            if (ended && since >= now - context.watchMs() && failures.add(slot)) {
+            if (task.state().finished() && since >= now - context.watchMs() && failures.add(slot)) {
                 failed = Optional.of(task);
             }
         }
@@ -283,7 +274,7 @@ final class RollingUpdate {
         over = true;
         String because = " due to failure or early termination of task " + culprit.id();
         Optional<ServiceSpec> previous = context.service.previousSpec();
-        if (context.rollingBack()) {
+        if (context.service.rollingBack()) {
             return context.status(UpdateStatus.State.ROLLBACK_PAUSED, Optional.empty(),
                     "rollback paused" + because);
         }
@@ -331,9 +322,10 @@ final class RollingUpdate {
     /// Returns whether the slot's task has still to be started in the version that is being rolled
     /// back. It is replaced at once, because the slot's turn may come later than that start.
     private static boolean awaitsRestart(List<Task> present, Context context) {
-        return context.rollingBack() && !present.isEmpty() && present.stream().allMatch(task ->
-                context.isOutdated(task) && (task.desiredState() == TaskState.READY
-                        || task.state().before(TaskState.STARTING)));
+        return context.service.rollingBack() && !present.isEmpty()
+                && present.stream().allMatch(task -> context.isOutdated(task)
+                        && (task.desiredState() == TaskState.READY
+                                || task.state().before(TaskState.STARTING)));
     }
 
     private List<Transaction> launch(Context context) {
@@ -403,7 +395,7 @@ final class RollingUpdate {
 
     private static List<Transaction> completed(Context context) {
         Optional<Instant> at = Optional.of(context.moment.wallClock());
-        return context.rollingBack()
+        return context.service.rollingBack()
                 ? context.status(UpdateStatus.State.ROLLBACK_COMPLETED, at, "rollback completed")
                 : context.status(UpdateStatus.State.COMPLETED, at, "update completed");
     }

@@ -8,7 +8,6 @@ import swarm.model.Node;
 import swarm.model.Service;
 import swarm.model.Task;
 import swarm.model.TaskState;
-import swarm.model.UpdateStatus;
 import swarm.store.Change;
 import swarm.store.Moment;
 import swarm.store.Transaction;
@@ -50,10 +49,8 @@ final class SlotReconciler {
     /// Returns the newest task of a slot without wanted tasks, if it finished
     /// and may not be restarted.
     Optional<Task> finished(Service service, List<Task> slot) {
-        boolean rollingBack = service.updateStatus().map(UpdateStatus::state)
-                .equals(Optional.of(UpdateStatus.State.ROLLBACK_STARTED));
         Task newest = slot.getLast();
-        boolean done = SlotOrder.wanted(slot).isEmpty() && !rollingBack
+        boolean done = SlotOrder.wanted(slot).isEmpty() && !service.rollingBack()
                 && newest.desiredState() == TaskState.SHUTDOWN;
         return done && !restarter.restarts().shouldRestart(newest) ? Optional.of(newest)
                 : Optional.empty();
@@ -120,22 +117,21 @@ final class SlotReconciler {
     /// Returns whether the task may still run on a node that is down but not drained.
     static boolean onUnreachableNode(Task task, View view) {
         boolean meant = task.desiredState() == TaskState.RUNNING && !task.state().terminal();
-        return meant && task.nodeId().flatMap(view::node)
-                .filter(node -> node.status().state() == Node.State.DOWN
-                        && node.spec().availability() != Node.Availability.DRAIN).isPresent();
+        return meant && view.nodeOf(task).filter(node -> node.down() && !node.drained())
+                .isPresent();
     }
 
     /// Returns whether the task's node is READY, that is, connected for long enough to rely on it.
     private static boolean onReadyNode(Task task, View view) {
-        return task.nodeId().flatMap(view::node)
+        return view.nodeOf(task)
                 .filter(node -> node.status().state() == Node.State.READY).isPresent();
     }
 
     /// Returns whether a wanted task has ended or lost its node, and is not
     /// waiting for its delayed start.
     private boolean needsReplacement(Task task, View view) {
-        Optional<Node> node = task.nodeId().flatMap(view::node);
-        boolean lost = task.nodeId().isPresent() && (node.isEmpty() || node.get().invalid());
+        boolean lost = task.nodeId().isPresent()
+                && view.nodeOf(task).map(Node::invalid).orElse(true);
         return !restarter.waits(task.id()) && (task.state().terminal() || lost);
     }
 

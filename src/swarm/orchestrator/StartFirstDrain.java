@@ -2,7 +2,6 @@ package swarm.orchestrator;
 
 import java.util.List;
 import swarm.model.DataLocation;
-import swarm.model.Node;
 import swarm.model.Service;
 import swarm.model.Task;
 import swarm.model.TaskState;
@@ -32,7 +31,7 @@ record StartFirstDrain(TaskTimers timers, RestartHistory restarts) {
         }
         Task last = wanted.getLast();
         boolean replaced = wanted.stream().anyMatch(other -> runs(other)
-                && other.nodeId().flatMap(view::node).filter(node -> !node.invalid()).isPresent());
+                && view.nodeOf(other).filter(node -> !node.invalid()).isPresent());
         if (service.updateConfig().orderOrStopFirst() != UpdateConfig.Order.START_FIRST
                 || replaced || task.equals(last) && !restarts.shouldRestart(task)) {
             return false;
@@ -47,8 +46,6 @@ record StartFirstDrain(TaskTimers timers, RestartHistory restarts) {
     }
 
     private static boolean onDrainedNode(Task task, View view) {
-        return task.nodeId().flatMap(view::node).filter(node ->
-                node.spec().availability() == Node.Availability.DRAIN
-                && node.status().state() != Node.State.DOWN).isPresent();
+        return view.nodeOf(task).filter(node -> node.drained() && !node.down()).isPresent();
     }
 }

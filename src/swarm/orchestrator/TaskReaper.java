@@ -61,7 +61,7 @@ public final class TaskReaper implements ControlLoop {
             case StoreEvent.Deleted(Service service) -> withDead.remove(service.id());
             case StoreEvent.Deleted(Node node) ->
                 view.tasksOn(node.id()).forEach(task -> check(task, view));
-            case StoreEvent.Updated(Node _, Node node) when down(node) ->
+            case StoreEvent.Updated(Node _, Node node) when node.down() ->
                 view.tasksOn(node.id()).forEach(task -> check(task, view));
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
@@ -105,13 +105,9 @@ public final class TaskReaper implements ControlLoop {
     /// Returns whether the task has ended, or was told to end and will not report it soon because
     /// it has no node or its node is down or removed.
     private static boolean dead(Task task, View view) {
-        boolean lost = task.nodeId().flatMap(view::node).filter(node -> !down(node)).isEmpty();
-        return task.state().terminal() || task.desiredState().after(TaskState.COMPLETE)
+        boolean lost = view.nodeOf(task).map(Node::down).orElse(true);
+        return task.state().terminal() || task.shouldStop()
                 && (lost || task.state().before(TaskState.ASSIGNED));
-    }
-
-    private static boolean down(Node node) {
-        return node.status().state() == Node.State.DOWN;
     }
 
     /// Returns the oldest dead tasks beyond the limit in the dirty slots of one service, all

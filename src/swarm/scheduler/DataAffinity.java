@@ -67,7 +67,7 @@ final class DataAffinity {
 
     /// Begins the waits for a node again if it has shown that it is coming back.
     void onNode(Node before, Node node) {
-        if (down(before) && !down(node) || !before.schedulable() && node.schedulable()
+        if (before.down() && !node.down() || !before.schedulable() && node.schedulable()
                 || !before.engineError().isEmpty() && node.engineError().isEmpty()) {
             waits.values().removeIf(waiting -> waiting.node().equals(node.id()));
         }
@@ -111,7 +111,7 @@ final class DataAffinity {
         Node lacking = node.get().node();
         String err = "waiting for data on " + location.get().describe() + ": "
                 + explain(obstacle.get(), lacking);
-        if (!down(lacking) && old.stream().anyMatch(DataLocations::wanted)) {
+        if (!lacking.down() && old.stream().anyMatch(its -> !its.shouldStop())) {
             return new Verdict.Wait(err + "; the old task stays until the node can take this one, "
                     + "or is drained");
         }
@@ -126,7 +126,7 @@ final class DataAffinity {
     /// same node, where both would write.
     private Verdict free(Task task, View view) {
         boolean returned = locations.tasksOf(DataLocation.key(task), view).stream()
-                .filter(other -> DataLocations.wanted(other) && !other.state().terminal()
+                .filter(other -> !other.shouldStop() && !other.state().terminal()
                         && other.specVersion().equals(task.specVersion()))
                 .flatMap(other -> other.nodeId().map(nodes::get).stream())
                 .anyMatch(node -> Filter.allAdmit(Filter.of(task, view), node, task));
@@ -148,7 +148,7 @@ final class DataAffinity {
         if (!task.specVersion().equals(service.specVersion())) {
             return new Verdict.Wait("");
         }
-        List<Task> outdated = old.stream().filter(its -> DataLocations.wanted(its)
+        List<Task> outdated = old.stream().filter(its -> !its.shouldStop()
                 && !its.specVersion().equals(task.specVersion())).toList();
         if (outdated.equals(old) && mayOverlap(task, old, node, service, view)) {
             return new Verdict.Return(node);
@@ -179,7 +179,7 @@ final class DataAffinity {
     private static boolean eligible(NodeInfo info, Task task) {
         Node node = info.node();
         boolean described = node.engineError().isEmpty();
-        return node.spec().availability() != Node.Availability.DRAIN
+        return !node.drained()
                 && Constraint.parseAll(task.spec().constraints()).stream().allMatch(constraint ->
                         constraint.matches(node) || !described && concernsEngine(constraint))
                 && (!described || Filter.platforms(task).admits(info, task));
@@ -202,11 +202,7 @@ final class DataAffinity {
         if (node.schedulable()) {
             return obstacle.explain("the node");
         }
-        return "the node is " + (down(node) ? "down"
+        return "the node is " + (node.down() ? "down"
                 : node.spec().availability() == Node.Availability.PAUSE ? "paused" : "not ready");
-    }
-
-    private static boolean down(Node node) {
-        return node.status().state() == Node.State.DOWN;
     }
 }

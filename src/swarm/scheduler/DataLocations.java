@@ -138,11 +138,6 @@ final class DataLocations {
                 && task.nodeId().equals(Optional.of(location.node()))).toList();
     }
 
-    /// Returns whether the task should run or complete.
-    static boolean wanted(Task task) {
-        return !task.desiredState().after(TaskState.COMPLETE);
-    }
-
     /// Derives the locations of the slots that have changed.
     void update(View view) {
         while (!dirty.isEmpty()) {
@@ -158,13 +153,13 @@ final class DataLocations {
         Optional<DataLocation> known = of(newest);
         Optional<NodeId> node = known.map(DataLocation::node);
         boolean stays = known.stream().flatMap(location -> occupants(location, view).stream())
-                .anyMatch(DataLocations::wanted);
-        Optional<Task> writer = slot.stream().filter(task -> wanted(task)
+                .anyMatch(task -> !task.shouldStop());
+        Optional<Task> writer = slot.stream().filter(task -> !task.shouldStop()
                 && (!stays || task.nodeId().equals(node)) && (task.state() == TaskState.RUNNING
                         || task == newest && task.state() == TaskState.COMPLETE)).findFirst();
         writer.or(() -> slot.stream().filter(task -> known.isEmpty() && hasRun(task)
                         && task.serviceId().equals(newest.serviceId())).findFirst())
-                .ifPresent(task -> task.nodeId().flatMap(view::node)
+                .ifPresent(task -> view.nodeOf(task)
                         .ifPresent(its -> locate(task, its, known)));
     }
 

@@ -81,7 +81,7 @@ final class NodeInfo {
         } else {
             task.genericResources().forEach(taken::remove);
         }
-        if (!task.desiredState().after(TaskState.COMPLETE)) {
+        if (!task.shouldStop()) {
             active += by;
             activeOf.merge(task.serviceId(), by, Integer::sum);
         }

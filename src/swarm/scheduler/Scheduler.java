@@ -153,7 +153,7 @@ public final class Scheduler implements ControlLoop {
         if (pending(before) && task.state().before(TaskState.ASSIGNED) && !pending(task)) {
             cancelled.add(task.id());
         }
-        if (!DataLocations.wanted(task)) {
+        if (task.shouldStop()) {
             affinity.onUnwanted(task);
         }
         boolean ended = task.state().terminal() && !before.state().terminal();
@@ -345,7 +345,7 @@ public final class Scheduler implements ControlLoop {
 
     /// Returns whether the task needs to be scheduled. A task that is no longer wanted does not.
     private static boolean pending(Task task) {
-        return task.state().before(TaskState.ASSIGNED) && DataLocations.wanted(task);
+        return task.state().before(TaskState.ASSIGNED) && !task.shouldStop();
     }
 
     private static String group(Task task) {

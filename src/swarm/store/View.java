@@ -69,6 +69,11 @@ public final class View {
         return indexes.nodes.values();
     }
 
+    /// Returns the node of a task; empty if it has none, or if the node was removed.
+    public Optional<Node> nodeOf(Task task) {
+        return task.nodeId().flatMap(this::node);
+    }
+
     /// Returns a service by id.
     public Optional<Service> service(ServiceId id) {
         return indexes.services.find(id.text());
