@@ -29,9 +29,6 @@ public final class ConstraintEnforcer implements ControlLoop {
 
     private final TreeSet<NodeId> dirty = new TreeSet<>();
 
-    /// Creates an enforcer that has not checked any node yet.
-    public ConstraintEnforcer() { }
-
     @Override public void onStart(View view, Moment moment) {
         view.nodes().forEach(node -> dirty.add(node.id()));
     }

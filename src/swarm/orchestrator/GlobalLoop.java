@@ -40,7 +40,7 @@ public final class GlobalLoop extends ServiceLoop {
             List<Task> here = Optional.ofNullable(tasks.remove(Slot.on(node.id(), service.id())))
                     .orElse(List.of());
             if (wanted.size() < BATCH_CHANGES / 3) {
-                wanted.addAll(reconcile(service, node, here, new Context(view, moment)));
+                wanted.addAll(reconcile(service, node, here, view, moment));
             }
         }
         tasks.values().stream().flatMap(List::stream)
@@ -50,10 +50,8 @@ public final class GlobalLoop extends ServiceLoop {
         return wanted;
     }
 
-    private record Context(View view, Moment moment) { }
-
-    private List<Transaction> reconcile(Service service, Node node, List<Task> here,
-            Context context) {
+    private List<Transaction> reconcile(Service service, Node node, List<Task> here, View view,
+            Moment moment) {
         List<Task> live = SlotOrder.wanted(here);
         if (node.drained() || !service.spec().taskTemplate().allows(node)) {
             return live.stream()
@@ -64,11 +62,11 @@ public final class GlobalLoop extends ServiceLoop {
             return List.of();
         }
         if (!live.isEmpty()) {
-            return reconciler.reconcile(service, here, context.view(), context.moment());
+            return reconciler.reconcile(service, here, view, moment);
         }
-        return !missing(service, here, context.view()) ? List.of() : List.of(Transaction.of(
+        return !missing(service, here, view) ? List.of() : List.of(Transaction.of(
                 NewTask.create(Slot.on(node.id(), service.id()), service, TaskState.RUNNING,
-                        context.view(), context.moment())));
+                        view, moment)));
     }
 
     /// Returns whether a node without a wanted task gets a new one. It does not if its last

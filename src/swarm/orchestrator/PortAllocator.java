@@ -45,7 +45,7 @@ public final class PortAllocator {
                         + (use.port().onHost() ? "a host-published port" : "an ingress port")))
                 .or(() -> Optional.of("no port from " + DYNAMIC_MIN + " to " + DYNAMIC_MAX
                         + " is free to be published").filter(_ -> ports(service, others, latestView)
-                        .stream().anyMatch(port -> !port.onHost() && port.publishedPort() == 0)));
+                        .stream().anyMatch(PortAllocator::dynamic)));
     }
 
     /// A swarm of an earlier release may be above the limit, so only an increase is refused.

@@ -149,24 +149,23 @@ public final class ReplicatedLoop implements ControlLoop {
 
     private List<Transaction> reconcile(Service service, ReplicaSlots replicaSlots, View view,
             Moment moment) {
-        return switch (service.spec().modeOrReplicated()) {
-            case ServiceMode.Replicated mode -> {
-                List<Transaction> wanted = look(service, replicaSlots, view, moment);
-                if (wanted.isEmpty() && replicaSlots.hasDirty()) {
-                    unfinished.add(service.id());
-                    yield List.of();
-                }
-                yield wanted.isEmpty()
-                        ? count(service, mode.replicas().orElse(1L), replicaSlots, view, moment)
-                        : wanted;
-            }
-            case ServiceMode.Global _, ServiceMode.ReplicatedJob _, ServiceMode.GlobalJob _ ->
-                List.of();
-        };
+        if (!(service.spec().modeOrReplicated() instanceof ServiceMode.Replicated mode)) {
+            return List.of();
+        }
+        List<Transaction> wanted = look(service, replicaSlots, view, moment);
+        if (!wanted.isEmpty()) {
+            return wanted;
+        }
+        if (replicaSlots.hasDirty()) {
+            unfinished.add(service.id());
+            return List.of();
+        }
+        return count(service, mode.replicas().orElse(1L), replicaSlots, view, moment);
     }
 
     /// Reconciles changed slots until there is a batch of changes. Slots that were changed are
-    /// checked again afterwards.
+    /// checked again afterwards. A slot counts as a replica if it has a wanted task, or if its
+    /// newest task has finished for good.
     private List<Transaction> look(Service service, ReplicaSlots replicaSlots, View view,
             Moment moment) {
         List<Transaction> wanted = new ArrayList<>();
@@ -174,11 +173,10 @@ public final class ReplicatedLoop implements ControlLoop {
             slots++;
             Slot slot = replicaSlots.takeDirty();
             List<Task> tasks = replicaSlots.tasks(slot, view);
-            if (!tasks.isEmpty()) {
-                wanted.addAll(reconciler.reconcile(service, tasks, view, moment));
-            }
-            replicaSlots.settle(slot, !tasks.isEmpty() && reconciler.live(service, tasks),
-                    tasks.isEmpty());
+            wanted.addAll(reconciler.reconcile(service, tasks, view, moment));
+            boolean live = !SlotOrder.wanted(tasks).isEmpty()
+                    || restarter.restarts().finished(service, tasks).isPresent();
+            replicaSlots.settle(slot, live, tasks.isEmpty());
         }
         return wanted;
     }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import swarm.model.RestartPolicy;
 import swarm.model.Service;
@@ -68,6 +69,15 @@ final class RestartHistory {
             case ANY -> true;
         };
         return wanted && (policy.attempts() == 0 || recent(task, policy) < policy.attempts());
+    }
+
+    /// Returns the newest task of a slot without wanted tasks, if it finished and may not be
+    /// restarted. Empty during a rollback, which starts such slots again.
+    Optional<Task> finished(Service service, List<Task> slot) {
+        boolean done = !slot.isEmpty() && SlotOrder.wanted(slot).isEmpty() && !service.rollingBack()
+                && slot.getLast().desiredState() == TaskState.SHUTDOWN;
+        return done && !shouldRestart(slot.getLast()) ? Optional.of(slot.getLast())
+                : Optional.empty();
     }
 
     /// Returns the number of restarts within the policy's window, which ends at the task's last

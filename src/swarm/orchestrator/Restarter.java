@@ -48,9 +48,6 @@ public final class Restarter {
     /// Starts that wait for another task to end, by that task. Only those whose delay is over.
     private final TreeMap<TaskId, TaskId> waiting = new TreeMap<>();
 
-    /// Creates a restarter without pending starts. Its loops pass it what the store contains.
-    public Restarter() { }
-
     RestartHistory restarts() {
         return restartHistory;
     }

@@ -22,7 +22,6 @@ import swarm.model.Version;
 import swarm.store.Change;
 import swarm.store.ControlLoop;
 import swarm.store.Moment;
-import swarm.store.StoreEvent;
 import swarm.store.Transaction;
 import swarm.store.View;
 
@@ -37,7 +36,6 @@ final class RollingUpdate {
 
     private final Version spec;
     private final Restarter restarter;
-    private final SlotReconciler reconciler;
     private final SlotIndex slotIndex = new SlotIndex();
     /// Slots with outdated tasks, as of their last check.
     private final TreeSet<Slot> outdatedSlots = new TreeSet<>();
@@ -64,10 +62,6 @@ final class RollingUpdate {
     private record Context(Service service, View view, Moment moment) {
         boolean underWay() {
             return service.rollingBack() || service.updateIs(UpdateStatus.State.UPDATING);
-        }
-
-        Optional<Instant> startedAt() {
-            return service.updateStatus().flatMap(UpdateStatus::startedAt);
         }
 
         UpdateConfig config() {
@@ -99,18 +93,19 @@ final class RollingUpdate {
             return NewTask.isOutdated(task, service, view);
         }
 
-        List<Transaction> status(UpdateStatus.State state, Optional<Instant> completedAt,
-                String message) {
-            return List.of(Transaction.update(service.withUpdateStatus(
-                    new UpdateStatus(state, startedAt().or(() -> Optional.of(moment.wallClock())),
-                            completedAt, message))));
+        List<Transaction> status(UpdateStatus.State state, String message) {
+            Optional<Instant> now = Optional.of(moment.wallClock());
+            boolean complete = state == UpdateStatus.State.COMPLETED
+                    || state == UpdateStatus.State.ROLLBACK_COMPLETED;
+            return List.of(Transaction.update(service.withUpdateStatus(new UpdateStatus(state,
+                    service.updateStatus().flatMap(UpdateStatus::startedAt).or(() -> now),
+                    complete ? now : Optional.empty(), message))));
         }
     }
 
     RollingUpdate(Service service, Restarter restarter, View view) {
         this.spec = service.specVersion();
         this.restarter = restarter;
-        this.reconciler = new SlotReconciler(restarter);
         view.tasksOf(service.id()).forEach(slotIndex::add);
     }
 
@@ -135,23 +130,9 @@ final class RollingUpdate {
                         || moment.nowMs() < monitoredUntil);
     }
 
-    /// Checks all slots again, because the service changed.
-    void onService() {
-        slotIndex.touchAll();
-    }
-
-    /// Checks the slot of this task again.
-    void onTask(StoreEvent event, Task task) {
-        switch (event) {
-            case StoreEvent.Created _ -> slotIndex.add(task);
-            case StoreEvent.Updated _ -> slotIndex.touch(Slot.of(task));
-            case StoreEvent.Deleted _ -> slotIndex.remove(task);
-        }
-    }
-
-    /// Checks the slot of this task again, because its node changed.
-    void onNode(Task task) {
-        slotIndex.touch(Slot.of(task));
+    /// Returns the service's slots. The caller marks those that the next step must check again.
+    SlotIndex slots() {
+        return slotIndex;
     }
 
     /// Returns when the next step is due if nothing changes before.
@@ -206,8 +187,7 @@ final class RollingUpdate {
     private List<Transaction> begin(Context context) {
         over = outdatedSlots.isEmpty() && !overtaken(context);
         if (!over) {
-            return context.status(UpdateStatus.State.UPDATING, Optional.empty(),
-                    "update in progress");
+            return context.status(UpdateStatus.State.UPDATING, "update in progress");
         }
         boolean nowhere = context.service.spec().modeOrReplicated() instanceof ServiceMode.Global
                 && context.view.tasksOf(context.service.id()).stream().noneMatch(task ->
@@ -241,13 +221,10 @@ final class RollingUpdate {
 
     /// Returns the wanted tasks of a slot or, if its replica has finished for good, the last task.
     private List<Task> present(Slot slot, Context context) {
-        List<Task> tasks = slotIndex.tasks(slot, context.view);
+        List<Task> tasks = open(slot, context) ? slotIndex.tasks(slot, context.view) : List.of();
         List<Task> wanted = SlotOrder.wanted(tasks);
-        if (tasks.isEmpty() || !open(slot, context)) {
-            return List.of();
-        }
         return !wanted.isEmpty() || slot.slot() == 0 ? wanted
-                : reconciler.finished(context.service, tasks).stream().toList();
+                : restarter.restarts().finished(context.service, tasks).stream().toList();
     }
 
     /// Returns the new task that ended within the monitoring time, if it is the
@@ -275,13 +252,11 @@ final class RollingUpdate {
         String because = " due to failure or early termination of task " + culprit.id();
         Optional<ServiceSpec> previous = context.service.previousSpec();
         if (context.service.rollingBack()) {
-            return context.status(UpdateStatus.State.ROLLBACK_PAUSED, Optional.empty(),
-                    "rollback paused" + because);
+            return context.status(UpdateStatus.State.ROLLBACK_PAUSED, "rollback paused" + because);
         }
         boolean back = context.config().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK;
         if (!back || previous.isEmpty()) {
-            return context.status(UpdateStatus.State.PAUSED, Optional.empty(),
-                    "update paused" + because);
+            return context.status(UpdateStatus.State.PAUSED, "update paused" + because);
         }
         return List.of(Transaction.update(PortAllocator.allocate(
                 context.service.rolledBack(previous.get(),
@@ -394,9 +369,8 @@ final class RollingUpdate {
     }
 
     private static List<Transaction> completed(Context context) {
-        Optional<Instant> at = Optional.of(context.moment.wallClock());
         return context.service.rollingBack()
-                ? context.status(UpdateStatus.State.ROLLBACK_COMPLETED, at, "rollback completed")
-                : context.status(UpdateStatus.State.COMPLETED, at, "update completed");
+                ? context.status(UpdateStatus.State.ROLLBACK_COMPLETED, "rollback completed")
+                : context.status(UpdateStatus.State.COMPLETED, "update completed");
     }
 }

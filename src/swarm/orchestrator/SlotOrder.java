@@ -50,22 +50,20 @@ final class SlotOrder {
         TreeMap<NodeId, Integer> copies = new TreeMap<>();
         List<Ranked> ranked = new ArrayList<>();
         for (List<Task> slot : sorted) {
-            ranked.add(new Ranked(slot, rank(slot, copies), ranked.size()));
+            ranked.add(new Ranked(slot, rank(slot, copies)));
         }
-        ranked.sort(Comparator.comparing((Ranked r) -> r.rank() >= 0)
-                .thenComparing(Comparator.comparing(Ranked::rank).reversed())
-                .thenComparing(Comparator.comparing(Ranked::place).reversed()));
-        return ranked.stream().map(Ranked::slot).toList();
+        ranked.sort(Comparator.comparing(Ranked::rank));
+        return ranked.reversed().stream().map(Ranked::slot).toList();
     }
 
-    private record Ranked(List<Task> slot, int rank, int place) { }
+    private record Ranked(List<Task> slot, int rank) { }
 
-    /// Returns the number of earlier slots of the service on the same node, or -1 if the
+    /// Returns the number of earlier slots of the service on the same node, or MAX_VALUE if the
     /// slot has no single node.
     private static int rank(List<Task> slot, TreeMap<NodeId, Integer> copies) {
         List<Task> wanted = wanted(slot);
         Optional<NodeId> node = wanted.size() == 1 ? wanted.getFirst().nodeId() : Optional.empty();
-        return node.map(n -> copies.merge(n, 1, Integer::sum) - 1).orElse(-1);
+        return node.map(n -> copies.merge(n, 1, Integer::sum) - 1).orElse(Integer.MAX_VALUE);
     }
 
     private static boolean runs(List<Task> slot) {

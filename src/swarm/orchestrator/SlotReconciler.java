@@ -40,22 +40,6 @@ final class SlotReconciler {
         return timers;
     }
 
-    /// Returns whether the slot counts as a replica: it has a wanted task, or its newest task ended
-    /// and may not be restarted. During a rollback the latter are started again and do not count.
-    boolean live(Service service, List<Task> slot) {
-        return !SlotOrder.wanted(slot).isEmpty() || finished(service, slot).isPresent();
-    }
-
-    /// Returns the newest task of a slot without wanted tasks, if it finished
-    /// and may not be restarted.
-    Optional<Task> finished(Service service, List<Task> slot) {
-        Task newest = slot.getLast();
-        boolean done = SlotOrder.wanted(slot).isEmpty() && !service.rollingBack()
-                && newest.desiredState() == TaskState.SHUTDOWN;
-        return done && !restarter.restarts().shouldRestart(newest) ? Optional.of(newest)
-                : Optional.empty();
-    }
-
     /// Returns the changes that the slot needs now. A task that already has a
     /// successor is only shut down.
     List<Transaction> reconcile(Service service, List<Task> slot, View view, Moment moment) {

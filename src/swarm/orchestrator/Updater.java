@@ -41,11 +41,15 @@ public final class Updater implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event.object()) {
             case Service service -> {
-                update(service.id()).ifPresent(RollingUpdate::onService);
+                update(service.id()).ifPresent(update -> update.slots().touchAll());
                 touched.add(service.id());
             }
             case Task task -> update(task.serviceId()).ifPresent(update -> {
-                update.onTask(event, task);
+                switch (event) {
+                    case StoreEvent.Created _ -> update.slots().add(task);
+                    case StoreEvent.Updated _ -> update.slots().touch(Slot.of(task));
+                    case StoreEvent.Deleted _ -> update.slots().remove(task);
+                }
                 touched.add(task.serviceId());
             });
             case Node node -> onNode(node, view);
@@ -61,7 +65,7 @@ public final class Updater implements ControlLoop {
     /// ones can now be replaced.
     private void onNode(Node node, View view) {
         view.tasksOn(node.id()).forEach(task -> update(task.serviceId()).ifPresent(update -> {
-            update.onNode(task);
+            update.slots().touch(Slot.of(task));
             touched.add(task.serviceId());
         }));
         view.services().stream().filter(service ->
