@@ -449,15 +449,12 @@ public final class Dispatcher implements ControlLoop {
     }
 
     private void statuses(View latestView, Moment moment, List<Change> changes) {
-        StatusUpdates updates = new StatusUpdates(latestView, moment.wallClock());
-        for (Map.Entry<NodeId, NodeSession> entry : busy.entrySet()) {
-            if (changes.size() + updates.size() < BATCH_CHANGES) {
-                entry.getValue().takeStatuses()
-                        .ifPresent(updateTaskStatus ->
-                        updates.add(entry.getKey(), updateTaskStatus));
+        busy.forEach((node, session) -> {
+            if (changes.size() < BATCH_CHANGES) {
+                session.takeStatuses().ifPresent(batch -> changes.addAll(
+                        StatusUpdates.changes(node, batch, latestView, moment.wallClock())));
             }
-        }
-        updates.updated().forEach(task -> changes.add(new Change.TaskUpdate(task)));
+        });
     }
 
     private void orphans(View latestView, Moment moment, List<Change> changes) {

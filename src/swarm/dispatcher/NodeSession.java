@@ -293,14 +293,8 @@ final class NodeSession {
     }
 
     private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {
-        for (AgentMessage.StatusReport statusReport : updateTaskStatus.reports()) {
-            boolean missing = committed.task(statusReport.task())
-                    .filter(task -> StatusUpdates.isNewer(node, task, statusReport)).isPresent();
-            if (missing) {
-                return false;
-            }
-        }
-        return true;
+        return updateTaskStatus.reports().stream().noneMatch(report -> committed.task(report.task())
+                .filter(task -> StatusUpdates.isNewer(node, task, report)).isPresent());
     }
 
     private Optional<AgentMessage.ToAgent> membership(View committed, List<String> managers) {
