@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import swarm.dispatcher.AgentMessage;
 import swarm.engine.Container;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
 import swarm.engine.EngineEvent;
-import swarm.model.DataLocation;
 import swarm.model.DataPath;
 import swarm.model.NodeId;
 import swarm.model.Task;
@@ -435,7 +435,8 @@ public final class Agent {
             machine.onHost(self, kernel.isApplied(machine.id()));
             machine.advance(now, wallClock, alone, watch.platform(), held);
             kernel.prepare(machine);
-            machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine, call))
+            machine.nextCall(now)
+                    .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
                     .ifPresent(call -> machine.onCallStarted(
                             start(new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
         }
@@ -444,18 +445,18 @@ public final class Agent {
         return made;
     }
 
-    /// Returns whether the call would start a task before its networks work, or a task with data
-    /// while an old container of its slot still writes. The managers cannot prevent the latter if
-    /// they have given up the old task.
-    private boolean mustWait(TaskMachine machine, EngineCall call) {
-        Task task = machine.task();
-        if (call instanceof EngineCall.Start && !kernel.isApplied(task.id())) {
-            return true;
-        }
-        return call instanceof EngineCall.Start && task.spec().hasData()
-                && (unassigned.mayRunInSlotOf(task) || machines.values().stream().anyMatch(other ->
-                        other.ending()
-                        && DataLocation.key(other.task()).equals(DataLocation.key(task))));
+    /// Returns whether the call would start a task before its networks work, or a second writer.
+    private boolean mustWait(Task task, EngineCall call) {
+        return call instanceof EngineCall.Start
+                && (!kernel.isApplied(task.id()) || task.spec().hasData() && mayHaveWriter(task));
+    }
+
+    /// Returns whether an old container may still write to the data of the task's slot. The
+    /// managers cannot prevent that if they have given up the old task.
+    private boolean mayHaveWriter(Task task) {
+        Predicate<String> inSlot = name -> name.startsWith(task.slotPrefix());
+        return unassigned.anyMayRun(inSlot) || machines.values().stream()
+                .anyMatch(other -> other.ending() && inSlot.test(other.task().containerName()));
     }
 
     private List<String> liveContainers() {

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import swarm.engine.Container;
 import swarm.engine.EngineAnswer;
 import swarm.engine.EngineCall;
 import swarm.model.ContainerSpec;
-import swarm.model.Task;
 
 /// Removes containers of this node that have no assigned task. Their tasks were removed while this
 /// node was away. Each container is stopped with the default grace period and then removed.
@@ -47,12 +47,9 @@ final class UnassignedContainers {
         running = Optional.of(names);
     }
 
-    /// Returns whether a container without a task may run in the slot of this task.
-    boolean mayRunInSlotOf(Task task) {
-        String name = task.containerName();
-        String slot = name.substring(0, name.lastIndexOf('.') + 1);
-        return running.map(names -> names.values().stream().anyMatch(its -> its.startsWith(slot)))
-                .orElse(true);
+    /// Returns whether a container without a task may run whose name satisfies the condition.
+    boolean anyMayRun(Predicate<String> named) {
+        return running.map(names -> names.values().stream().anyMatch(named)).orElse(true);
     }
 
     /// Adds a container to remove. Returns false if it was added before.

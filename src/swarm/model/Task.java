@@ -119,7 +119,13 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     /// Returns Docker's name of the task and its container: `web.1.<task id>`, or `web.<node
     /// id>.<task id>` for a task without a slot.
     public String containerName() {
+        return slotPrefix() + id.text();
+    }
+
+    /// Returns the beginning of the names of all tasks in this task's slot: `web.1.`. No other name
+    /// begins with it, because the name of a service has no dot.
+    public String slotPrefix() {
         String place = slot > 0 ? Long.toString(slot) : nodeId.map(NodeId::text).orElse("0");
-        return serviceName + "." + place + "." + id.text();
+        return serviceName + "." + place + ".";
     }
 }
