@@ -415,17 +415,11 @@ public final class Agent {
     private List<AgentOutput> advance(long now, Instant wallClock) {
         List<AgentOutput> made = new ArrayList<>();
         for (EngineCall call : watch.startCalls(now, this::liveContainers)) {
-            start(new PendingCalls.Caller.OfWatch(), call, made);
+            calls.start(new PendingCalls.Caller.OfWatch(), call, made);
         }
-        attached.startCall(now)
-                .ifPresent(call -> start(new PendingCalls.Caller.OfAttached(), call, made));
-        for (var next = unassigned.nextCall(now); next.isPresent()
-                && calls.room(next.get().getValue());
-                next = unassigned.nextCall(now)) {
-            unassigned.onCallStarted(next.get().getKey());
-            start(new PendingCalls.Caller.OfStray(next.get().getKey()), next.get()
-                    .getValue(), made);
-        }
+        attached.startCall(now).ifPresent(call ->
+                calls.start(new PendingCalls.Caller.OfAttached(), call, made));
+        unassigned.startCalls(now, calls, made);
         for (TaskMachine machine : machines.values()) {
             machine.abandonPull().ifPresent(calls::end);
             machine.planStop(confirmations.stillRouted(machine.id()), now);
@@ -437,8 +431,8 @@ public final class Agent {
             kernel.prepare(machine);
             machine.nextCall(now)
                     .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
-                    .ifPresent(call -> machine.onCallStarted(
-                            start(new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
+                    .ifPresent(call -> machine.onCallStarted(calls.start(
+                            new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
         }
         machines.values().removeIf(TaskMachine::finished);
         routes.retain(machines.keySet());
@@ -462,12 +456,6 @@ public final class Agent {
     private List<String> liveContainers() {
         return machines.values().stream().filter(machine -> !machine.status().state().terminal())
                 .flatMap(machine -> machine.containerId().stream()).toList();
-    }
-
-    private long start(PendingCalls.Caller caller, EngineCall call, List<AgentOutput> made) {
-        long id = calls.start(caller, call);
-        made.add(new AgentOutput.Call(id, call));
-        return id;
     }
 
     private void collect(long now, List<AgentOutput> out) {

@@ -1,6 +1,7 @@
 package swarm.agent;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,10 +14,6 @@ import swarm.model.TaskId;
 /// nothing else. How many images are fetched at the same time is for the engine to choose. The
 /// monitor limits its own calls, which must not wait behind calls that hang.
 final class PendingCalls {
-    private static final int WORKING_MAX = 8;
-    private static final int STOPPING_MAX = 128;
-    private static final int PULLING_MAX = 128;
-
     /// The part of the agent that made a call.
     sealed interface Caller {
         /// The machine of a task.
@@ -35,7 +32,16 @@ final class PendingCalls {
     /// A call in progress.
     record Pending(Caller caller, EngineCall call) { }
 
-    private enum Lane { WORKING, STOPPING, PULLING, MONITORING }
+    /// A kind of call, with the most that may be in progress.
+    private enum Lane {
+        WORKING(8), STOPPING(128), PULLING(128), MONITORING(Integer.MAX_VALUE);
+
+        private final int callsMax;
+
+        Lane(int callsMax) {
+            this.callsMax = callsMax;
+        }
+    }
 
     /// By number, until answered.
     private final Map<Long, Pending> pending = new TreeMap<>();
@@ -47,19 +53,15 @@ final class PendingCalls {
     private long last;
 
     boolean room(EngineCall call) {
-        int most = switch (lane(call)) {
-            case WORKING -> WORKING_MAX;
-            case STOPPING -> STOPPING_MAX;
-            case PULLING -> PULLING_MAX;
-            case MONITORING -> Integer.MAX_VALUE;
-        };
-        return busy.getOrDefault(lane(call), 0) < most;
+        return busy.getOrDefault(lane(call), 0) < lane(call).callsMax;
     }
 
-    long start(Caller caller, EngineCall call) {
+    /// Adds a call to the outputs `made`. Returns its number.
+    long start(Caller caller, EngineCall call, List<AgentOutput> made) {
         last++;
         pending.put(last, new Pending(caller, call));
         busy.merge(lane(call), 1, Integer::sum);
+        made.add(new AgentOutput.Call(last, call));
         return last;
     }
 

@@ -1,7 +1,6 @@
 package swarm.agent;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,22 +56,22 @@ final class UnassignedContainers {
         return removals.putIfAbsent(container.id(), new Removal(container.alive())) == null;
     }
 
-    /// Returns the next call that can be made now, with the id of its container.
-    Optional<Map.Entry<String, EngineCall>> nextCall(long now) {
+    /// Starts the calls that are due, in order, until one of them has no room.
+    void startCalls(long now, PendingCalls calls, List<AgentOutput> made) {
         for (var entry : removals.entrySet()) {
+            String id = entry.getKey();
             Removal removal = entry.getValue();
             if (!removal.busy && removal.backoff.due(now)) {
-                String id = entry.getKey();
-                return Optional.of(Map.entry(id, removal.alive
+                EngineCall call = removal.alive
                         ? new EngineCall.Stop(id, ContainerSpec.STOP_GRACE_NS)
-                        : new EngineCall.Remove(id)));
+                        : new EngineCall.Remove(id);
+                if (!calls.room(call)) {
+                    return;
+                }
+                removal.busy = true;
+                calls.start(new PendingCalls.Caller.OfStray(id), call, made);
             }
         }
-        return Optional.empty();
-    }
-
-    void onCallStarted(String id) {
-        removals.get(id).busy = true;
     }
 
     void onAnswer(String id, EngineCall made, EngineAnswer answer, long now) {
