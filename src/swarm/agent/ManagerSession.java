@@ -338,11 +338,7 @@ final class ManagerSession {
         if (now >= askAt) {
             mislinked = false;
             beatAt = id.isEmpty() ? NEVER : now;
-            if (id.isEmpty()) {
-                ask(now, out);
-            } else {
-                beat(now, out);
-            }
+            tick(now, out);
         }
     }
 

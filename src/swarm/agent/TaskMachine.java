@@ -247,9 +247,9 @@ final class TaskMachine {
             pollAt = Long.MAX_VALUE;
             observed.markStale();
         }
-        if (alone && status.state().terminal() && settled() && !forgotten
-                && now >= restarts.dueAt(task, status.state(), endedAt)) {
-            rerun(now, wallClock);
+        if (now >= rerunAt(alone)) {
+            restarts.began(now);
+            startOver(wallClock, status.run() + 1);
         }
         boolean moved = true;
         while (moved) {
@@ -328,10 +328,14 @@ final class TaskMachine {
     /// Returns when [#advance] is due if nothing happens before.
     long deadline(long now, boolean alone) {
         long again = call.isPresent() ? Long.MAX_VALUE : backoff.deadline(now);
-        long rerun = alone && status.state().terminal() && settled() && !forgotten
-                ? restarts.dueAt(task, status.state(), endedAt) : Long.MAX_VALUE;
         long leave = leaveAt > now ? leaveAt : Long.MAX_VALUE;
-        return Math.min(Math.min(again, pollAt), Math.min(rerun, leave));
+        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), leave));
+    }
+
+    /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
+    private long rerunAt(boolean alone) {
+        return alone && status.state().terminal() && settled() && !forgotten
+                ? restarts.dueAt(task, status.state(), endedAt) : Long.MAX_VALUE;
     }
 
     private boolean settled() {
@@ -385,11 +389,11 @@ final class TaskMachine {
         boolean checked = observed.shown().flatMap(Container::health).isPresent();
         if (observed.alive()) {
             boolean waits = observed.health(Container.Health.STARTING);
-            pollAt = waits ? Math.min(pollAt, now + POLL_MS) : pollAt;
+            pollIf(waits, now);
             return !waits && !unhealthy && reachable
                     && move(wallClock, TaskState.RUNNING, "started", now);
         }
-        pollIfLeaving(now);
+        pollIf(observed.leaving(), now);
         if (observed.ended() && checked && observed.failure(unhealthy).isPresent()) {
             return finishRunning(wallClock, now);
         }
@@ -397,11 +401,8 @@ final class TaskMachine {
     }
 
     private boolean finishRunning(Instant wallClock, long now) {
-        if (observed.alive()) {
-            return false;
-        }
-        pollIfLeaving(now);
-        if (observed.leaving()) {
+        pollIf(observed.leaving(), now);
+        if (observed.alive() || observed.leaving()) {
             return false;
         }
         if (!observed.ended()) {
@@ -415,8 +416,8 @@ final class TaskMachine {
         return end(wallClock, TaskState.FAILED, "No such container: " + task.containerName(), now);
     }
 
-    private void pollIfLeaving(long now) {
-        pollAt = observed.leaving() ? Math.min(pollAt, now + POLL_MS) : pollAt;
+    private void pollIf(boolean changing, long now) {
+        pollAt = changing ? Math.min(pollAt, now + POLL_MS) : pollAt;
     }
 
     private Optional<EngineCall> preparing() {
@@ -506,11 +507,6 @@ final class TaskMachine {
         } else if (!mustEnd()) {
             end(wallClock, TaskState.REJECTED, message, now);
         }
-    }
-
-    private void rerun(long now, Instant wallClock) {
-        restarts.began(now);
-        startOver(wallClock, status.run() + 1);
     }
 
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
