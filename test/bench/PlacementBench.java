@@ -193,7 +193,7 @@ final class PlacementBench {
         return List.of(new Change.Create(new Cluster("c", Version.NONE, WALL, WALL,
                 ClusterSpec.initial(), TlsInfo.NONE, false, List.of(), 24, 4789,
                 new Cluster.JoinTokens("w", "m"), Cluster.Signer.of("key"), "",
-                new Epoch(1, "l", "n", WALL))));
+                new Epoch(1, "l", "n", WALL), false)));
     }
 
     private static List<Change> nodes(int count) {

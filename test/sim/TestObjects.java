@@ -43,7 +43,7 @@ public final class TestObjects {
             RestartPolicy restart) {
         TaskSpec spec = new TaskSpec(Optional.of(container), Optional.empty(),
                 Optional.of(restart), Optional.empty(), Optional.empty(), 0, "container",
-                List.of());
+                List.of(), Optional.empty());
         return new Task(new TaskId(id), Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 new TreeMap<>(), spec, new ServiceId("service"), 1,
                 Optional.of(new NodeId(node)), TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED,
@@ -61,7 +61,7 @@ public final class TestObjects {
                         new TreeMap<>()), internal, false, "swarm"),
                 new Network.Driver("overlay", options), new Network.AddressRanges(
                         new Network.Driver("default", new TreeMap<>()),
-                        List.of(new Network.AddressRange(prefix + "0/24", prefix + "1"))),
+                        List.of(new Network.AddressRange(prefix + "0/24", "", prefix + "1"))),
                 List.of());
     }
 

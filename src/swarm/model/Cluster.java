@@ -18,16 +18,6 @@ public record Cluster(@JsonName("ID") String id, Version version, Instant create
         @Internal String unlockKey, @Internal Epoch epoch,
         @Since(3) @Internal boolean kernelForwarding) implements StoredObject {
 
-    /// A swarm whose daemons forward its published ports.
-    public Cluster(String id, Version version, Instant createdAt, Instant updatedAt,
-            ClusterSpec spec, TlsInfo tlsInfo, boolean rootRotationInProgress,
-            List<String> defaultAddrPool, long subnetSize, long dataPathPort, JoinTokens joinTokens,
-            Signer signer, String unlockKey, Epoch epoch) {
-        this(id, version, createdAt, updatedAt, spec, tlsInfo, rootRotationInProgress,
-                defaultAddrPool, subnetSize, dataPathPort, joinTokens, signer, unlockKey, epoch,
-                false);
-    }
-
     /// The tokens with which a machine may join, by role.
     public record JoinTokens(String worker, String manager) { }
 

@@ -56,12 +56,7 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
 
     /// One subnet, the part of it from which managers choose addresses (empty for all of it), and
     /// the gateway. (Docker's `IPAMConfig`)
-    public record AddressRange(String subnet, @Since(3) String range, String gateway) {
-        /// A whole subnet.
-        public AddressRange(String subnet, String gateway) {
-            this(subnet, "", gateway);
-        }
-    }
+    public record AddressRange(String subnet, @Since(3) String range, String gateway) { }
 
     /// A container on this network that is not a task, at `address` on a node. `names` lead to it
     /// unless it is `stopped`; the first is the container's name. `nameservers` are its own, for

@@ -51,14 +51,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         /// A description with all published ports available.
         public Description(String hostname, Placement.Platform platform, Resources resources,
                 Engine engine, TlsInfo tlsInfo) {
-            this(hostname, platform, resources, engine, tlsInfo, "", false);
-        }
-
-        /// A description without a data path.
-        public Description(String hostname, Placement.Platform platform, Resources resources,
-                Engine engine, TlsInfo tlsInfo, String unavailablePorts, boolean stopping) {
-            this(hostname, platform, resources, engine, tlsInfo, unavailablePorts, stopping,
-                    Optional.empty());
+            this(hostname, platform, resources, engine, tlsInfo, "", false, Optional.empty());
         }
     }
 
@@ -93,16 +86,10 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// The node's raft membership: its member number and the address that the other members dial.
     public record Manager(long raftId, String addr) { }
 
-    /// The first node of a swarm. No other node admitted it, so `joinedMs` is 0.
+    /// A new node, whose `joinedMs` and `number` are 0.
     public Node(NodeId id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
             Description description, Status status, Optional<Manager> manager) {
-        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0);
-    }
-
-    /// A node that has just joined, and has no number yet.
-    public Node(NodeId id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
-            Description description, Status status, Optional<Manager> manager, long joinedMs) {
-        this(id, version, createdAt, updatedAt, spec, description, status, manager, joinedMs, 0);
+        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0);
     }
 
     @Override public String key() {

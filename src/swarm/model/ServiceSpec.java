@@ -20,14 +20,6 @@ public record ServiceSpec(String name, @WriteEmpty SortedMap<String, String> lab
         networks = taskTemplate.networks().equals(networks) ? networks : List.of();
     }
 
-    /// A spec that names its networks in the template.
-    public ServiceSpec(String name, SortedMap<String, String> labels, TaskSpec taskTemplate,
-            Optional<ServiceMode> mode, Optional<UpdateConfig> updateConfig,
-            Optional<UpdateConfig> rollbackConfig, Optional<EndpointSpec> endpointSpec) {
-        this(name, labels, taskTemplate, mode, updateConfig, rollbackConfig, endpointSpec,
-                List.of());
-    }
-
     /// Returns the mode in force. The default is one replica.
     public ServiceMode modeOrReplicated() {
         return mode.orElse(new ServiceMode.Replicated(Optional.empty()));

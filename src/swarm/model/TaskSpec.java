@@ -22,15 +22,6 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
     /// The destination of the container's output. If absent, the engine chooses it.
     public record LogDriver(String name, SortedMap<String, String> options) { }
 
-    /// A template that asks nothing of the host.
-    public TaskSpec(Optional<ContainerSpec> containerSpec, Optional<ResourceRequirements> resources,
-            Optional<RestartPolicy> restartPolicy, Optional<Placement> placement,
-            Optional<LogDriver> logDriver, long forceUpdate, String runtime,
-            List<NetworkAttachment> networks) {
-        this(containerSpec, resources, restartPolicy, placement, logDriver, forceUpdate, runtime,
-                networks, Optional.empty());
-    }
-
     /// Returns the container. Every task that passed validation has one.
     public ContainerSpec container() {
         return containerSpec.orElseThrow();

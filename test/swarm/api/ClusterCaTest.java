@@ -34,7 +34,7 @@ class ClusterCaTest {
     private final Cluster before = new Cluster("c", Version.NONE, NOW, NOW,
             ClusterSpec.initial(), ClusterCa.tlsInfo(first.certificate(), first.certificate()),
             false, List.of(), 24, 4789, ClusterCa.tokens(first.certificate(), random),
-            Cluster.Signer.of(first.key().pem()), "", Epoch.NONE);
+            Cluster.Signer.of(first.key().pem()), "", Epoch.NONE, false);
 
     private List<Certificate> signed(Cluster cluster) throws MalformedException {
         SigningRequest request = SigningRequest.make(SigningKey.generate(random), random);

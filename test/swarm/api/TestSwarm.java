@@ -53,7 +53,7 @@ final class TestSwarm {
                         WALL, ClusterSpec.initial(), new TlsInfo("root", "subject", "key"), false,
                         List.of(), 24, 4789, new Cluster.JoinTokens(TOKEN + "1".repeat(25),
                         TOKEN + "2".repeat(25)), Cluster.Signer.of("PRIVATE"), "",
-                new Epoch(1, "l", "n", Instant.EPOCH))),
+                new Epoch(1, "l", "n", Instant.EPOCH), false)),
                 node("v0ye4qvxquyrb0qj97oy8rjgq", "node1", Node.Role.MANAGER, Node.State.READY),
                 node("ih2hagonksxov2p84svgwv925", "node2", Node.Role.WORKER, Node.State.READY),
                 node("xde2y4u9rlhgeddukuvk5fzk5", "node3", Node.Role.WORKER, Node.State.DOWN),

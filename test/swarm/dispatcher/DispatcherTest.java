@@ -148,7 +148,7 @@ class DispatcherTest extends DispatcherFixture {
         receive(N1, new AgentMessage.UpdateDescription(session,
                 new Node.Description(DESCRIPTION.hostname(),
                         DESCRIPTION.platform(), DESCRIPTION.resources(), DESCRIPTION.engine(),
-                        DESCRIPTION.tlsInfo(), "no port 80", false)));
+                        DESCRIPTION.tlsInfo(), "no port 80", false, Optional.empty())));
         round();
         assertEquals(new Node.Status(Node.State.READY, "no port 80", "10.0.0.1"),
                 node(latestView).status());

@@ -38,7 +38,8 @@ class RootRotationTest {
     RootRotationTest() {
         Cluster cluster = new Cluster("c", Version.NONE, AT, AT, ClusterSpec.initial(), OLD,
                 false, List.of(), 24, 4789, new Cluster.JoinTokens("w1", "m1"),
-                new Cluster.Signer("old secret", "oldest", Optional.empty()), "", Epoch.NONE);
+                new Cluster.Signer("old secret", "oldest", Optional.empty()), "", Epoch.NONE,
+                false);
         apply(new Change.Create(cluster.rotating(
                 new Cluster.Rotation(NEW, "new secret", "cross", TOKENS))));
     }

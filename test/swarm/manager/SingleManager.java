@@ -163,7 +163,7 @@ final class SingleManager {
                 initial.encryptionConfig());
         Cluster cluster = new Cluster("c", Version.NONE, BEGIN, BEGIN, spec, TlsInfo.NONE, false,
                 List.of(), 24, 4789, new Cluster.JoinTokens("w", "m"), Cluster.Signer.of("key"),
-                "", new Epoch(1, "l", "n", Instant.EPOCH));
+                "", new Epoch(1, "l", "n", Instant.EPOCH), false);
         Node node = new Node(NODE, Version.NONE, BEGIN, BEGIN,
                 new Node.Spec("", new TreeMap<>(), Node.Role.MANAGER, Node.Availability.ACTIVE),
                 new Node.Description("node1", new Placement.Platform("x86_64", "linux"),

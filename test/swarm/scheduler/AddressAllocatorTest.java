@@ -47,7 +47,7 @@ final class AddressAllocatorTest {
                         new TreeMap<>()), false, false, "swarm"),
                 new Network.Driver("overlay", options),
                 new Network.AddressRanges(new Network.Driver("default", new TreeMap<>()),
-                        List.of(new Network.AddressRange(subnet,
+                        List.of(new Network.AddressRange(subnet, "",
                                 Subnet.parse(subnet).orElseThrow().address(1)))), List.of());
         leader.write(new Change.Create(network));
         return network;

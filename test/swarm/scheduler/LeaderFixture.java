@@ -63,7 +63,7 @@ public final class LeaderFixture {
         ClusterSpec spec = ClusterSpec.initial();
         apply(new Change.Create(new Cluster("c", Version.NONE, BEGIN, BEGIN, spec, TlsInfo.NONE,
                 false, List.of(), 24, 4789, new Cluster.JoinTokens("w", "m"),
-                Cluster.Signer.of("key"), "", new Epoch(1, "l", "n", Instant.EPOCH))));
+                Cluster.Signer.of("key"), "", new Epoch(1, "l", "n", Instant.EPOCH), false)));
         elect();
     }
 

@@ -19,7 +19,8 @@ class FirstReleaseTest {
     void signingKeyIsFoundUnderItsOldName() throws JsonException {
         Cluster cluster = new Cluster("c", Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 ClusterSpec.initial(), TlsInfo.NONE, false, List.of(), 24, 4789,
-                new Cluster.JoinTokens("w", "m"), Cluster.Signer.of("PRIVATE"), "", Epoch.NONE);
+                new Cluster.JoinTokens("w", "m"), Cluster.Signer.of("PRIVATE"), "", Epoch.NONE,
+                false);
         Command command = new Command(Instant.EPOCH, List.of(
                 Transaction.of(new Change.Create(cluster))));
         String today = new String(command.toBytes(), StandardCharsets.UTF_8);

@@ -261,8 +261,9 @@ class StoreTest {
     private static Service service(String id, String name) {
         return new Service(new ServiceId(id), Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 new ServiceSpec(name, new TreeMap<>(), task("t").spec(), Optional.empty(),
-                        Optional.empty(), Optional.empty(), Optional.empty()), Optional.empty(),
-                Service.Endpoint.NONE, Optional.empty(), Optional.empty(), Version.NONE);
+                        Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
+                Optional.empty(), Service.Endpoint.NONE, Optional.empty(), Optional.empty(),
+                Version.NONE);
     }
 
     private static Service named(Service service, String name) {
