@@ -219,10 +219,8 @@ public final class Lifecycle implements AutoCloseable {
     /// answers. If no other manager can lead yet because it is just restarting, waits for it;
     /// otherwise the swarm would have no leader.
     public synchronized void transferLeadership() {
-        long deadline = Time.now() + HAND_OVER_MS;
-        while (!member.map(SwarmNode::handOver).orElse(true) && Time.now() < deadline) {
-            Time.pause(RETRY_MS);
-        }
+        Time.poll(Time.now() + HAND_OVER_MS, RETRY_MS,
+                () -> member.map(SwarmNode::handOver).orElse(true));
     }
 
     @Override public synchronized void close() throws IOException {
@@ -285,7 +283,7 @@ public final class Lifecycle implements AutoCloseable {
         String listen = AdvertiseAddress.named(wanted.listenAddr());
         NodeState moved = moved(wanted.dataPathAddr().isEmpty() ? state
                 : state.withDataPath(wanted.dataPathAddr()), wanted.advertiseAddr(), listen);
-        if (!awaitNoQuorum(old)) {
+        if (!Time.poll(Time.now() + QUORUM_MS, RETRY_MS, () -> !old.hasQuorum())) {
             return ApiResponse.error(503, Messages.HAS_QUORUM);
         }
         boolean started = false;
@@ -301,14 +299,6 @@ public final class Lifecycle implements AutoCloseable {
             }
         }
         return ready(member.orElseThrow());
-    }
-
-    private static boolean awaitNoQuorum(SwarmNode node) {
-        long deadline = Time.now() + QUORUM_MS;
-        while (node.hasQuorum() && Time.now() < deadline) {
-            Time.pause(RETRY_MS);
-        }
-        return !node.hasQuorum();
     }
 
     private void restart() throws IOException {

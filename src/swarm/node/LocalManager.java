@@ -194,10 +194,7 @@ public final class LocalManager implements AutoCloseable {
     /// Returns the committed state once it has the entry at `index`; empty if that takes longer
     /// than a request may.
     public Optional<View> view(long index) {
-        long deadline = deadline();
-        while (view().index() < index && Time.now() < deadline) {
-            Time.pause(POLL_MS);
-        }
+        Time.poll(deadline(), POLL_MS, () -> view().index() >= index);
         return Optional.of(view()).filter(view -> view.index() >= index);
     }
 

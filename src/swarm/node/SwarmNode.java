@@ -335,10 +335,7 @@ public final class SwarmNode implements AutoCloseable {
     /// Waits for the engine's first answer to reach this node's record. On a busy machine the
     /// registration comes first, and the user would be warned of an engine that works.
     private void awaitEngine() {
-        long deadline = Time.now() + ASK_MS;
-        while (problem().equals(Agent.ENGINE_AWAITED) && Time.now() < deadline) {
-            Time.pause(RETRY_MS);
-        }
+        Time.poll(Time.now() + ASK_MS, RETRY_MS, () -> !problem().equals(Agent.ENGINE_AWAITED));
     }
 
     /// Transfers the leadership to another manager, if this node leads and there is another.

@@ -68,10 +68,8 @@ record SwarmRejoin(SwarmNode node, Route.Join wanted) {
     /// ends later than they are lost, so this waits until both agree. They never do if the managers
     /// have no leader.
     private boolean isCutOff() {
-        long deadline = Time.now() + NOTICE_MS;
-        while (node.reachableManagers() > 0 != node.agent.inSession() && Time.now() < deadline) {
-            Time.pause(RETRY_MS);
-        }
+        Time.poll(Time.now() + NOTICE_MS, RETRY_MS,
+                () -> (node.reachableManagers() > 0) == node.agent.inSession());
         return !node.agent.inSession();
     }
 

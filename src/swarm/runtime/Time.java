@@ -48,6 +48,18 @@ public final class Time {
         return met.getAsBoolean();
     }
 
+    /// Waits for a condition whose changes are not notified, and tests it every `intervalMs`.
+    /// Returns false if the deadline passes first.
+    public static boolean poll(long deadline, long intervalMs, BooleanSupplier met) {
+        while (!met.getAsBoolean()) {
+            if (now() >= deadline) {
+                return false;
+            }
+            pause(intervalMs);
+        }
+        return true;
+    }
+
     /// Waits for the end of a thread, even if the caller is interrupted meanwhile.
     public static void awaitEnd(Thread thread) {
         boolean told = Thread.interrupted();
