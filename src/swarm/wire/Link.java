@@ -12,6 +12,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
+import swarm.runtime.Time;
 
 /// One TLS connection to or from a node's port that carries frames.
 ///
@@ -42,7 +43,7 @@ public final class Link implements FrameChannel {
     private final FrameReader in;
     /// Guarded by its own lock, which is never needed to close the link.
     private final OutputStream out;
-    /// The time at which reads end, whatever timeout the receiver uses, in ms of `PlainSocket.now`.
+    /// The time at which reads end, whatever timeout the receiver uses, in monotonic ms.
     /// Set by the port before the link is used.
     private volatile long endsAt = PlainSocket.NEVER;
 
@@ -133,7 +134,7 @@ public final class Link implements FrameChannel {
     ///
     /// @throws java.net.SocketTimeoutException if no complete frame arrived in this time
     public byte[] receive(long timeoutMs) throws IOException {
-        return receiveUntil(Math.min(endsAt, PlainSocket.now() + timeoutMs));
+        return receiveUntil(Math.min(endsAt, Time.now() + timeoutMs));
     }
 
     private byte[] receiveUntil(long at) throws IOException {

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
+import swarm.runtime.Time;
 
 /// Accepts connections on the node's port. For each one it performs the TLS handshake, checks the
 /// epoch and the access rules, and sends its greeting, which says why the link is refused. Accepted
@@ -213,7 +214,7 @@ public final class LinkServer implements AutoCloseable {
             strange = link.peer().filter(peer -> link.protocol() != Protocol.ASK
                     || callbacks.accessCheck().knows(peer)).isEmpty();
             if (strange) {
-                link.closeAfter(PlainSocket.now() + limits.strangerMs());
+                link.closeAfter(Time.now() + limits.strangerMs());
             } else {
                 link.raiseFrameLimit();
                 strangers.release();

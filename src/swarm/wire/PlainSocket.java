@@ -32,8 +32,8 @@ final class PlainSocket extends Socket {
     private static final Semaphore TURNS =
             new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
 
-    /// The deadline of reads in `now` ms, NEVER or ARRIVED. Set before a read by the thread that
-    /// reads.
+    /// The deadline of reads in monotonic ms, NEVER or ARRIVED. Set before a read by the thread
+    /// that reads.
     private volatile long readUntil = NEVER;
     /// Whether the reading thread is in a handshake and holds a permit of
     /// `TURNS`. Set by that thread.
@@ -45,16 +45,11 @@ final class PlainSocket extends Socket {
     /// Whether the peer has sent anything.
     private volatile boolean heard;
 
-    private final long since = now();
+    private final long since = Time.now();
 
     /// Returns the age of the connection in ms.
     long age() {
-        return now() - since;
-    }
-
-    /// Returns the monotonic time in ms.
-    static long now() {
-        return System.nanoTime() / 1_000_000;
+        return Time.now() - since;
     }
 
     /// Sends small frames at once. Enables keep-alive probes, so that the loss of the other machine
@@ -76,7 +71,7 @@ final class PlainSocket extends Socket {
     /// handshake and the greetings get more time.
     void handshake(SSLSocket tls, long firstMs) throws IOException {
         TURNS.acquireUninterruptibly();
-        readUntil = now() + firstMs + Time.slackMs();
+        readUntil = Time.now() + firstMs + Time.slackMs();
         progressMs = PROGRESS_FACTOR * firstMs;
         handshaking = true;
         try {
@@ -95,7 +90,7 @@ final class PlainSocket extends Socket {
         return new FilterOutputStream(super.getOutputStream()) {
             @Override public void write(byte[] bytes, int offset, int length) throws IOException {
                 if (progressMs > 0 && heard) {
-                    readUntil = now() + progressMs;
+                    readUntil = Time.now() + progressMs;
                     progressMs = 0;
                 }
                 out.write(bytes, offset, length);
@@ -105,7 +100,7 @@ final class PlainSocket extends Socket {
 
     private void limitRead() throws IOException {
         long at = readUntil;
-        long left = at == NEVER ? 0 : at == ARRIVED ? 1 : at - now();
+        long left = at == NEVER ? 0 : at == ARRIVED ? 1 : at - Time.now();
         if (at != NEVER && left <= 0) {
             throw new SocketTimeoutException("timed out");
         }
