@@ -62,7 +62,7 @@ public final class ImageRelay {
     ///
     /// @throws IOException if the image was cut short
     public RpcReply serve(View view, Link link, String image) throws IOException {
-        NodeId asker = new NodeId(link.peer().orElseThrow().nodeId());
+        NodeId asker = link.peerNode();
         if (view.tasksOn(asker).stream().noneMatch(task -> uses(task, image))) {
             return RpcReply.error(403, "no task of this node has the image " + image);
         }
@@ -133,7 +133,7 @@ public final class ImageRelay {
 
     private void pass(View view, Link from, String image, ImageTransfer to) throws IOException {
         String id = new String(from.receive(), StandardCharsets.US_ASCII);
-        String host = view.node(new NodeId(from.peer().orElseThrow().nodeId()))
+        String host = view.node(from.peerNode())
                 .map(node -> node.description().hostname()).orElse("another node");
         to.begin((id + " " + host).getBytes(StandardCharsets.UTF_8));
         byte[] part = next(from);

@@ -144,7 +144,7 @@ public final class LocalManager implements AutoCloseable {
     private void serve(Link link) throws IOException {
         switch (link.protocol()) {
             case JOIN, ASK -> rpcServer.serve(link);
-            case AGENT -> agents.serve(new NodeId(link.peer().orElseThrow().nodeId()), link);
+            case AGENT -> agents.serve(link.peerNode(), link);
             case RAFT -> raft.serve(link);
             case DATA -> relay.serve(link);
             case HELLO -> { }

@@ -72,7 +72,7 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
             case RpcRequest.Join join -> Optional.of(join(join, link));
             case RpcRequest.JoinRaft joinRaft -> Optional.of(joinRaft(joinRaft, link));
             case RpcRequest.Leave leave -> Optional.of(write(Membership.leave(
-                    new Membership.Requester(asker(link), leave.joinedMs()))));
+                    new Membership.Requester(link.peerNode(), leave.joinedMs()))));
             case RpcRequest.DialBack back -> Optional.of(dialBackError(back.addr(), back.node())
                     .map(why -> refused(503, why))
                     .orElse(RpcReply.DONE));
@@ -82,16 +82,16 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
                     == Greeting.Leader.NONE ? new RpcReply.NotLeader("") : RpcReply.DONE);
             case RpcRequest.Forward forward -> Optional.of(handle(forward));
             case RpcRequest.AttachContainer attach -> Optional.of(write(NetworkAttachments
-                    .attach(attach.network(), attach.container().on(asker(link)))));
+                    .attach(attach.network(), attach.container().on(link.peerNode()))));
             case RpcRequest.DetachContainers gone -> Optional.of(write(
-                    NetworkAttachments.detach(asker(link), gone.ids(), gone.network())));
+                    NetworkAttachments.detach(link.peerNode(), gone.ids(), gone.network())));
             case RpcRequest.UpdateContainers update -> Optional.of(write(
-                    NetworkAttachments.update(asker(link), update.statuses())));
+                    NetworkAttachments.update(link.peerNode(), update.statuses())));
             case RpcRequest.SubscribeLogs subscribeLogs ->
                 Optional.of(RpcDecision.reply(manager.logs(subscribeLogs.target(),
                         LogSubscriber.at(link)))).filter(reply -> !reply.done());
             case RpcRequest.ReachContainer reach ->
-                Optional.of(RpcDecision.reply(manager.reachContainer(reach.node(), asker(link),
+                Optional.of(RpcDecision.reply(manager.reachContainer(reach.node(), link.peerNode(),
                         ContainerRelay.at(link)))).filter(reply -> !reply.done());
             case RpcRequest.PullImage pull -> Optional.of(manager.image(link, pull.image()))
                     .filter(reply -> !reply.done());
@@ -101,17 +101,13 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
         };
     }
 
-    private static NodeId asker(Link link) {
-        return new NodeId(link.peer().orElseThrow().nodeId());
-    }
-
     /// Reads a signing request. A member proves its id by its certificate. If the certificate has
     /// expired, the request comes without it, and the id follows from the key. The exception is
     /// this node itself, whose id is known.
     private SigningRequest requestOf(String pem, Link link) throws MalformedException {
         SigningRequest request = SigningRequest.fromPem(pem);
         Identity own = credentials.identity();
-        return link.protocol() == Protocol.ASK ? request.by(asker(link).text())
+        return link.protocol() == Protocol.ASK ? request.by(link.peerNode().text())
                 : own.key().publicKey().equals(request.key()) ? request.by(own.node().nodeId())
                 : request;
     }
@@ -126,7 +122,7 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
 
     private RpcReply joinRaft(RpcRequest.JoinRaft joinRaft, Link link)
             throws IOException, MalformedException {
-        NodeId node = asker(link);
+        NodeId node = link.peerNode();
         SigningRequest request = SigningRequest.fromPem(joinRaft.request()).by(node.text());
         if (manager.isCopy(joinRaft.member())) {
             return refused(409, "this manager's state is in use by the manager that was asked, and "

@@ -32,7 +32,7 @@ final class RelayLink {
 
     RelayLink(Link link) {
         this.link = link;
-        this.peer = new NodeId(link.peer().orElseThrow().nodeId());
+        this.peer = link.peerNode();
     }
 
     /// Returns the node at the other end, by its certificate.

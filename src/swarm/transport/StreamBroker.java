@@ -90,7 +90,7 @@ public final class StreamBroker {
 
     /// Serves a node that delivers a stream, until it is no longer wanted.
     public RpcReply serve(Link link, String stream) throws IOException {
-        NodeId node = new NodeId(link.peer().orElseThrow().nodeId());
+        NodeId node = link.peerNode();
         Optional<Subscription> expected = Optional.ofNullable(awaited.get(stream))
                 .filter(each -> each.nodes().contains(node) && awaited.remove(stream, each));
         if (expected.isEmpty()) {

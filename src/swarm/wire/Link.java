@@ -12,6 +12,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
+import swarm.model.NodeId;
 import swarm.runtime.Time;
 
 /// One TLS connection to or from a node's port that carries frames.
@@ -81,6 +82,11 @@ public final class Link implements FrameChannel {
     /// The identity in the other end's certificate. Empty if it has none.
     public Optional<NodeSubject> peer() {
         return peer;
+    }
+
+    /// The node at the other end, which must have shown a certificate.
+    public NodeId peerNode() {
+        return new NodeId(peer.orElseThrow().nodeId());
     }
 
     @Override public String remoteAddress() {
