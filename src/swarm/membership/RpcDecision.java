@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import swarm.api.ApiResponse;
 import swarm.api.Membership;
 import swarm.api.Messages;
 import swarm.api.WriteOperation;
@@ -145,6 +144,6 @@ public sealed interface RpcDecision {
     }
 
     private static RpcDecision error(int status, String why) {
-        return new Reply(new RpcReply.Result(ApiResponse.error(status, why)));
+        return new Reply(RpcReply.error(status, why));
     }
 }

@@ -100,7 +100,7 @@ public final class LocalManager implements AutoCloseable {
         taskLogs = node.taskLogs;
         relay = node.traffic.relay;
         images = new ImageRelay(streams, host.random());
-        rpcServer = new RpcServer(this, credentials, host.random());
+        rpcServer = new RpcServer(this, streams, credentials, host.random());
     }
 
     /// Starts the manager and opens its port.
@@ -301,11 +301,6 @@ public final class LocalManager implements AutoCloseable {
         return latest instanceof ManagerOutput.ReadView now ? new ManagerOutput.Answer(now.token(),
                 new ContainerRelay(streams, agents).connect(now.view(), node, asker, client))
                 : latest;
-    }
-
-    /// Takes the output of tasks from a node that has connected to deliver it.
-    RpcReply output(Link link, String stream) throws IOException {
-        return streams.serve(link, stream);
     }
 
     /// Sends a node the image of one of its tasks, from another node.

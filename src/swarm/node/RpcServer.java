@@ -32,6 +32,7 @@ import swarm.store.View;
 import swarm.transport.RpcClient;
 import swarm.transport.RpcReply;
 import swarm.transport.RpcRequest;
+import swarm.transport.StreamBroker;
 import swarm.wire.Greeting;
 import swarm.wire.Link;
 import swarm.wire.Protocol;
@@ -39,7 +40,8 @@ import swarm.wire.Protocol;
 /// Serves other nodes' requests: to join, to become a manager, to leave, and clients' requests that
 /// other managers forward. Requests on one link are served in turn, on the link's own thread. A
 /// manager that does not lead returns the leader's address. The leader decides by [RpcDecision].
-record RpcServer(LocalManager manager, Credentials credentials, SecureRandom random) {
+record RpcServer(LocalManager manager, StreamBroker streams, Credentials credentials,
+        SecureRandom random) {
     /// Timeout of the dial-back. A node that the leader cannot reach does not become a manager.
     private static final long DIAL_BACK_MS = 2_000;
 
@@ -48,11 +50,12 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
     void serve(Link link) throws IOException {
         try {
             for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
-                Optional<RpcReply> reply = answer(link, RpcRequest.of(frame));
-                if (reply.isEmpty() || manager.stopped()) {
+                RpcRequest request = RpcRequest.of(frame);
+                RpcReply reply = answer(link, request);
+                if (opensStream(request) && reply.done() || manager.stopped()) {
                     return;
                 }
-                link.send(reply.get().frame(link.release()));
+                link.send(reply.frame(link.release()));
             }
         } catch (JsonException | MalformedException e) {
             throw new IOException("a question from " + link.remoteAddress() + " cannot be read: "
@@ -60,44 +63,45 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
         }
     }
 
-    /// Returns the reply; empty if the link was used for a stream, which has ended.
-    private Optional<RpcReply> answer(Link link, RpcRequest request)
-            throws IOException, MalformedException {
+    /// Whether the link carries a stream after this request. The stream has ended when the request
+    /// is done, and no reply follows it.
+    private static boolean opensStream(RpcRequest request) {
+        return request instanceof RpcRequest.SubscribeLogs
+                || request instanceof RpcRequest.ReachContainer
+                || request instanceof RpcRequest.PullImage
+                || request instanceof RpcRequest.DeliverStream;
+    }
+
+    private RpcReply answer(Link link, RpcRequest request) throws IOException, MalformedException {
         if (RpcDecision.refusal(link.protocol(), request, manager.standing(link.peer()))
                 .isPresent()) {
-            return Optional.of(decide(view -> RpcDecision.refuse(view, link.protocol(), request,
-                    link.peer().map(name -> new NodeId(name.nodeId())))));
+            return decide(view -> RpcDecision.refuse(view, link.protocol(), request,
+                    link.peer().map(name -> new NodeId(name.nodeId()))));
         }
         return switch (request) {
-            case RpcRequest.Join join -> Optional.of(join(join, link));
-            case RpcRequest.JoinRaft joinRaft -> Optional.of(joinRaft(joinRaft, link));
-            case RpcRequest.Leave leave -> Optional.of(write(Membership.leave(
-                    new Membership.Requester(link.peerNode(), leave.joinedMs()))));
-            case RpcRequest.DialBack back -> Optional.of(dialBackError(back.addr(), back.node())
-                    .map(why -> refused(503, why))
-                    .orElse(RpcReply.DONE));
+            case RpcRequest.Join join -> join(join, link);
+            case RpcRequest.JoinRaft joinRaft -> joinRaft(joinRaft, link);
+            case RpcRequest.Leave leave -> write(Membership.leave(
+                    new Membership.Requester(link.peerNode(), leave.joinedMs())));
+            case RpcRequest.DialBack back -> dialBackError(back.addr(), back.node())
+                    .map(why -> RpcReply.error(503, why)).orElse(RpcReply.DONE);
             case RpcRequest.IssueCertificate issueCertificate ->
-                Optional.of(issueCertificate(requestOf(issueCertificate.request(), link)));
-            case RpcRequest.HadLeader _ -> Optional.of(credentials.epochs().status().leader()
-                    == Greeting.Leader.NONE ? new RpcReply.NotLeader("") : RpcReply.DONE);
-            case RpcRequest.Forward forward -> Optional.of(handle(forward));
-            case RpcRequest.AttachContainer attach -> Optional.of(write(NetworkAttachments
-                    .attach(attach.network(), attach.container().on(link.peerNode()))));
-            case RpcRequest.DetachContainers gone -> Optional.of(write(
-                    NetworkAttachments.detach(link.peerNode(), gone.ids(), gone.network())));
-            case RpcRequest.UpdateContainers update -> Optional.of(write(
-                    NetworkAttachments.update(link.peerNode(), update.statuses())));
+                issueCertificate(requestOf(issueCertificate.request(), link));
+            case RpcRequest.HadLeader _ -> credentials.epochs().status().leader()
+                    == Greeting.Leader.NONE ? new RpcReply.NotLeader("") : RpcReply.DONE;
+            case RpcRequest.Forward forward -> handle(forward);
+            case RpcRequest.AttachContainer attach -> write(NetworkAttachments
+                    .attach(attach.network(), attach.container().on(link.peerNode())));
+            case RpcRequest.DetachContainers gone ->
+                write(NetworkAttachments.detach(link.peerNode(), gone.ids(), gone.network()));
+            case RpcRequest.UpdateContainers update ->
+                write(NetworkAttachments.update(link.peerNode(), update.statuses()));
             case RpcRequest.SubscribeLogs subscribeLogs ->
-                Optional.of(RpcDecision.reply(manager.logs(subscribeLogs.target(),
-                        LogSubscriber.at(link)))).filter(reply -> !reply.done());
-            case RpcRequest.ReachContainer reach ->
-                Optional.of(RpcDecision.reply(manager.reachContainer(reach.node(), link.peerNode(),
-                        ContainerRelay.at(link)))).filter(reply -> !reply.done());
-            case RpcRequest.PullImage pull -> Optional.of(manager.image(link, pull.image()))
-                    .filter(reply -> !reply.done());
-            case RpcRequest.DeliverStream deliver ->
-                Optional.of(manager.output(link, deliver.stream()))
-                        .filter(reply -> !reply.done());
+                RpcDecision.reply(manager.logs(subscribeLogs.target(), LogSubscriber.at(link)));
+            case RpcRequest.ReachContainer reach -> RpcDecision.reply(
+                    manager.reachContainer(reach.node(), link.peerNode(), ContainerRelay.at(link)));
+            case RpcRequest.PullImage pull -> manager.image(link, pull.image());
+            case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };
     }
 
@@ -125,13 +129,13 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
         NodeId node = link.peerNode();
         SigningRequest request = SigningRequest.fromPem(joinRaft.request()).by(node.text());
         if (manager.isCopy(joinRaft.member())) {
-            return refused(409, "this manager's state is in use by the manager that was asked, and "
-                    + "the asking one has a copy of it");
+            return RpcReply.error(409, "this manager's state is in use by the manager that was "
+                    + "asked, and the asking one has a copy of it");
         }
         return decide(view -> {
             if (link.release() < view.release()) {
-                return new RpcDecision.Reply(refused(501, "this node runs an older version than "
-                        + "the swarm's managers; upgrade it first"));
+                return new RpcDecision.Reply(RpcReply.error(501, "this node runs an older version "
+                        + "than the swarm's managers; upgrade it first"));
             }
             RpcDecision.Write write =
                     RpcDecision.joinRaft(view, joinRaft, node, signer(view, request));
@@ -141,7 +145,7 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
                 return new RpcDecision.Reply(new RpcReply.Result(answer));
             }
             return unreachable(view, joinRaft.member().addr(), node)
-                    .<RpcDecision>map(why -> new RpcDecision.Reply(refused(503, why)))
+                    .<RpcDecision>map(why -> new RpcDecision.Reply(RpcReply.error(503, why)))
                     .orElse(write);
         });
     }
@@ -206,7 +210,7 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
                     backup.index(), LocalManager.deadline()));
             case Route.Lifecycle _, Route.Logs _, Route.Events _, Route.Local _,
                     Route.PassThrough _ ->
-                refused(400, "only reads and writes of the swarm's state are forwarded "
+                RpcReply.error(400, "only reads and writes of the swarm's state are forwarded "
                         + "to the leader");
         };
     }
@@ -229,10 +233,6 @@ record RpcServer(LocalManager manager, Credentials credentials, SecureRandom ran
     private RpcReply write(WriteOperation operation) {
         return RpcDecision.reply(manager.write(Ids.random(random), operation,
                 LocalManager.deadline()));
-    }
-
-    private static RpcReply refused(int status, String why) {
-        return new RpcReply.Result(ApiResponse.error(status, why));
     }
 
     private RpcDecision.Signer signer(View view, SigningRequest request) {
