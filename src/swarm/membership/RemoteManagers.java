@@ -15,8 +15,6 @@ import swarm.transport.ManagerAddress;
 /// The managers' addresses that this node last received. They are kept across restarts, so that a
 /// worker can reconnect, and managers that all restart find each other before one of them leads.
 public final class RemoteManagers {
-    private static final String FILE = StateDir.MANAGERS;
-
     private final StateFiles files;
     private final RetriedWrite file;
     /// The content of the file; replaced as a whole.
@@ -32,7 +30,7 @@ public final class RemoteManagers {
 
     /// Reads the list from the state directory; it is empty if there is no file.
     public static RemoteManagers open(StateFiles files, EventLog log) throws IOException {
-        return new RemoteManagers(files, log, NodeState.read(files, FILE,
+        return new RemoteManagers(files, log, NodeState.read(files, StateDir.MANAGERS,
                 bytes -> RecordCodec.fromBytes(FileContent.class, bytes))
                 .map(FileContent::managers).orElse(List.of()));
     }
@@ -62,7 +60,7 @@ public final class RemoteManagers {
     public synchronized void replace(List<ManagerAddress> now) {
         if (!now.isEmpty() && !now.equals(managers)) {
             managers = List.copyOf(now);
-            file.run(() -> files.replace(FILE, bytes(managers)));
+            file.run(() -> files.replace(StateDir.MANAGERS, bytes(managers)));
         }
     }
 

@@ -24,8 +24,6 @@ import swarm.transport.RpcRequest;
 /// later output is performed. If the disk is full the agent continues without saving, because the
 /// managers have the tasks too. It saves them once there is room.
 final class AgentLoop implements AutoCloseable {
-    /// The file in the state directory with the agent's assignments.
-    static final String FILE = StateDir.AGENT;
     /// How long a stop waits for the managers: long enough for an election.
     private static final long ANNOUNCE_MS = 3_000;
 
@@ -143,7 +141,7 @@ final class AgentLoop implements AutoCloseable {
                 case AgentOutput.Call call -> Thread.ofVirtual().name("engine-" + call.callId())
                         .start(() -> perform(call));
                 case AgentOutput.Save save ->
-                    file.run(() -> host.files().replace(FILE, save.state()));
+                    file.run(() -> host.files().replace(StateDir.AGENT, save.state()));
                 case AgentOutput.Redial redial -> node.link.redial(redial.to());
                 case AgentOutput.OpenStandbyLinks _ -> node.link.openStandbyLinks();
                 case AgentOutput.RoleAndManagers roleAndManagers ->

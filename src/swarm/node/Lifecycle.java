@@ -98,7 +98,7 @@ public final class Lifecycle implements AutoCloseable {
             }
         } else if (!advertise.isEmpty() || !listen.isEmpty()) {
             throw new IOException("this node is in no swarm: give its address to init or join");
-        } else if (host.files().read(AgentLoop.FILE).isPresent()) {
+        } else if (host.files().read(StateDir.AGENT).isPresent()) {
             throw new IOException(NodeState.missing());
         }
     }
@@ -290,7 +290,8 @@ public final class Lifecycle implements AutoCloseable {
         try {
             old.close();
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
-                    host.dir().log(), host.seal(), host.files(), moved, old.newestEpoch());
+                    host.dir().log(), host.seal(), host.files(), moved,
+                    old.credentials.epochs().newest());
             resume(wanted.advertiseAddr(), listen);
             started = true;
         } finally {
@@ -348,7 +349,7 @@ public final class Lifecycle implements AutoCloseable {
         }
         SwarmNode leaving = member.get();
         if (!force && leaving.state().manager()) {
-            return ApiResponse.error(503, leaving.superseded().orElseGet(() ->
+            return ApiResponse.error(503, leaving.roles.superseded().orElseGet(() ->
                     Messages.leavingManager(leaving.addresses.managers().size(),
                             leaving.reachableManagers())));
         }

@@ -15,6 +15,7 @@ import swarm.api.ApiRequest;
 import swarm.api.ApiResponse;
 import swarm.api.Messages;
 import swarm.api.Route;
+import swarm.disk.StateDir;
 import swarm.disk.StateFiles;
 import swarm.dispatcher.AgentMessage;
 import swarm.engine.docker.DockerEngine;
@@ -33,7 +34,6 @@ import swarm.membership.Credentials;
 import swarm.membership.NodeContext;
 import swarm.membership.NodeState;
 import swarm.membership.RemoteManagers;
-import swarm.model.Epoch;
 import swarm.model.Ids;
 import swarm.model.NetworkEndpoint;
 import swarm.model.Node;
@@ -272,16 +272,6 @@ public final class SwarmNode implements AutoCloseable {
         mailbox.put(new AgentInput.CertificateChanged(credentials.tlsInfo()));
     }
 
-    /// Returns why this manager no longer counts, if its epoch is over or its log has diverged.
-    Optional<String> superseded() {
-        return roles.superseded();
-    }
-
-    /// Returns the newest epoch that was announced to this node.
-    Epoch newestEpoch() {
-        return credentials.epochs().newest();
-    }
-
     private void onRival() {
         roles.onRival();
     }
@@ -320,7 +310,7 @@ public final class SwarmNode implements AutoCloseable {
     boolean awaitReady(long ms) {
         long deadline = Time.now() + ms;
         while (Time.now() < deadline) {
-            if (superseded().isPresent()) {
+            if (roles.superseded().isPresent()) {
                 return false;
             }
             if (agent.inSession() && manager().map(LocalManager::isVoter).orElse(true)) {
@@ -420,12 +410,12 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     private static SavedTasks restored(StateFiles files) throws IOException {
-        Optional<byte[]> saved = files.read(AgentLoop.FILE);
+        Optional<byte[]> saved = files.read(StateDir.AGENT);
         try {
             return saved.isEmpty() ? SavedTasks.NONE : SavedTasks.fromBytes(saved.get());
         } catch (JsonException e) {
             throw new IOException("the agent's saved tasks are damaged (" + e.getMessage()
-                    + "); remove " + AgentLoop.FILE + " from the state directory: the manager "
+                    + "); remove " + StateDir.AGENT + " from the state directory: the manager "
                     + "tells the agent its tasks again", e);
         }
     }
