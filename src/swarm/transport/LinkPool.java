@@ -19,21 +19,19 @@ final class LinkPool implements AutoCloseable {
 
     private final Supplier<Dialer> dialer;
     private final Protocol protocol;
-    private final long dialMs;
 
     /// The idle links by address, the newest last.
     private final Map<String, Deque<Link>> kept = new ConcurrentHashMap<>();
     /// Set once: links are no longer kept.
     private volatile boolean closed;
 
-    LinkPool(Supplier<Dialer> dialer, Protocol protocol, long dialMs) {
+    LinkPool(Supplier<Dialer> dialer, Protocol protocol) {
         this.dialer = dialer;
         this.protocol = protocol;
-        this.dialMs = dialMs;
     }
 
     Link dial(String addr) throws IOException {
-        return dialer.get().dial(addr, protocol, dialMs);
+        return dialer.get().dial(addr, protocol, Dialer.CONNECT_MS);
     }
 
     /// Removes and returns an idle link to the address. The other end may have closed it.
@@ -68,7 +66,9 @@ final class LinkPool implements AutoCloseable {
     void keepOnly(List<String> addrs) {
         kept.forEach((there, links) -> {
             if (!addrs.contains(there)) {
-                end(links);
+                for (Link link = links.poll(); link != null; link = links.poll()) {
+                    link.close();
+                }
             }
         });
     }
@@ -77,14 +77,8 @@ final class LinkPool implements AutoCloseable {
         return kept.computeIfAbsent(addr, _ -> new ConcurrentLinkedDeque<>());
     }
 
-    private static void end(Deque<Link> links) {
-        for (Link link = links.poll(); link != null; link = links.poll()) {
-            link.close();
-        }
-    }
-
     @Override public void close() {
         closed = true;
-        kept.values().forEach(LinkPool::end);
+        keepOnly(List.of());
     }
 }

@@ -76,7 +76,7 @@ public final class ManagerLink implements AutoCloseable {
     public ManagerLink(Context around) {
         this.context = around;
         this.standbyLinks = new LinkPool(() -> around.dialer().get().after(timeouts.get()),
-                Protocol.AGENT, Dialer.CONNECT_MS);
+                Protocol.AGENT);
     }
 
     /// Sends a message on the newest link; drops it if there is none.

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import swarm.json.JsonException;
+import swarm.runtime.Time;
 import swarm.wire.Dialer;
 import swarm.wire.Link;
 import swarm.wire.Protocol;
@@ -27,15 +27,14 @@ public final class RpcClient implements AutoCloseable {
     private final LinkPool links;
 
     public RpcClient(Supplier<Dialer> dialer) {
-        links = new LinkPool(dialer, Protocol.ASK, Dialer.CONNECT_MS);
+        links = new LinkPool(dialer, Protocol.ASK);
     }
 
     /// Returns the number of these managers that accept a connection.
     public long reachable(List<String> managers) {
         List<Callable<Boolean>> all = managers.stream()
                 .<Callable<Boolean>>map(addr -> () -> answers(addr)).toList();
-        try (ExecutorService dials = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("reachable-", 0).factory())) {
+        try (ExecutorService dials = Time.threads("reachable-")) {
             return dials.invokeAll(all, REACHABLE_MS, TimeUnit.MILLISECONDS).stream()
                     .filter(dial -> dial.state() == Future.State.SUCCESS && dial.resultNow())
                     .count();
