@@ -33,10 +33,6 @@ public final class EventLog implements AutoCloseable {
     private long quietUntil = Long.MIN_VALUE;
     private long unsaid;
 
-    public EventLog(PrintStream out) {
-        this(out, _ -> { });
-    }
-
     /// `onFailure` is called first with the cause of each warning. Every failure that a thread
     /// survives is reported here, so this is where a process can notice a fatal one.
     public EventLog(PrintStream out, Consumer<Throwable> onFailure) {

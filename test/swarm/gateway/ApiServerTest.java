@@ -23,7 +23,7 @@ class ApiServerTest {
         Files.createFile(dir.resolve("socket"));
         try (StateDir state = StateDir.open(dir.resolve("state"));
                 EngineGateway gateway = EngineGateway.open("none", dir.resolve("socket"), state);
-                EventLog log = new EventLog(System.err);
+                EventLog log = new EventLog(System.err, _ -> { });
                 Lifecycle lifecycle = new Lifecycle(new NodeContext(state,
                         new SecureRandom(), gateway.engine(), "one", log, _ -> { }))) {
             assertEquals("one", new ApiServer(lifecycle, gateway).info().str("Name"));

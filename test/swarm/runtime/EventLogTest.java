@@ -34,7 +34,7 @@ final class EventLogTest {
     @Test void unreadLinesDoNotBlockAndAreCounted() {
         Pipe pipe = new Pipe();
         int more = 2 * EventLog.LINES_MAX;
-        try (EventLog log = new EventLog(new PrintStream(pipe, true))) {
+        try (EventLog log = new EventLog(new PrintStream(pipe, true), _ -> { })) {
             for (int i = 0; i < more; i++) {
                 log.info("line " + i);
             }
@@ -49,7 +49,7 @@ final class EventLogTest {
 
     @Test void eventsThatOutsidersCauseAreRateLimited() {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        try (EventLog log = new EventLog(new PrintStream(output, true))) {
+        try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
             for (int i = 0; i < 1_000; i++) {
                 log.warnRateLimited("a connection", new IllegalStateException("cause " + i));
             }
