@@ -309,7 +309,8 @@ final class ClusterOracle {
                 if (task.desiredState() == TaskState.RUNNING
                         && task.state() == TaskState.RUNNING
                         && !task.serviceName().startsWith(CRASHING_PREFIX)) {
-                    wanted.add(task.containerName());
+                    wanted.add(task.containerName() + " as " + task.status().containerStatus()
+                            .orElseThrow().containerId());
                 }
             }
             for (var container : host.engine.containers()) {
@@ -318,7 +319,7 @@ final class ClusterOracle {
                             + " and no task for it");
                 }
                 if (container.alive() && !container.name().startsWith(CRASHING_PREFIX)
-                        && !wanted.remove(container.name())) {
+                        && !wanted.remove(container.name() + " as " + container.id())) {
                     reasons.add("host " + host.number + " runs " + container.name()
                             + " without a task that runs");
                 }

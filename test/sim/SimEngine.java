@@ -70,6 +70,7 @@ public final class SimEngine {
         /// Whether the networks were applied after the container was created.
         private boolean connected;
         private Container.State state = Container.State.CREATED;
+        private long restarts;
         private long exitCode;
         private long startedAt;
         private long exitAt = Long.MAX_VALUE;
@@ -227,6 +228,14 @@ public final class SimEngine {
     public void startByHand(String name) {
         byName(name).filter(container -> !container.alive()).ifPresent(container -> {
             container.state = Container.State.RUNNING;
+            sendEvent(container);
+        });
+    }
+
+    /// Restarts a container so fast that no inspection sees it stopped. It gets other ports.
+    public void restartByHand(String name) {
+        byName(name).ifPresent(container -> {
+            container.restarts++;
             sendEvent(container);
         });
     }
@@ -437,7 +446,7 @@ public final class SimEngine {
     private static Container inspected(SimContainer container) {
         return new Container(container.id, container.name, container.request.labels(),
                 container.state,
-                container.alive() ? 100 : 0, container.exitCode, false, "",
+                container.alive() ? 100 + container.restarts : 0, container.exitCode, false, "",
                 Optional.of(Instant.EPOCH).filter(_ -> container.startedAt > 0), Optional.empty(),
                 container.health, container.request.hostPorts().stream()
                         .map(port -> bound(port, container)).toList(),
@@ -449,7 +458,8 @@ public final class SimEngine {
     /// Chooses the number of a port that was requested without one.
     private static PortConfig bound(PortConfig port, SimContainer container) {
         return port.publishedPort() != 0 ? port : new PortConfig("", port.protocolOrTcp(),
-                port.targetPort(), FIRST_PORT + Long.parseLong(container.id.substring(3)),
+                port.targetPort(), FIRST_PORT + Long.parseLong(container.id.substring(3))
+                        + 1_000 * container.restarts,
                 port.publishMode());
     }
 }

@@ -2,6 +2,7 @@ package swarm.agent;
 
 import java.util.Optional;
 import swarm.engine.Container;
+import swarm.model.TaskState;
 import swarm.model.TaskStatus;
 
 /// The container of a task as the agent last observed it: its id and the result of the last
@@ -93,6 +94,22 @@ final class ObservedContainer {
         }
         String exit = "task: non-zero exit (" + container.exitCode() + ")";
         return Optional.of(cause.isEmpty() ? exit : exit + ": " + cause);
+    }
+
+    /// Returns why the running container is not the one that was reported as running; empty if it
+    /// is. Clients are led to the reported ports, and a run is reported as running only once. An
+    /// agent creates a second container if it has lost both the first one and its last statuses.
+    Optional<String> contradiction(TaskStatus reported, String name) {
+        if (!alive() || reported.state() != TaskState.RUNNING || ofOtherRun(reported.run())) {
+            return Optional.empty();
+        }
+        Container container = shown.orElseThrow();
+        boolean samePorts = container.ports().containsAll(reported.portStatus().inner())
+                && container.ports().containsAll(reported.portStatus().ports());
+        return reported.containerStatus().flatMap(its -> !its.containerId().equals(container.id())
+                ? Optional.of("No such container: " + name)
+                : Optional.of("the container was restarted, and has other ports now")
+                        .filter(_ -> its.pid() != container.pid() && !samePorts));
     }
 
     boolean leaving() {

@@ -14,8 +14,8 @@ import swarm.model.TaskStatus;
 
 /// The tasks as the agent last saved them. The file has one line of JSON per task, with the
 /// assignment and the observed status. It is needed when a node starts while no manager can be
-/// reached. A status that is slightly out of date does no harm, because every container is
-/// inspected before the status is used.
+/// reached. A status may be a second out of date, so every container is inspected before the status
+/// is used.
 public record SavedTasks(List<SavedTask> tasks) {
     /// The value for a node that never had a task.
     public static final SavedTasks NONE = new SavedTasks(List.of());

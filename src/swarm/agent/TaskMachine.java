@@ -401,6 +401,11 @@ final class TaskMachine {
     }
 
     private boolean finishRunning(Instant wallClock, long now) {
+        Optional<String> replaced = observed.contradiction(status, task.containerName())
+                .or(() -> observed.contradiction(task.status(), task.containerName()));
+        if (replaced.isPresent()) {
+            return end(wallClock, TaskState.FAILED, replaced.get(), now);
+        }
         pollIf(observed.leaving(), now);
         if (observed.alive() || observed.leaving()) {
             return false;

@@ -11,7 +11,10 @@ import sim.AgentWorld;
 import sim.TestObjects;
 import swarm.engine.Container;
 import swarm.engine.EngineCall;
+import swarm.model.EndpointSpec;
 import swarm.model.HostSettings;
+import swarm.model.PortConfig;
+import swarm.model.Task;
 import swarm.model.TaskState;
 import swarm.store.Change;
 
@@ -52,6 +55,47 @@ class OwnershipTest {
         world.startAgent(host);
         world.run(20_000);
         assertEquals(List.of(), containersAfterRemoval());
+    }
+
+    /// The saved status lags behind the reported one, so the agent creates the container again.
+    @Test
+    void taskFailsIfTheManagersHaveAnotherContainerThanTheOneThatRuns() {
+        for (long slot = 2; slot <= 3; slot++) {
+            world.change(List.of(new Change.Create(
+                    TestObjects.task("t" + slot, "n1", "run").withSlot(slot))));
+            world.run(300);
+        }
+        assertEquals(TaskState.RUNNING, world.task("t3").state());
+        world.killAgent(host);
+        host.engine().removeByHand("web.3.t3");
+        world.cut(host, true);
+        world.startAgent(host);
+        world.run(500);
+        assertEquals(2, host.engine().starts("web.3.t3"));
+        world.cut(host, false);
+        world.run(5_000);
+        assertEquals("No such container: web.3.t3", world.task("t3").status().err());
+        assertEquals(List.of("web.1.t1", "web.2.t2"),
+                List.copyOf(AgentWorld.runningContainers(host)));
+    }
+
+    @Test
+    void taskFailsIfARestartByHandHasChangedItsPorts() {
+        Task plain = TestObjects.task("t2", "n1", "run");
+        world.change(List.of(new Change.Create(new Task(plain.id(), plain.version(),
+                plain.createdAt(), plain.updatedAt(), plain.labels(), plain.spec(),
+                plain.serviceId(), 2, plain.nodeId(), plain.status(), plain.desiredState(),
+                Optional.empty(), "web", plain.labels(),
+                Optional.of(new EndpointSpec(Optional.empty(), List.of(new PortConfig("", "tcp", 80,
+                        8_080, Optional.of(PortConfig.PublishMode.INGRESS))))),
+                plain.specVersion(), plain.firstVersion()))));
+        world.run(2_000);
+        host.engine().restartByHand("web.1.t1");
+        host.engine().restartByHand("web.2.t2");
+        world.run(2_000);
+        assertEquals("the container was restarted, and has other ports now",
+                world.task("t2").status().err());
+        assertEquals(List.of("web.1.t1"), List.copyOf(AgentWorld.runningContainers(host)));
     }
 
     private List<String> containersAfterRemoval() {
