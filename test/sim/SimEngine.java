@@ -248,10 +248,11 @@ public final class SimEngine {
         return container.id;
     }
 
+    /// Creates a user's container. As in Docker its id is not its name, so the agent reports it.
     void attach(String id) {
         TreeMap<String, String> labels = new TreeMap<>();
         labels.put(Container.ATTACHMENT, id);
-        attached.put(id, new SimContainer(id, new EngineCall.ContainerRequest(id,
+        attached.put(id, new SimContainer("c-" + id, new EngineCall.ContainerRequest(id,
                 TestObjects.container("busybox"), labels, Optional.empty(), Optional.empty(),
                 List.of(), "", "", List.of(), List.of(), HostSettings.NONE)));
     }
