@@ -1,5 +1,6 @@
 package sim;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -21,6 +22,7 @@ final class ClusterWorld extends World {
     final SimMembership membership;
     final Users users;
     final ClusterOracle oracle = new ClusterOracle(this);
+    final List<DataOracle> dataOracles = new ArrayList<>();
     final ClusterFaults faults;
     final Splits splits;
     /// The raft ids that hosts have joined with.

@@ -19,8 +19,6 @@ import swarm.store.View;
 ///
 /// It keeps its own account of where each slot ran, and does not read the swarm's.
 final class DataOracle {
-    private static final long POLL_US = 20_000;
-
     /// A slot as it was when last seen with one running task on an available node.
     private static final class Settled {
         private final Task task;
@@ -59,15 +57,16 @@ final class DataOracle {
         this.overlaps = overlaps;
     }
 
-    /// Checks now, and from now on.
-    void watch() {
-        world.leader().map(SimManager::view).filter(view -> view.index() > checkedIndex)
-                .ifPresent(view -> view.serviceNamed(name).ifPresent(its -> check(its, view)));
-        world.time.schedule(POLL_US, this::watch);
+    /// Checks the state after an entry, when the first manager has applied it. It must see each
+    /// entry: a drain can come and go within milliseconds.
+    void onApplied(View view) {
+        if (view.index() > checkedIndex) {
+            checkedIndex = view.index();
+            view.serviceNamed(name).ifPresent(service -> check(service, view));
+        }
     }
 
     private void check(Service service, View view) {
-        checkedIndex = view.index();
         if (!overlaps) {
             world.hosts().forEach(this::checkOneWriter);
         }
@@ -93,15 +92,11 @@ final class DataOracle {
         }
     }
 
-    /// Notes the reasons to leave a node. A record that was written and is as before shows a change
-    /// that came and went between two polls; it may have been a drain.
+    /// Notes the reasons to leave a node.
     private void follow(Settled slot, Optional<Node> now) {
         Node node = now.orElse(slot.node);
-        boolean missed = !node.version().equals(slot.node.version()) && node.equals(
-                slot.node.withMeta(node.version(), node.createdAt(), node.updatedAt()));
         boolean away = !available(node) || !available(slot.node);
-        slot.givenUp |= now.isEmpty() || missed
-                || node.spec().availability() == Node.Availability.DRAIN;
+        slot.givenUp |= now.isEmpty() || node.spec().availability() == Node.Availability.DRAIN;
         slot.awaited |= away && world.time.nowUs() - slot.availableAtUs >= patienceUs;
         slot.availableAtUs = available(node) ? world.time.nowUs() : slot.availableAtUs;
         slot.node = node;

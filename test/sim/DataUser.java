@@ -39,7 +39,7 @@ final class DataUser {
                 Users.withContainer(spec, "Mounts", new Json.Arr(List.of(volume)))
                         .with("UpdateConfig", Users.updateConfig(1, "continue", overlaps)).text(),
                 _ -> changeLater(name));
-        new DataOracle(world, name, patienceUs, overlaps).watch();
+        world.dataOracles.add(new DataOracle(world, name, patienceUs, overlaps));
     }
 
     private void changeLater(String name) {
