@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import org.opentest4j.TestAbortedException;
 import run.Argument;
 
 /// The benchmarks by name: `make bench` runs them all, `make bench NAME=cli` one.
@@ -33,9 +34,17 @@ public final class Bench {
     public static void main(String[] words) throws IOException {
         Collection<String> chosen = Argument.of("NAME", words, 0).among(ALL.keySet());
         System.out.println(machine() + "\n");
+        int status = 0;
         for (String name : chosen) {
-            System.out.println(run(name, RunSize.FULL));
+            try {
+                System.out.println(run(name, RunSize.FULL));
+            } catch (TestAbortedException missing) {
+                System.err.println("cannot run " + name + ": "
+                        + missing.getMessage().replace("Assumption failed: ", ""));
+                status = 1;
+            }
         }
+        System.exit(status);
     }
 
     public static Collection<String> names() {
