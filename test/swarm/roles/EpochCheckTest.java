@@ -135,6 +135,33 @@ class EpochCheckTest {
         assertEquals(ONE, meet("third"), "the decision is final");
     }
 
+    @Test void forcedManagerRecordsThatTheOldEpochHasLedBesideIt() throws IOException {
+        own = tracker(TWO);
+        isManager(Greeting.Leader.SELF);
+        runs("peer", ONE, Greeting.Leader.OTHER);
+        meet("peer");
+        assertEquals(List.of(), own.saved().refused(), "that leader may be lost already");
+        runs("peer", ONE, Greeting.Leader.SELF);
+        meet("peer");
+        assertEquals(List.of(ONE.lineage()), own.saved().refused());
+    }
+
+    /// The node meets the rival for the first time while its other managers restart.
+    @Test void nodeStaysIfTheRivalHasSeenItsEpochGoOn() throws IOException {
+        runs("third", TWO, Greeting.Leader.SELF).refuse(ONE);
+        assertEquals(ONE, meet("third"), "a worker");
+        own = tracker(ONE);
+        isManager(Greeting.Leader.NONE);
+        assertEquals(ONE, meet("third"), "a manager");
+    }
+
+    @Test void managerStaysIfAnotherOneHasRefusedTheRival() throws IOException {
+        runs("third", TWO, Greeting.Leader.SELF);
+        runs("peer", ONE, Greeting.Leader.NONE).refuse(TWO);
+        isManager(Greeting.Leader.NONE);
+        assertEquals(ONE, meet("third"));
+    }
+
     @Test void copyOnASpareMachineEndsNoSwarmEvenWithoutALeader() throws IOException {
         runs("spare", TWO, Greeting.Leader.SELF, "w1");
         isManager(Greeting.Leader.NONE, "w1");
