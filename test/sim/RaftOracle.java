@@ -99,10 +99,13 @@ final class RaftOracle {
                 + state.term());
     }
 
+    /// A node in an earlier term than that of the commit was not counted for it. It may still lose
+    /// the entry to a late message of its term's leader. (Figure 8)
     private void checkTruncate(SimNode node, DiskModel.State disk, long from) {
         for (long i = from; i <= Math.min(commitIndex(), disk.lastIndex()); i++) {
             Optional<Entry> entry = disk.entry(i);
-            boolean isCommitted = entry.isPresent() && same(entry.get(), committed(i).entry);
+            boolean isCommitted = entry.isPresent() && same(entry.get(), committed(i).entry)
+                    && committed(i).committedInTerm <= disk.hard().term();
             require(!isCommitted, node, "cuts off the committed entry " + i);
         }
     }
