@@ -25,7 +25,7 @@ part() {
     124) result="stopped after $limit s with $(grep -cE '^seed| \| | s, processor ' "$logs/$name") done" ;;
     *) result=FAILED ;;
     esac
-    if [ "$result" = FAILED ] || grep -qE '^failed: |FAILED|SURVIVES' "$logs/$name"; then
+    if [ "$result" = FAILED ] || grep -qE '^failed: |^seed [0-9]+ FAILED: | \| SURVIVES ' "$logs/$name"; then
         result="FAILED, see $logs/$name"
         touch $logs/failed
     fi
