@@ -43,7 +43,7 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
             Link leader = open.getLast();
             String[] idAndHost = new String(leader.receive(), StandardCharsets.UTF_8).split(" ", 2);
             source.accept(idAndHost[1]);
-            return Optional.of(images.load(image, idAndHost[0], () -> ImageRelay.next(leader)));
+            return Optional.of(images.load(image, idAndHost[0], () -> ImageForwarder.next(leader)));
         } catch (HttpException refused) {
             if (refused.status() == BUSY) {
                 throw refused;

@@ -29,7 +29,7 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
         }
     }
 
-    /// Pauses before each part, for the reason given at [ImageRelay#next].
+    /// Pauses before each part, for the reason given at [ImageForwarder#next].
     private void write(String id, Link link) throws IOException {
         link.send(id.getBytes(StandardCharsets.US_ASCII));
         images.orElseThrow().save(id, part -> {

@@ -12,8 +12,8 @@ import swarm.disk.Snapshots;
 import swarm.disk.Wal;
 import swarm.dispatcher.AgentId;
 import swarm.dispatcher.AgentMessage;
-import swarm.exec.ContainerRelay;
-import swarm.images.ImageRelay;
+import swarm.exec.ContainerForwarder;
+import swarm.images.ImageForwarder;
 import swarm.logs.LogSubscriber;
 import swarm.logs.ServiceLogs;
 import swarm.logs.TaskLogs;
@@ -66,7 +66,7 @@ public final class LocalManager implements AutoCloseable {
     private final AgentLinks agents;
     private final StreamBroker streams;
     private final TaskLogs taskLogs;
-    private final ImageRelay images;
+    private final ImageForwarder images;
     private final RpcServer rpcServer;
     private final Relay relay;
     /// The manager's port; open from `start` to `close`.
@@ -99,7 +99,7 @@ public final class LocalManager implements AutoCloseable {
         streams = new StreamBroker(this::addr, agents, host.random());
         taskLogs = node.taskLogs;
         relay = node.traffic.relay;
-        images = new ImageRelay(streams, host.random());
+        images = new ImageForwarder(streams, host.random());
         rpcServer = new RpcServer(this, streams, credentials, host.random());
     }
 
@@ -299,7 +299,7 @@ public final class LocalManager implements AutoCloseable {
             throws IOException {
         ManagerOutput.Reply latest = read(deadline());
         return latest instanceof ManagerOutput.ReadView now ? new ManagerOutput.Answer(now.token(),
-                new ContainerRelay(streams, agents).connect(now.view(), node, asker, client))
+                new ContainerForwarder(streams, agents).connect(now.view(), node, asker, client))
                 : latest;
     }
 

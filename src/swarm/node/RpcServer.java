@@ -17,7 +17,7 @@ import swarm.ca.Identity;
 import swarm.ca.MalformedException;
 import swarm.ca.NodeSubject;
 import swarm.ca.SigningRequest;
-import swarm.exec.ContainerRelay;
+import swarm.exec.ContainerForwarder;
 import swarm.json.JsonException;
 import swarm.logs.LogSubscriber;
 import swarm.manager.ManagerOutput;
@@ -99,7 +99,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
             case RpcRequest.SubscribeLogs subscribeLogs ->
                 RpcDecision.reply(manager.logs(subscribeLogs.target(), LogSubscriber.at(link)));
             case RpcRequest.ReachContainer reach -> RpcDecision.reply(
-                    manager.reachContainer(reach.node(), link.peerNode(), ContainerRelay.at(link)));
+                    manager.reachContainer(reach.node(), link.peerNode(), ContainerForwarder.at(link)));
             case RpcRequest.PullImage pull -> manager.image(link, pull.image());
             case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };

@@ -20,7 +20,7 @@ import swarm.disk.StateFiles;
 import swarm.dispatcher.AgentMessage;
 import swarm.engine.docker.DockerEngine;
 import swarm.engine.docker.DockerImages;
-import swarm.exec.ContainerRelay;
+import swarm.exec.ContainerForwarder;
 import swarm.exec.ContainerServer;
 import swarm.http.HttpException;
 import swarm.images.ImageReceiver;
@@ -219,7 +219,7 @@ public final class SwarmNode implements AutoCloseable {
     /// Passes a link to a node's containers to a client. Returns status 200, or the error.
     public ApiResponse reachContainer(NodeId node, StreamBroker.Handler client) throws IOException {
         return askLeader((part, _) -> part.reachContainer(node, state().node(), client),
-                (leader, _) -> ContainerRelay.through(credentials.dialer(), leader, node, client),
+                (leader, _) -> ContainerForwarder.through(credentials.dialer(), leader, node, client),
                 new ProxiedRequest("", false));
     }
 

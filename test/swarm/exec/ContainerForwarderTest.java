@@ -19,13 +19,13 @@ import swarm.wire.FrameChannel;
 import swarm.wire.Protocol;
 
 /// Why the leader does not connect a client to a task's container.
-final class ContainerRelayTest {
+final class ContainerForwarderTest {
     private final LeaderFixture leader = new LeaderFixture(List::of);
     private final NodeId node = leader.node("n1");
     private final AgentLinks agents = new AgentLinks(_ -> { });
 
     private String refusal() throws IOException {
-        ApiResponse answer = new ContainerRelay(new StreamBroker(() -> "", agents, new Random(1)),
+        ApiResponse answer = new ContainerForwarder(new StreamBroker(() -> "", agents, new Random(1)),
                 agents).connect(leader.view, node, node, _ -> { });
         return answer.status() + " " + answer.message();
     }

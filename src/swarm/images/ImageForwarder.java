@@ -27,7 +27,7 @@ import swarm.wire.Link;
 ///
 /// A worker supplies only an image that a service names by its digest, which the receiver verifies.
 /// For a name alone the receiver has to trust the sender, so that is a manager.
-public final class ImageRelay {
+public final class ImageForwarder {
     /// How long a node may take to connect with an image, or to answer that it has none.
     private static final long CONNECT_MS = 5_000;
     /// The number of workers asked if tasks with this image run. Any of them can send it.
@@ -52,7 +52,7 @@ public final class ImageRelay {
     /// The last image that was looked for in vain. Set by any thread.
     private volatile Absent absent = new Absent("", 0);
 
-    public ImageRelay(StreamBroker streams, RandomGenerator random) {
+    public ImageForwarder(StreamBroker streams, RandomGenerator random) {
         this.streams = streams;
         this.random = random;
     }

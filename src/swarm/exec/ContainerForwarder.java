@@ -22,7 +22,7 @@ import swarm.wire.Link;
 /// Connects a manager to the [ContainerServer] of a node. It runs on the leader, which has links to
 /// all nodes; for another manager it copies the bytes between two links. Each connection has links
 /// and threads of its own, which carry no message of raft or of an agent.
-public record ContainerRelay(StreamBroker streams, AgentLinks agents) {
+public record ContainerForwarder(StreamBroker streams, AgentLinks agents) {
     /// How long a node with an agent's link may take to connect.
     private static final long CONNECT_MS = 20_000;
     private static final int BUFFER_BYTES = 64 << 10;
