@@ -49,6 +49,7 @@ import swarm.raft.SnapshotMeta;
 import swarm.transport.RaftLinks;
 import swarm.wire.Dialer;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.HandshakeConfig;
 import swarm.wire.LinkServer;
 
@@ -124,7 +125,7 @@ final class RaftCommits implements Load.Log {
                 Instant.now(), random)));
         Tls tls = Tls.of(identity, root.certificate(), InstantSource.system(), random);
         HandshakeConfig config =
-                new HandshakeConfig(() -> tls, new EpochTracker(EpochTracker.Saved.NONE, _ -> { }));
+                new HandshakeConfig(() -> tls, new EpochTracker(SavedEpoch.NONE, _ -> { }));
         Map<MemberId, String> addresses = new TreeMap<>();
         RaftLinks links = new RaftLinks(new RaftLinks.Self(member.self, CLUSTER, "", number),
                 () -> new Dialer(config), id -> Optional.ofNullable(addresses.get(id)),

@@ -36,6 +36,7 @@ import swarm.transport.RpcReply;
 import swarm.transport.RpcRequest;
 import swarm.wire.Dialer;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.HandshakeConfig;
 import swarm.wire.Link;
 import swarm.wire.Protocol;
@@ -315,11 +316,11 @@ class RolesSlow {
                 lab.state().resolve("root.crt"))).getFirst();
         Tls tls = Tls.of(IdentitySlow.identity(lab), root, InstantSource.system(),
                 new SecureRandom());
-        Epoch now = RecordCodec.fromBytes(EpochTracker.Saved.class,
+        Epoch now = RecordCodec.fromBytes(SavedEpoch.class,
                 Files.readAllBytes(lab.state().resolve("epoch.json"))).epoch();
         Epoch output = new Epoch(now.number() + later, now.lineage(), now.by(), now.since());
         return new Dialer(new HandshakeConfig(() -> tls,
-                new EpochTracker(new EpochTracker.Saved(output, Optional.empty()), _ -> { })));
+                new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
     }
 
     private static void refused(TestCluster cluster, String why, String... args)

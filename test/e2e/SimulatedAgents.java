@@ -37,6 +37,7 @@ import swarm.model.TlsInfo;
 import swarm.transport.ManagerLink;
 import swarm.wire.Dialer;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.HandshakeConfig;
 import swarm.wire.Link;
 import swarm.wire.Protocol;
@@ -91,7 +92,7 @@ final class SimulatedAgents implements AutoCloseable {
                 .with("Availability", "active")
                 .with("AskedMs", Json.Num.of(System.currentTimeMillis()));
         Tls joiningTls = Tls.joining(JoinToken.parse(token), InstantSource.system(), RANDOM);
-        EpochTracker epochs = new EpochTracker(EpochTracker.Saved.NONE, _ -> { });
+        EpochTracker epochs = new EpochTracker(SavedEpoch.NONE, _ -> { });
         Dialer dialer = new Dialer(new HandshakeConfig(() -> joiningTls, epochs));
         try (Link link = dialer.dial(manager, Protocol.JOIN, PATIENCE_MS)) {
             link.send(Json.obj().with("Join", question).text().getBytes(StandardCharsets.UTF_8));

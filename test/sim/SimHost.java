@@ -24,6 +24,7 @@ import swarm.store.View;
 import swarm.transport.ManagerAddress;
 import swarm.wire.AccessRules;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.GreetingExchange;
 import swarm.wire.Protocol;
 
@@ -53,7 +54,7 @@ final class SimHost extends SimProcess {
     TlsInfo tls = TlsInfo.NONE;
     byte[] savedTasks = new byte[0];
     Optional<SavedRoutes> savedRoutes = Optional.empty();
-    private EpochTracker.Saved savedEpoch;
+    private SavedEpoch savedEpoch;
 
     /// The tracker of the process that runs, or ran last.
     EpochTracker epochs;
@@ -91,7 +92,7 @@ final class SimHost extends SimProcess {
         managerAddresses = List.of();
         savedTasks = new byte[0];
         savedRoutes = Optional.empty();
-        savedEpoch = new EpochTracker.Saved(InitialLog.EPOCH, Optional.empty());
+        savedEpoch = new SavedEpoch(InitialLog.EPOCH, Optional.empty());
     }
 
     String addr() {

@@ -18,6 +18,7 @@ import swarm.model.HostPort;
 import swarm.model.NodeId;
 import swarm.wire.Dialer;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 
 /// A node's membership, which it keeps across restarts. The log, the agent's tasks and the
 /// managers' addresses are in other files. `joinedMs` is the time when the node asked to join, 0
@@ -157,9 +158,9 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
 
     /// Reads the epoch that the node follows. `changed` is called when a rival must be checked.
     public static EpochTracker epochs(StateFiles files, Runnable changed) throws IOException {
-        EpochTracker.Saved followed = read(files, StateDir.EPOCH,
-                bytes -> RecordCodec.fromBytes(EpochTracker.Saved.class, bytes))
-                .orElse(EpochTracker.Saved.NONE);
+        SavedEpoch followed = read(files, StateDir.EPOCH,
+                bytes -> RecordCodec.fromBytes(SavedEpoch.class, bytes))
+                .orElse(SavedEpoch.NONE);
         return new EpochTracker(followed, saved ->
                 files.replace(StateDir.EPOCH, RecordCodec.toBytes(saved, JsonView.LOG)), changed);
     }

@@ -21,6 +21,7 @@ import swarm.transport.RpcReply;
 import swarm.transport.RpcRequest;
 import swarm.wire.Dialer;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.HandshakeConfig;
 import swarm.wire.Protocol;
 
@@ -80,7 +81,7 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
             SigningKey key, List<String> managers, SecureRandom random) throws IOException {
         Dialer stranger = new Dialer(new HandshakeConfig(
                 () -> Tls.joining(token, Time::wall, random),
-                new EpochTracker(EpochTracker.Saved.NONE, _ -> { })));
+                new EpochTracker(SavedEpoch.NONE, _ -> { })));
         return new LeaderRpc(stranger, Protocol.JOIN, Time.now() + TIMEOUT_MS).ask(managers,
                 new RpcRequest.IssueCertificate(SigningRequest.make(key, random).pem()),
                 RpcReply.IssuedCertificate.class);

@@ -15,6 +15,7 @@ import swarm.raft.Message;
 import swarm.raft.RaftInput;
 import swarm.raft.RaftOutput;
 import swarm.store.View;
+import swarm.wire.EpochStatus;
 import swarm.wire.EpochTracker;
 import swarm.wire.Greeting;
 
@@ -88,7 +89,7 @@ public final class Round {
     public void publish(EpochTracker epochs, String addr) {
         View committed = manager.committed();
         Supplier<View> wholeLog = manager.wholeLog();
-        paused = epochs.onRound(new EpochTracker.ManagerState(addr,
+        paused = epochs.onRound(new EpochStatus.ManagerState(addr,
                 manager.isLeading() ? Greeting.Leader.SELF
                         : manager.hearsLeader() ? Greeting.Leader.OTHER : Greeting.Leader.NONE,
                 id -> committed.answer(id).isPresent(),

@@ -52,7 +52,7 @@ import swarm.transport.RpcRequest;
 import swarm.transport.StreamBroker;
 import swarm.transport.StreamSender;
 import swarm.wire.Dialer;
-import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.Protocol;
 import swarm.wire.RefusedException;
 
@@ -295,7 +295,7 @@ public final class SwarmNode implements AutoCloseable {
     /// Whether this node may be a copy of a manager that is running elsewhere: it has forced a new
     /// cluster, and has met another side.
     boolean mayBeCopy() {
-        EpochTracker.Saved saved = credentials.epochs().saved();
+        SavedEpoch saved = credentials.epochs().saved();
         return saved.epoch().number() > 1 && saved.epoch().by().equals(state().node().text())
                 && !saved.refused().isEmpty();
     }

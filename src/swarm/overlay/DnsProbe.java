@@ -24,10 +24,6 @@ import swarm.model.TaskNetwork;
 ///
 /// Owned by one thread, which calls `check` from time to time. It never waits for an answer.
 final class DnsProbe {
-    /// A query for the name `swarm?`.
-    static final byte[] QUERY =
-            HexFormat.of().parseHex("00000000000100000000000006737761726d3f0000010001");
-
     /// The time for an answer, and the number of probes in a row that must have none.
     private static final long ANSWER_NANOS = 900_000_000L;
     private static final int LOST_MAX = 4;
@@ -92,7 +88,8 @@ final class DnsProbe {
     private boolean answered(DatagramChannel channel) throws IOException {
         ByteBuffer echo = ByteBuffer.allocate(PACKET_BYTES_MAX);
         channel.receive(echo);
-        return server.probed && server.isOpen() || echo.flip().equals(ByteBuffer.wrap(QUERY));
+        return server.probed && server.isOpen()
+                || echo.flip().equals(ByteBuffer.wrap(DnsServer.PROBE));
     }
 
     private void send(DatagramChannel channel) throws IOException {
@@ -103,7 +100,7 @@ final class DnsProbe {
                 tunnel = tunnel.isPresent() ? tunnel : Optional.of(findTunnel());
                 channel.send(packet(), tunnel.get());
             } else {
-                channel.send(ByteBuffer.wrap(QUERY), new InetSocketAddress(
+                channel.send(ByteBuffer.wrap(DnsServer.PROBE), new InetSocketAddress(
                         InetAddress.ofLiteral(network.gateway()), DnsServer.PORT));
             }
         } catch (SocketException refused) {
@@ -125,7 +122,7 @@ final class DnsProbe {
     private ByteBuffer packet() {
         Subnet subnet = network.subnet();
         String client = subnet.address(subnet.offset(network.gateway()) == 1 ? 2 : 1);
-        int udpBytes = UDP_HEADER_BYTES + QUERY.length;
+        int udpBytes = UDP_HEADER_BYTES + DnsServer.PROBE.length;
         ByteBuffer ip = ByteBuffer.allocate(IP_HEADER_BYTES)
                 .putInt(0x4500_0000 | IP_HEADER_BYTES + udpBytes).putInt(0).putInt(0x4011_0000)
                 .put(InetAddress.ofLiteral(client).getAddress())
@@ -138,6 +135,6 @@ final class DnsProbe {
                 .put(mac.parseHex(TaskNetwork.macAddress(network.gateway())))
                 .put(mac.parseHex(TaskNetwork.macAddress(client))).putChar((char) 0x0800).put(ip)
                 .putChar((char) ThreadLocalRandom.current().nextInt(1_024, 32_768))
-                .putChar((char) 53).putInt(udpBytes << 16).put(QUERY).flip();
+                .putChar((char) 53).putInt(udpBytes << 16).put(DnsServer.PROBE).flip();
     }
 }

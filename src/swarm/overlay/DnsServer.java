@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -31,6 +32,9 @@ final class DnsServer implements AutoCloseable {
     /// Firewall rules lead port 53 here, so that no other DNS server of the host is in the way. The
     /// number is fixed: when a daemon of a test lab ends, another one on the machine takes over.
     static final int PORT = 10_053;
+    /// The query with which a node tests its own server, for the name `swarm?`.
+    static final byte[] PROBE =
+            HexFormat.of().parseHex("00000000000100000000000006737761726d3f0000010001");
     /// Time for the next query on a connection.
     private static final int IDLE_MS = 5_000;
     /// The slots of a connection, whose reply may have 64 KB.
@@ -134,7 +138,7 @@ final class DnsServer implements AutoCloseable {
         Consumer<byte[]> reply = message -> attempt(() -> socket.send(
                 new DatagramPacket(message, message.length, packet.getSocketAddress())));
         Names known = names.get();
-        if (Arrays.equals(bytes, DnsProbe.QUERY)) {
+        if (Arrays.equals(bytes, PROBE)) {
             if (packet.getAddress().equals(address)) {
                 reply.accept(bytes);
             } else {

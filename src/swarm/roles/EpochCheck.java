@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.model.Epoch;
-import swarm.wire.EpochTracker;
+import swarm.wire.EpochStatus;
 import swarm.wire.Greeting;
 
 /// Decides whether this node follows a rival: a manager of another epoch. It works in surveys. Each
@@ -59,7 +59,7 @@ final class EpochCheck {
             return Optional.empty();
         }
         surveyAt = NEVER;
-        EpochTracker.Status epochs = self.epochs();
+        EpochStatus epochs = self.epochs();
         TreeSet<String> addrs = new TreeSet<>(epochs.rivals().keySet());
         addrs.addAll(epochs.saved().former());
         if (epochs.isOpen()) {
@@ -78,7 +78,7 @@ final class EpochCheck {
     List<RoleOutput> onReplies(long now, RoleMachine.Self self, TreeMap<String, Greeting> replies) {
         Survey survey = running.orElseThrow();
         running = Optional.empty();
-        EpochTracker.Status epochs = self.epochs();
+        EpochStatus epochs = self.epochs();
         surveyAt = Math.min(surveyAt, now + (epochs.isOpen() ? OPEN_MS : WATCH_MS));
         List<Greeting> others = replies.values().stream()
                 .filter(reply -> reply.epoch().equals(epochs.saved().epoch())).toList();
@@ -114,7 +114,7 @@ final class EpochCheck {
 
     /// Whether this node's epoch goes on beside the rival's. A follower's leader is no proof: a
     /// follower still has one for a second after it was lost.
-    private static boolean goesOn(EpochTracker.Status epochs, Greeting rival,
+    private static boolean goesOn(EpochStatus epochs, Greeting rival,
             List<Greeting> others) {
         return epochs.leader() == Greeting.Leader.SELF || hasRefused(rival, epochs.saved().epoch())
                 || others.stream().anyMatch(its -> leads(its) || hasRefused(its, rival.epoch()));

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.model.Node;
 import swarm.transport.RpcReply;
-import swarm.wire.EpochTracker;
+import swarm.wire.EpochStatus;
 
 /// Gives a node the role in its node record and a current certificate, in the epoch that goes on.
 /// A promoted worker joins raft and starts its manager. A demoted manager stops once raft has
@@ -33,7 +33,7 @@ public final class RoleMachine {
     /// @param served whether its agent has a session
     /// @param others the addresses of the other managers
     public record Self(Node.Manager member, boolean runs, boolean served, List<String> others,
-            Certificate certificate, EpochTracker.Status epochs) {
+            Certificate certificate, EpochStatus epochs) {
         /// Whether the node is a manager whose swarm continues without it in another epoch.
         boolean superseded() {
             return member.raftId() != 0 && epochs.saved().before().isPresent();

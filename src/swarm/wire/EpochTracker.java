@@ -5,12 +5,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import swarm.ca.NodeSubject;
-import swarm.json.Since;
 import swarm.model.Epoch;
+import swarm.wire.EpochStatus.ManagerState;
 
 /// The epoch that this node follows, and the greetings that compare it with each peer's. Links
 /// exist only between nodes of the same epoch, so a node never receives messages of an old swarm,
@@ -27,54 +25,16 @@ public final class EpochTracker {
     /// up acknowledged writes, so they are not told of a newer epoch.
     private static final int COMPARES_WRITES = 3;
 
-    /// The content of `epoch.json`.
-    ///
-    /// @param epoch   the followed epoch
-    /// @param before  the epoch of the node's own log, if that is a different one
-    /// @param former  the addresses of the managers that this one has left behind when forced
-    /// @param refused the lineages of the epochs that this node has decided not to follow
-    public record Saved(Epoch epoch, Optional<Epoch> before, @Since(3) List<String> former,
-            @Since(3) List<String> refused) {
-        /// The value for a machine that is not in a swarm.
-        public static final Saved NONE = new Saved(Epoch.NONE, Optional.empty());
-
-        public Saved(Epoch epoch, Optional<Epoch> before) {
-            this(epoch, before, List.of(), List.of());
-        }
-
-        /// Whether the node may still follow that epoch by itself.
-        public boolean mayFollow(Epoch other) {
-            return other.number() > epoch.number() && !refused.contains(other.lineage());
-        }
-    }
-
     /// Saves the epoch durably. Must not wait for the node's threads.
     public interface Storage {
-        void keep(Saved saved) throws IOException;
-    }
-
-    /// The state of this node's manager after a round. Both functions work on immutable data.
-    ///
-    /// @param hasWrite   whether the write with this request id is committed
-    /// @param lastWrites the request ids of the last writes in the log, committed or not
-    public record ManagerState(String addr, Greeting.Leader leader, Predicate<String> hasWrite,
-            Supplier<List<String>> lastWrites) { }
-
-    /// A copy of the tracker's state: the rivals' last greetings by address, the leader that this
-    /// node's manager knows, and that manager's state if it is paused.
-    public record Status(Saved saved, TreeMap<String, Greeting> rivals, Greeting.Leader leader,
-            Optional<ManagerState> paused) {
-        /// Whether there is a rival that the node may still follow.
-        public boolean isOpen() {
-            return rivals.values().stream().map(Greeting::epoch).anyMatch(saved::mayFollow);
-        }
+        void keep(SavedEpoch saved) throws IOException;
     }
 
     private final Storage storage;
     /// Called when there is a new rival, or the manager has paused. Must not wait.
     private final Runnable changed;
     /// Changed after it was saved.
-    private Saved saved;
+    private SavedEpoch saved;
     /// The last greeting of each rival, by address.
     private final TreeMap<String, Greeting> rivals = new TreeMap<>();
     /// Present while this node runs a manager.
@@ -83,17 +43,17 @@ public final class EpochTracker {
     private boolean paused;
 
     /// The tracker of a node that does not look for rivals.
-    public EpochTracker(Saved saved, Storage storage) {
+    public EpochTracker(SavedEpoch saved, Storage storage) {
         this(saved, storage, () -> { });
     }
 
-    public EpochTracker(Saved saved, Storage storage, Runnable changed) {
+    public EpochTracker(SavedEpoch saved, Storage storage, Runnable changed) {
         this.saved = saved;
         this.storage = storage;
         this.changed = changed;
     }
 
-    public synchronized Saved saved() {
+    public synchronized SavedEpoch saved() {
         return saved;
     }
 
@@ -112,8 +72,8 @@ public final class EpochTracker {
                 (one, other) -> other.number() > one.number() ? other : one);
     }
 
-    public synchronized Status status() {
-        return new Status(saved, new TreeMap<>(rivals),
+    public synchronized EpochStatus status() {
+        return new EpochStatus(saved, new TreeMap<>(rivals),
                 manager.map(ManagerState::leader).orElse(Greeting.Leader.NONE),
                 manager.filter(_ -> paused));
     }
@@ -135,25 +95,25 @@ public final class EpochTracker {
     /// Follows the epoch of the node's own log, unless the node follows a newer epoch.
     public synchronized void adoptOwn(Epoch own) throws IOException {
         if (own.number() >= saved.epoch().number()) {
-            save(new Saved(own, Optional.empty(), saved.former(), saved.refused()));
+            save(new SavedEpoch(own, Optional.empty(), saved.former(), saved.refused()));
         }
     }
 
     /// Follows another epoch than that of the node's log.
     public synchronized void follow(Epoch other) throws IOException {
-        save(new Saved(other, saved.before().or(() -> Optional.of(saved.epoch()))
+        save(new SavedEpoch(other, saved.before().or(() -> Optional.of(saved.epoch()))
                 .filter(log -> !log.equals(other) && !log.equals(Epoch.NONE))));
     }
 
     /// Records for good that this node does not follow an epoch by itself.
     public synchronized void refuse(Epoch other) throws IOException {
-        save(new Saved(saved.epoch(), saved.before(), saved.former(),
+        save(new SavedEpoch(saved.epoch(), saved.before(), saved.former(),
                 added(saved.refused(), List.of(other.lineage()))));
     }
 
     /// Records the managers that a forced manager leaves behind. They may go on without it.
     public synchronized void leaveBehind(List<String> managers) throws IOException {
-        save(new Saved(saved.epoch(), saved.before(), added(saved.former(), managers),
+        save(new SavedEpoch(saved.epoch(), saved.before(), added(saved.former(), managers),
                 saved.refused()));
     }
 
@@ -162,7 +122,7 @@ public final class EpochTracker {
                 : Stream.concat(more.stream(), old.stream()).distinct().limit(KEPT_MAX).toList();
     }
 
-    private void save(Saved next) throws IOException {
+    private void save(SavedEpoch next) throws IOException {
         if (!next.equals(saved)) {
             storage.keep(next);
             if (!next.epoch().equals(saved.epoch())) {
@@ -195,7 +155,7 @@ public final class EpochTracker {
     public synchronized void onReply(String addr, Optional<Greeting> reply) throws IOException {
         rivals.remove(addr);
         if (reply.isPresent() && reply.get().epoch().equals(saved.epoch())) {
-            save(new Saved(saved.epoch(), saved.before(), saved.former().stream()
+            save(new SavedEpoch(saved.epoch(), saved.before(), saved.former().stream()
                     .filter(former -> !former.equals(addr)).toList(), saved.refused()));
         } else {
             reply.ifPresent(greeting -> addRival(addr, greeting));

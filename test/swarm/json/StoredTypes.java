@@ -30,7 +30,7 @@ final class StoredTypes {
             Map.entry("raft-hello", "swarm.transport.RaftLinks$RaftHello"),
             Map.entry("greeting", "swarm.wire.Greeting"),
             Map.entry("file-node", "swarm.membership.NodeState"),
-            Map.entry("file-epoch", "swarm.wire.EpochTracker$Saved"),
+            Map.entry("file-epoch", "swarm.wire.SavedEpoch"),
             Map.entry("file-managers", "swarm.membership.RemoteManagers$FileContent"),
             Map.entry("file-routes", "swarm.agent.SavedRoutes"),
             Map.entry("file-task", "swarm.agent.SavedTasks$SavedTask"),

@@ -20,7 +20,9 @@ import swarm.json.Since;
 import swarm.membership.NodeState;
 import swarm.model.Epoch;
 import swarm.model.Node;
+import swarm.wire.EpochStatus;
 import swarm.wire.EpochTracker;
+import swarm.wire.SavedEpoch;
 import swarm.wire.Greeting;
 import swarm.wire.GreetingExchange;
 
@@ -35,7 +37,7 @@ class EpochCheckTest {
     private final TreeMap<String, EpochTracker> running = new TreeMap<>();
     private final TreeMap<String, Integer> releases = new TreeMap<>();
     private EpochTracker own = tracker(ONE);
-    private Optional<EpochTracker.ManagerState> manager = Optional.empty();
+    private Optional<EpochStatus.ManagerState> manager = Optional.empty();
     private boolean served;
 
     private static Epoch epoch(long number, String lineage) {
@@ -43,12 +45,12 @@ class EpochCheckTest {
     }
 
     private static EpochTracker tracker(Epoch epoch) {
-        return new EpochTracker(new EpochTracker.Saved(epoch, Optional.empty()), _ -> { });
+        return new EpochTracker(new SavedEpoch(epoch, Optional.empty()), _ -> { });
     }
 
-    private static EpochTracker.ManagerState state(String addr, Greeting.Leader leader,
+    private static EpochStatus.ManagerState state(String addr, Greeting.Leader leader,
             String... writes) {
-        return new EpochTracker.ManagerState(addr, leader, List.of(writes)::contains,
+        return new EpochStatus.ManagerState(addr, leader, List.of(writes)::contains,
                 () -> List.of(writes));
     }
 
@@ -229,11 +231,11 @@ class EpochCheckTest {
         own = tracker(Epoch.NONE);
         runs("third", TWO, Greeting.Leader.SELF);
         with("third").dial();
-        assertEquals(new EpochTracker.Saved(TWO, Optional.empty()), own.saved());
+        assertEquals(new SavedEpoch(TWO, Optional.empty()), own.saved());
     }
 
     @Test void epochIsFollowedOnlyOnceItIsDurable() {
-        own = new EpochTracker(new EpochTracker.Saved(ONE, Optional.empty()), _ -> {
+        own = new EpochTracker(new SavedEpoch(ONE, Optional.empty()), _ -> {
             throw new IOException("disk full");
         });
         runs("third", TWO, Greeting.Leader.SELF);
@@ -249,7 +251,7 @@ class EpochCheckTest {
         files.replace("led.json", "damaged".getBytes(StandardCharsets.UTF_8));
         EpochTracker again = NodeState.epochs(files, () -> { });
         again.adoptOwn(TWO);
-        assertEquals(new EpochTracker.Saved(TWO, Optional.empty()), again.saved());
+        assertEquals(new SavedEpoch(TWO, Optional.empty()), again.saved());
         assertFalse(new String(files.read(StateDir.EPOCH).orElseThrow(), StandardCharsets.UTF_8)
                 .contains("Refused"), "release 2 can read the file");
     }

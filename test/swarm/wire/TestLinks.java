@@ -27,7 +27,7 @@ public record TestLinks(long handshakeMs, int strangersMax, long strangerMs) {
 
     /// Returns the configuration of a machine that has no epoch yet.
     public static HandshakeConfig config(Tls tls) {
-        return new HandshakeConfig(() -> tls, new EpochTracker(EpochTracker.Saved.NONE, _ -> { }));
+        return new HandshakeConfig(() -> tls, new EpochTracker(SavedEpoch.NONE, _ -> { }));
     }
 
     /// Returns the greeting of such a machine.
