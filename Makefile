@@ -80,26 +80,26 @@ soak: build/tests.stamp $(CACHES) ## run what is too long for CI, for a time: ma
 	@sh test/run/soak.sh '$(or $(MINUTES),60)'
 
 sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
-	@$(APART) $(RUN) e2e.SessionsTest e2e.SessionsSoak
+	@$(APART) $(RUN) e2e.cli.SessionsTest e2e.cli.SessionsSoak
 
 # Long runs, started by hand; the tests have a short round of each. The programs check the arguments.
 sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
 	@$(SERIAL) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
 
 crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
-	@$(ON_PATH) e2e.CrashCampaign '$(SEED)' '$(N)'
+	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
 
 fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
 	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
 
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
-	@$(APART) $(ON_PATH) e2e.ChaosCampaign '$(SEED)' '$(N)'
+	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
 
 agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
-	@$(APART) $(ON_PATH) e2e.AgentsCampaign '$(N)'
+	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
 
 leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or file: make leaks N=500
-	@$(APART) $(ON_PATH) e2e.LeakCampaign '$(N)'
+	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
 
 mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
 	@$(SERIAL) sim.Mutants '$(NAME)'
@@ -117,7 +117,7 @@ man:                      ## check that the manual pages format without a warnin
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
 examples: build/tests.stamp ## run the commands of README.md, the manual pages and examples/
-	@$(APART) $(RUN) e2e.ReadmeTest e2e.LessonsSlow
+	@$(APART) $(RUN) e2e.examples.ReadmeTest e2e.examples.LessonsSlow
 
 # The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
 # Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.

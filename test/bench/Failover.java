@@ -1,9 +1,9 @@
 package bench;
 
 import e2e.ApiClient;
-import e2e.BackgroundWriters;
 import e2e.Lab;
 import e2e.TestCluster;
+import e2e.cluster.BackgroundWriters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

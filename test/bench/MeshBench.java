@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.mesh.Mesh;
-import swarm.model.Backend;
-import swarm.model.PortConfig;
-import swarm.model.TaskId;
+import swarm.core.model.Backend;
+import swarm.core.model.PortConfig;
+import swarm.core.model.TaskId;
+import swarm.net.proxy.Mesh;
 
 /// Published ports: in the kernel, by [ForwardingBench]; the daemon's proxy, compared with a plain
 /// proxy and with a direct connection; and the memory of a process that forwards 10,000 idle

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import sim.TestObjects;
-import swarm.model.Network;
-import swarm.model.NetworkEndpoint;
-import swarm.model.NodeId;
-import swarm.model.TaskId;
-import swarm.overlay.NetworkTable;
-import swarm.overlay.Overlay;
-import swarm.overlay.RouteTables;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
+import swarm.core.routes.NetworkTable;
+import swarm.core.routes.RouteTables;
+import swarm.net.kernel.Overlay;
 
 /// The cost of a network on one node: for its first state, and for each task that is replaced. The
 /// tasks are on 50 hosts, and do not run.

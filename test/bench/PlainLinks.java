@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import swarm.raft.MemberId;
-import swarm.raft.Message;
-import swarm.raft.MessageCodec;
-import swarm.raft.RaftInput;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
+import swarm.core.raft.MessageCodec;
+import swarm.core.raft.RaftInput;
 
 /// Like `RaftLinks`, but without TLS and without reconnection. Each direction has its own
 /// connection, with one thread that sends all waiting messages and one that receives.

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import swarm.disk.FileDisk;
-import swarm.disk.Seal;
-import swarm.disk.Wal;
-import swarm.raft.Entry;
+import swarm.core.raft.Entry;
+import swarm.io.disk.FileDisk;
+import swarm.io.disk.Seal;
+import swarm.io.disk.Wal;
 
 /// The number of entries of 256 bytes that become durable per second, in groups of 1, 16 and 256:
 /// through the log, and directly into a preallocated file with the same fdatasync. The two run in

@@ -31,14 +31,14 @@ public final class ApiClient implements AutoCloseable {
     /// A response: its status and its body.
     public record Response(int status, String text) {
         /// Returns this response, or fails if the status is an error.
-        Response ok() {
+        public Response ok() {
             if (status >= 300) {
                 throw new AssertionError("status " + status + ": " + text);
             }
             return this;
         }
 
-        Json json() {
+        public Json json() {
             try {
                 return Json.parse(text);
             } catch (JsonException nonsense) {
@@ -62,12 +62,12 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /// The objects of a list.
-    List<Json.Obj> list(String target) throws IOException {
+    public List<Json.Obj> list(String target) throws IOException {
         return ((Json.Arr) read(target).ok().json()).items().stream().map(Json::asObj).toList();
     }
 
     /// Creates a swarm of one manager, which makes a snapshot every `snapshotInterval` log entries.
-    Response init(long snapshotInterval) throws IOException {
+    public Response init(long snapshotInterval) throws IOException {
         String address = "127.0.0.1:" + Lab.freePort();
         return ask("POST", "/swarm/init", "{\"AdvertiseAddr\":\"" + address
                 + "\",\"ListenAddr\":\"" + address

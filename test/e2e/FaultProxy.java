@@ -15,12 +15,12 @@ import java.util.List;
 ///
 /// A stalled direction accepts no more bytes, so its sender blocks once the buffers are full. No
 /// byte is lost, and the direction can be resumed.
-final class FaultProxy implements AutoCloseable {
+public final class FaultProxy implements AutoCloseable {
     /// How one direction forwards its bytes.
-    enum Flow { WHOLE, ONE_BYTE_AT_A_TIME, STALLED }
+    public enum Flow { WHOLE, ONE_BYTE_AT_A_TIME, STALLED }
 
     /// The two directions.
-    enum Direction { TO_PORT, TO_DIALER }
+    public enum Direction { TO_PORT, TO_DIALER }
 
     /// The client's socket and the socket to the port.
     private record Pair(Socket dialer, Socket port) { }
@@ -34,32 +34,32 @@ final class FaultProxy implements AutoCloseable {
     private boolean closed;
     private long adopted;
 
-    FaultProxy(int port) throws IOException {
+    public FaultProxy(int port) throws IOException {
         target = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         start(this::acceptAll);
     }
 
-    String addr() {
+    public String addr() {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
     /// The number of connections so far, closed ones included.
-    synchronized long connections() {
+    public synchronized long connections() {
         return adopted;
     }
 
-    synchronized void flow(Direction direction, Flow flow) {
+    public synchronized void flow(Direction direction, Flow flow) {
         flows[direction.ordinal()] = flow;
         notifyAll();
     }
 
-    synchronized void flow(Flow flow) {
+    public synchronized void flow(Flow flow) {
         flow(Direction.TO_PORT, flow);
         flow(Direction.TO_DIALER, flow);
     }
 
     /// Resets every connection at both ends.
-    synchronized void reset() throws IOException {
+    public synchronized void reset() throws IOException {
         for (Pair pair : pairs) {
             for (Socket end : List.of(pair.dialer(), pair.port())) {
                 if (!end.isClosed()) {
@@ -73,7 +73,7 @@ final class FaultProxy implements AutoCloseable {
 
     /// Simulates the loss of one machine: the port reads the end of the stream, while
     /// the client gets no notice.
-    synchronized void halfOpen() throws IOException {
+    public synchronized void halfOpen() throws IOException {
         flow(Flow.STALLED);
         for (Pair pair : pairs) {
             pair.port().close();

@@ -34,7 +34,7 @@ public final class Lab implements AutoCloseable {
     private static final int TAIL_LINES = 60;
     /// The timeout of every wait for something that must happen: long enough to expire only if it
     /// never happens, however busy the machine is.
-    static final long PATIENCE_S = 60;
+    public static final long PATIENCE_S = 60;
     private static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_S);
     private static final byte[] PING = "GET /_ping HTTP/1.1\r\nHost: d\r\n\r\n"
             .getBytes(StandardCharsets.US_ASCII);
@@ -96,7 +96,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /// Replaces the program that this lab runs by another version.
-    void install(String version) {
+    public void install(String version) {
         jar = version;
     }
 
@@ -139,7 +139,7 @@ public final class Lab implements AutoCloseable {
 
     /// The flags for a JVM that runs a jar for a short time. They name one of the class caches in
     /// `build/caches`, if it was made from that jar.
-    static List<String> jvmFlags(String jar, String cacheName) {
+    public static List<String> jvmFlags(String jar, String cacheName) {
         File cache = Path.of(JAR).resolveSibling("build/caches/" + cacheName).toFile();
         List<String> flags = new ArrayList<>(FAST);
         if (jar.equals(JAR) && cache.lastModified() > new File(jar).lastModified()) {
@@ -149,7 +149,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /// Whether a ping on the socket gets status 200.
-    boolean answers() throws IOException {
+    public boolean answers() throws IOException {
         try (SocketChannel channel = SocketChannel.open(
                 UnixDomainSocketAddress.of(dir.resolve("s.sock")))) {
             channel.write(ByteBuffer.wrap(PING));
@@ -323,7 +323,7 @@ public final class Lab implements AutoCloseable {
 
     /// A dump of the daemon's platform and virtual threads: one line for each
     /// thread, and its stack trace.
-    Stream<String> threads() throws IOException {
+    public Stream<String> threads() throws IOException {
         Path dump = dir.resolve("threads");
         Files.deleteIfExists(dump);
         CommandResult.run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), ""
@@ -336,13 +336,13 @@ public final class Lab implements AutoCloseable {
     }
 
     /// The last lines of the daemon's log.
-    String logTail() throws IOException {
+    public String logTail() throws IOException {
         List<String> lines = logText().lines().toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES),
                 lines.size())) + "\n";
     }
 
-    Path log() {
+    public Path log() {
         return dir.resolve("log");
     }
 

@@ -1,12 +1,13 @@
 package e2e;
 
+import e2e.campaign.CrashLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import swarm.json.Json;
 
 /// A service in a lab whose tasks sleep: its state in the API and its processes in the kernel.
-final class SleepService implements AutoCloseable {
+public final class SleepService implements AutoCloseable {
     private static final String NAME = "sleepers";
 
     private final Lab lab;
@@ -14,7 +15,7 @@ final class SleepService implements AutoCloseable {
     private final CrashLoad.DesiredState desired;
 
     /// Creates a swarm with a service of this many tasks.
-    SleepService(Lab lab, int replicas) throws IOException {
+    public SleepService(Lab lab, int replicas) throws IOException {
         this.lab = lab;
         this.api = new ApiClient(lab);
         this.desired = new CrashLoad.DesiredState(7, replicas);
@@ -23,13 +24,13 @@ final class SleepService implements AutoCloseable {
                 .spec(NAME, desired)).ok();
     }
 
-    ApiClient api() {
+    public ApiClient api() {
         return api;
     }
 
     /// Waits until all tasks run and are shown as running, and nothing else runs.
     /// Returns their processes.
-    List<TaskProcess> awaitRunning() throws IOException {
+    public List<TaskProcess> awaitRunning() throws IOException {
         String[] seen = {""};
         try {
             Lab.await("all tasks run and are shown", () -> {
@@ -47,14 +48,14 @@ final class SleepService implements AutoCloseable {
     }
 
     /// Waits until a task is shown in a state.
-    void await(String task, String state) throws IOException {
+    public void await(String task, String state) throws IOException {
         Lab.await(task + " is shown as " + state, () -> tasks().stream().anyMatch(
                 seen -> seen.str("ID").equals(task)
                 && seen.obj("Status").str("State").equals(state)));
     }
 
     /// All tasks, as the API shows them.
-    List<Json.Obj> tasks() throws IOException {
+    public List<Json.Obj> tasks() throws IOException {
         return api.list("/tasks");
     }
 

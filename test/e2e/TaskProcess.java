@@ -13,21 +13,21 @@ import java.util.TreeMap;
 /// A process of a task as the kernel shows it, independent of the daemon and its engine. It is
 /// found by the environment variables that its service sets. The start time tells it from a later
 /// process with the same pid.
-record TaskProcess(long pid, String startTime, String task, String service, long slot,
+public record TaskProcess(long pid, String startTime, String task, String service, long slot,
         long revision) {
     /// Added to the revision, this is the argument of `sleep`.
-    static final long SECONDS = 1_000_000;
+    public static final long SECONDS = 1_000_000;
     private static final int START_TIME_AT = 19;
 
     /// The environment variables by which the tasks of a lab are found.
-    static List<String> marks(Lab lab, long revision) {
+    public static List<String> marks(Lab lab, long revision) {
         return List.of("SWL_LAB=" + lab.dir(), "SWL_TASK={{.Task.ID}}",
                 "SWL_SERVICE={{.Service.Name}}", "SWL_SLOT={{.Task.Slot}}",
                 "SWL_REVISION=" + revision);
     }
 
     /// All processes that run now.
-    static List<TaskProcess> of(Lab lab) throws IOException {
+    public static List<TaskProcess> of(Lab lab) throws IOException {
         List<TaskProcess> found = new ArrayList<>();
         try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {

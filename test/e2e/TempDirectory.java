@@ -16,7 +16,7 @@ public final class TempDirectory {
     private TempDirectory() { }
 
     /// Creates an empty directory whose name has this prefix.
-    static Path make(String prefix) throws IOException {
+    public static Path make(String prefix) throws IOException {
         String named = System.getenv().getOrDefault("TMPDIR", "");
         boolean fits = !named.isEmpty() && named.length() < BASE_CHARS_MAX;
         return Files.createTempDirectory(Path.of(fits ? named : "/tmp").toAbsolutePath(), prefix);

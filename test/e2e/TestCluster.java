@@ -36,7 +36,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Like `of`, with managers only, which run another version of the program.
-    static TestCluster of(int managers, String jar) throws IOException {
+    public static TestCluster of(int managers, String jar) throws IOException {
         TestCluster cluster = new TestCluster(managers, Optional.empty());
         cluster.jar = jar;
         return of(cluster, 0);
@@ -65,7 +65,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// The same, with further flags of `dockerd`.
-    static TestCluster onEngines(int managers, int workers, Preparation first, String flags)
+    public static TestCluster onEngines(int managers, int workers, Preparation first, String flags)
             throws IOException {
         TestCluster cluster =
                 new TestCluster(managers, Optional.of(TestNetwork.of(managers + workers)));
@@ -105,12 +105,12 @@ public final class TestCluster implements AutoCloseable {
 
     /// Sets a heartbeat with which a node's tasks are moved only after half a minute, because a
     /// daemon may start slowly.
-    void unhurried() throws IOException {
+    public void unhurried() throws IOException {
         heartbeat("10s");
     }
 
     /// Sets the heartbeat period. A node that misses three heartbeats is down.
-    void heartbeat(String period) throws IOException {
+    public void heartbeat(String period) throws IOException {
         nodes.getFirst().swarm("update", "--dispatcher-heartbeat", period).ok();
     }
 
@@ -162,7 +162,7 @@ public final class TestCluster implements AutoCloseable {
                 addresses.get(node), "--listen-addr", addresses.get(node), addresses.getFirst());
     }
 
-    int managers() {
+    public int managers() {
         return managers;
     }
 
@@ -183,7 +183,7 @@ public final class TestCluster implements AutoCloseable {
         return ids.get(node);
     }
 
-    String address(int node) {
+    public String address(int node) {
         return addresses.get(node);
     }
 
@@ -205,7 +205,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// A list of the API from one node; empty if the node does not return one.
-    List<Json> list(int asked, String target) throws IOException {
+    public List<Json> list(int asked, String target) throws IOException {
         try (ApiClient api = new ApiClient(nodes.get(asked))) {
             ApiClient.Response response = api.read(target);
             return response.status() == 200 && response.json() instanceof Json.Arr(List<Json> items)
@@ -213,7 +213,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    static Json.Obj info(Lab lab) throws IOException {
+    public static Json.Obj info(Lab lab) throws IOException {
         try (ApiClient api = new ApiClient(lab)) {
             return api.read("/info").ok().json().asObj().obj("Swarm");
         }
@@ -308,7 +308,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// The states by node id: ready, down, unknown; or unreachable for a manager that
     /// the others do not reach.
-    TreeMap<String, String> states(int asked) throws IOException {
+    public TreeMap<String, String> states(int asked) throws IOException {
         TreeMap<String, String> states = new TreeMap<>();
         for (Json node : list(asked, "/nodes")) {
             Json.Obj row = node.asObj();
@@ -329,7 +329,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// The last log lines of every daemon.
-    String logs() throws IOException {
+    public String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (int i = 0; i < nodes.size(); i++) {
             logs.append("node").append(i + 1).append(":\n").append(nodes.get(i).logTail());

@@ -53,13 +53,13 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /// Like `start()`, in a network namespace.
-    static TestEngine start(String namespace) throws IOException {
+    public static TestEngine start(String namespace) throws IOException {
         return start(Map.of("ENGINE_NETNS", namespace));
     }
 
     /// Starts the engine of one of a network's hosts. The hosts take the kinds of engine that
     /// `SWARM_TEST_DOCKERD` lists in turn.
-    static TestEngine start(TestNetwork network, int host) throws IOException {
+    public static TestEngine start(TestNetwork network, int host) throws IOException {
         return start(network, host, "");
     }
 

@@ -24,7 +24,7 @@ public final class TestNetwork implements AutoCloseable {
     private TestNetwork() { }
 
     /// Creates this many hosts. The test is skipped if they cannot be created.
-    static TestNetwork of(int hosts) throws IOException {
+    public static TestNetwork of(int hosts) throws IOException {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
                 "hosts are made in a world of the tests' own (root, unshare)");
         TestNetwork network = new TestNetwork();
@@ -94,7 +94,7 @@ public final class TestNetwork implements AutoCloseable {
     }
 
     /// The name of the host's network namespace.
-    String name(int host) {
+    public String name(int host) {
         return hosts.get(host);
     }
 
@@ -110,17 +110,17 @@ public final class TestNetwork implements AutoCloseable {
     }
 
     /// Drops all packets to the host. Packets from it still arrive.
-    void dropIncoming(int host) throws IOException {
+    public void dropIncoming(int host) throws IOException {
         drop(host, "INPUT");
     }
 
     /// Drops all packets from the host. Packets to it still arrive.
-    void dropOutgoing(int host) throws IOException {
+    public void dropOutgoing(int host) throws IOException {
         drop(host, "OUTPUT");
     }
 
     /// Drops one packet in six in each direction.
-    void losePackets(int host) throws IOException {
+    public void losePackets(int host) throws IOException {
         for (String chain : List.of("INPUT", "OUTPUT")) {
             drop(host, chain, "-m", "statistic", "--mode", "random", "--probability", "0.167");
         }
@@ -128,7 +128,7 @@ public final class TestNetwork implements AutoCloseable {
 
     /// Drops the first packet of each new TCP connection from the host, which then takes a second
     /// to be established.
-    void delayDials(int host) throws IOException {
+    public void delayDials(int host) throws IOException {
         run(host, "iptables", "-A", "OUTPUT", "!", "-d", "127.0.0.0/8", "-p", "tcp", "--syn",
                 "-m", "hashlimit", "--hashlimit-name", "dials", "--hashlimit-mode", "srcport",
                 "--hashlimit-above", "1/minute", "--hashlimit-burst", "1", "-j", "ACCEPT");
@@ -138,7 +138,7 @@ public final class TestNetwork implements AutoCloseable {
 
     /// Gives each host a public address, 203.0.113.1 and so on, by which only the others reach it.
     /// No interface of the host has it.
-    void translate() throws IOException {
+    public void translate() throws IOException {
         for (int host = 0; host < hosts.size(); host++) {
             run(host, "ip", "route", "add", "203.0.113.0/24", "dev", "eth0");
             for (int other = 0; other < hosts.size(); other++) {
@@ -153,23 +153,23 @@ public final class TestNetwork implements AutoCloseable {
 
     /// Drops new TCP connections to the host, as if it were behind a network address translator.
     /// The host can still open connections.
-    void blockIncomingConnections(int host) throws IOException {
+    public void blockIncomingConnections(int host) throws IOException {
         run(host, "iptables", "-t", "mangle", "-A", "INPUT", "-i", "eth0", "-p", "tcp", "--syn",
                 "-j", "DROP");
     }
 
     /// Drops the packets from one host to another.
-    void dropBetween(int from, int to) throws IOException {
+    public void dropBetween(int from, int to) throws IOException {
         run(from, "iptables", "-A", "OUTPUT", "-d", address(to), "-j", "DROP");
     }
 
     /// Adds an address to a host's interface.
-    void addAddress(int host, String address, String device) throws IOException {
+    public void addAddress(int host, String address, String device) throws IOException {
         run(host, "ip", "addr", "add", address, "dev", device);
     }
 
     /// Adds an interface to a host that is not connected to anything.
-    void addInterface(int host, String device) throws IOException {
+    public void addInterface(int host, String device) throws IOException {
         run(host, "ip", "link", "add", device, "type", "veth", "peer", "name", "nowhere");
         run(host, "ip", "link", "set", device, "up");
         run(host, "ip", "link", "set", "nowhere", "up");

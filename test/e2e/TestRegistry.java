@@ -10,9 +10,9 @@ import java.util.Base64;
 import java.util.List;
 
 /// A registry on loopback that is open, or requires a password: user `swarm`, password `secret`.
-final class TestRegistry implements AutoCloseable {
+public final class TestRegistry implements AutoCloseable {
     /// The credentials as clients of an engine send them.
-    static final String AUTH = Base64.getUrlEncoder().encodeToString(
+    public static final String AUTH = Base64.getUrlEncoder().encodeToString(
             "{\"username\":\"swarm\",\"password\":\"secret\"}".getBytes(StandardCharsets.UTF_8));
     /// The bcrypt hash of the password.
     private static final String HTPASSWD =
@@ -29,12 +29,12 @@ final class TestRegistry implements AutoCloseable {
     }
 
     /// Starts a registry that requires the password.
-    static TestRegistry start() throws IOException {
+    public static TestRegistry start() throws IOException {
         return start(true);
     }
 
     /// Starts a registry that serves everybody.
-    static TestRegistry open() throws IOException {
+    public static TestRegistry open() throws IOException {
         return start(false);
     }
 
@@ -55,12 +55,12 @@ final class TestRegistry implements AutoCloseable {
         return registry;
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port;
     }
 
     /// A directory for the docker client to store the password in, instead of the user's own.
-    String config() {
+    public String config() {
         return dir.resolve("client").toString();
     }
 

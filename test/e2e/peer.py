@@ -1,4 +1,4 @@
-"""A client or server for the tests of published ports and networks; see e2e.TrafficLab.
+"""A client or server for the tests of published ports and networks; see e2e.net.TrafficLab.
 
     serve PORT               answers each datagram with its sender's address, at the same size
     udp HOST PORT SIZE       sends a datagram and prints the answer

@@ -9,9 +9,9 @@ public final class Fuzz {
     private static final int ROUNDS = 10_000;
     private static final long ROUNDS_MAX = 100_000_000;
     private static final String[] TESTS = {"swarm.http.HttpReaderTest", "swarm.json.JsonFuzzTest",
-            "swarm.api.FuzzTest", "swarm.api.FieldsTest", "swarm.ca.JoinTokenTest",
-            "swarm.cli.CallsTest", "swarm.dispatcher.AgentMessageTest",
-            "swarm.wire.FrameReaderTest", "swarm.engine.LogFrameTest"};
+            "swarm.core.api.FuzzTest", "swarm.core.api.FieldsTest", "swarm.ca.JoinTokenTest",
+            "swarm.cli.CallsTest", "swarm.core.protocol.AgentMessageTest",
+            "swarm.io.wire.FrameReaderTest", "swarm.io.engine.LogFrameTest"};
 
     private Fuzz() {
     }

@@ -11,29 +11,29 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import swarm.agent.Agent;
-import swarm.agent.AgentConfig;
-import swarm.agent.AgentEvent;
-import swarm.agent.AgentInput;
-import swarm.agent.AgentOutput;
-import swarm.agent.SavedTasks;
-import swarm.dispatcher.AgentId;
-import swarm.dispatcher.AgentMessage;
-import swarm.dispatcher.Dispatcher;
+import swarm.core.agent.Agent;
+import swarm.core.agent.AgentConfig;
+import swarm.core.agent.AgentEvent;
+import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentOutput;
+import swarm.core.agent.SavedTasks;
+import swarm.core.dispatcher.AgentId;
+import swarm.core.dispatcher.Dispatcher;
+import swarm.core.model.Ids;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TlsInfo;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.Change;
+import swarm.core.store.Command;
+import swarm.core.store.Moment;
+import swarm.core.store.Store;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
 import swarm.json.JsonException;
-import swarm.model.Ids;
-import swarm.model.Node;
-import swarm.model.NodeId;
-import swarm.model.Task;
-import swarm.model.TaskId;
-import swarm.model.TlsInfo;
-import swarm.store.Change;
-import swarm.store.Command;
-import swarm.store.Moment;
-import swarm.store.Store;
-import swarm.store.StoreEvent;
-import swarm.store.Transaction;
-import swarm.store.View;
 
 /// Agents, their engines, a dispatcher and the store in one thread and virtual time, without raft.
 /// Changes proposed on the latest view are committed a little later, and are lost if the leader
@@ -321,7 +321,7 @@ public final class AgentWorld {
         Store.Applied applied = Store.apply(latestView, latestView.index() + 1,
                 new Command(wall(), transactions));
         for (var outcome : applied.outcomes()) {
-            if (!(outcome instanceof swarm.store.Outcome.Done)) {
+            if (!(outcome instanceof swarm.core.store.Outcome.Done)) {
                 throw new IllegalStateException("refused: " + outcome + " of " + transactions);
             }
         }

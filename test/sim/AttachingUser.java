@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import swarm.model.Network;
-import swarm.model.NodeId;
-import swarm.store.View;
-import swarm.transport.RpcRequest;
+import swarm.core.model.Network;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.store.View;
 
 /// A user who runs containers on the swarm's network, on any host, and removes them. A container
 /// must keep its address while it exists, and lose it afterwards. If the managers never heard of

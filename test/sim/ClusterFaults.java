@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
-import swarm.agent.AgentInput;
-import swarm.engine.Container;
-import swarm.manager.ManagerInput;
-import swarm.raft.RaftInput;
+import swarm.core.agent.AgentInput;
+import swarm.core.engine.Container;
+import swarm.core.manager.ManagerInput;
+import swarm.core.raft.RaftInput;
 
 /// The faults of the cluster world: how long each lasts, and how it is repaired.
 final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {

@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.manager.ManagerEvent;
-import swarm.manager.ManagerOutput;
-import swarm.model.Node;
-import swarm.model.Service;
-import swarm.model.ServiceMode;
-import swarm.model.Task;
-import swarm.model.TaskId;
-import swarm.model.TaskState;
-import swarm.model.TlsInfo;
-import swarm.model.UpdateStatus;
-import swarm.raft.MemberId;
-import swarm.store.Snapshot;
-import swarm.store.View;
+import swarm.core.manager.ManagerEvent;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceMode;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.TlsInfo;
+import swarm.core.model.UpdateStatus;
+import swarm.core.raft.MemberId;
+import swarm.core.store.Snapshot;
+import swarm.core.store.View;
 
 /// Checks what must hold in the cluster world, at every step and at rest. It uses only what
 /// managers publish and engines do, and shares no code with what it checks.

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import swarm.raft.MemberId;
+import swarm.core.raft.MemberId;
 
 /// A whole swarm in one thread, made and driven by one seed. It has the real managers with the
 /// daemon's round and log on simulated disks, the real agents on simulated engines, a network, and

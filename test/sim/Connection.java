@@ -1,7 +1,7 @@
 package sim;
 
 import java.util.ArrayDeque;
-import swarm.wire.Protocol;
+import swarm.io.wire.Protocol;
 
 /// A connection between two processes, with two directions. Each keeps the order of its messages.
 final class Connection {

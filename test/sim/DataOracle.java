@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.engine.Container;
-import swarm.model.Node;
-import swarm.model.Service;
-import swarm.model.Task;
-import swarm.model.TaskId;
-import swarm.model.TaskState;
-import swarm.store.View;
+import swarm.core.engine.Container;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.store.View;
 
 /// Checks one service with data, from the committed tasks and nodes and from the engines:
 /// - A slot leaves the node where it ran only if that was drained, removed, or away for long.

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import swarm.raft.Entry;
-import swarm.raft.HardState;
-import swarm.raft.RaftOutput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Entry;
+import swarm.core.raft.HardState;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// One node's disk as raft sees it: the durable state, and the writes that were not synced. A
 /// crash keeps the unsynced writes up to a random point and loses the rest, like a log in a

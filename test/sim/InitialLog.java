@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.api.ClusterCa;
 import swarm.ca.RootCa;
 import swarm.ca.SecureRandomAdapter;
-import swarm.model.Cluster;
-import swarm.model.ClusterSpec;
-import swarm.model.Epoch;
-import swarm.model.Version;
+import swarm.core.api.ClusterCa;
+import swarm.core.model.Cluster;
+import swarm.core.model.ClusterSpec;
+import swarm.core.model.Epoch;
+import swarm.core.model.Version;
 
 /// Builds the swarm object that a log begins with.
 final class InitialLog {

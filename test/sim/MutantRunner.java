@@ -11,10 +11,10 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
-import swarm.raft.ConfigurationTest;
-import swarm.raft.DissertationTest;
-import swarm.raft.PaperTest;
-import swarm.raft.RaftLogTest;
+import swarm.core.raft.ConfigurationTest;
+import swarm.core.raft.DissertationTest;
+import swarm.core.raft.PaperTest;
+import swarm.core.raft.RaftLogTest;
 
 /// Tests one planted bug from inside its class loader and reports what detected it. A test is one
 /// of the worlds, from seed 1 on (for raft also its unit tests afterwards), or one test class.

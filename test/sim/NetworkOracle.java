@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import swarm.engine.Container;
-import swarm.model.Network;
-import swarm.model.NetworkEndpoint;
-import swarm.model.Node;
-import swarm.model.Peer;
-import swarm.model.Task;
-import swarm.model.TaskId;
-import swarm.model.TaskNetwork;
-import swarm.model.TaskState;
-import swarm.overlay.RouteTables;
-import swarm.store.View;
+import swarm.core.engine.Container;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.Node;
+import swarm.core.model.Peer;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskState;
+import swarm.core.routes.RouteTables;
+import swarm.core.store.View;
 
 /// Checks the addresses on the swarm's networks, and where each host leads traffic.
 final class NetworkOracle {

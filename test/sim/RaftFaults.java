@@ -8,12 +8,12 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
-import swarm.raft.Configuration;
-import swarm.raft.HardState;
-import swarm.raft.MemberId;
-import swarm.raft.RaftInput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.HardState;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// The faults of the world that has only raft: how long each lasts, and how it is repaired.
 final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import swarm.raft.Entry;
-import swarm.raft.HardState;
-import swarm.raft.MemberId;
-import swarm.raft.Message;
-import swarm.raft.RaftOutput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Entry;
+import swarm.core.raft.HardState;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// Checks everything that passes between the nodes and the world. It compares what a node
 /// writes, sends and applies with the real content of its disk and with what all other nodes

@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
-import swarm.raft.Configuration;
-import swarm.raft.Entry;
-import swarm.raft.HardState;
-import swarm.raft.MemberId;
-import swarm.raft.Raft;
-import swarm.raft.RaftInput;
-import swarm.raft.RaftOutput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.Entry;
+import swarm.core.raft.HardState;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// Situations that have stopped other systems, one per test, each with a time limit. The oracles
 /// check these runs too. The times are the default ones: an election time-out of 1,000 to 1,500 ms.

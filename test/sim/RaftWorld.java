@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import swarm.raft.Configuration;
-import swarm.raft.Entry;
-import swarm.raft.HardState;
-import swarm.raft.MemberId;
-import swarm.raft.Raft;
-import swarm.raft.RaftConfig;
-import swarm.raft.RaftEvent;
-import swarm.raft.RaftInput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.Entry;
+import swarm.core.raft.HardState;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftConfig;
+import swarm.core.raft.RaftEvent;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// A whole raft cluster in one thread, made and driven by one seed. Periods of faults
 /// alternate with calms, in which every operation must finish.

@@ -7,13 +7,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import swarm.disk.Seal;
-import swarm.disk.Snapshots;
-import swarm.disk.Wal;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
+import swarm.io.disk.Seal;
+import swarm.io.disk.Snapshots;
+import swarm.io.disk.Wal;
 import swarm.node.Round;
-import swarm.raft.RaftOutput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
 
 /// The real log and the real snapshots of one node, on a simulated disk that tears and loses what
 /// was not synced. [DiskModel] has the content that they must keep.

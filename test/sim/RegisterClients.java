@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import swarm.raft.MemberId;
-import swarm.raft.RaftInput;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.RaftInput;
 
 /// Clients that read and write registers, each one operation at a time. A client calls the node
 /// that answered last, follows hints to the leader, and calls any other node after a timeout.

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import swarm.core.model.Service;
+import swarm.core.model.UpdateStatus;
+import swarm.core.model.Version;
+import swarm.core.store.View;
 import swarm.json.Json;
-import swarm.model.Service;
-import swarm.model.UpdateStatus;
-import swarm.model.Version;
-import swarm.store.View;
 
 /// A user who releases versions of a service, some of which do not run, and expects the swarm to
 /// roll those back. The user intervenes only if an update has paused, was complete before its

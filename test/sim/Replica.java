@@ -3,7 +3,7 @@ package sim;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
-import swarm.raft.Entry;
+import swarm.core.raft.Entry;
 
 /// The state machine above raft: a few registers. A command writes its own id into one of them and
 /// returns the id that was there before, so that every answer shows the order of writes.

@@ -2,11 +2,11 @@ package sim;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
-import swarm.model.Node;
-import swarm.store.View;
 
 /// An operator changes roles and the root certificate in a simulated swarm without services. After
 /// each change the swarm must come to the rest that `ClusterOracle` defines.

@@ -1,7 +1,7 @@
 package sim;
 
 import java.util.TreeMap;
-import swarm.engine.Container;
+import swarm.core.engine.Container;
 
 /// The containers that run while nothing changes, and how often each was started.
 record RunningContainers(TreeMap<String, Integer> starts) {

@@ -3,9 +3,9 @@ package sim;
 import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Consumer;
-import swarm.dispatcher.AgentId;
-import swarm.dispatcher.AgentMessage;
-import swarm.manager.ManagerInput;
+import swarm.core.dispatcher.AgentId;
+import swarm.core.manager.ManagerInput;
+import swarm.core.protocol.AgentMessage;
 
 /// The manager's end of all agents' connections. Messages go to the newest connection of an agent,
 /// and only its end is reported to the manager.

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.disk.Disk;
+import swarm.io.disk.Disk;
 
 /// A disk in memory with the faults that a real disk may have.
 ///

@@ -8,17 +8,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import swarm.agent.AgentInput;
-import swarm.engine.Container;
-import swarm.engine.EngineAnswer;
-import swarm.engine.EngineCall;
-import swarm.engine.EngineEvent;
-import swarm.model.HostSettings;
-import swarm.model.Node;
-import swarm.model.Placement;
-import swarm.model.PortAddresses;
-import swarm.model.PortConfig;
-import swarm.model.Resources;
+import swarm.core.agent.AgentInput;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.engine.EngineEvent;
+import swarm.core.model.HostSettings;
+import swarm.core.model.Node;
+import swarm.core.model.Placement;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
+import swarm.core.model.Resources;
 
 /// A container engine in virtual time: calls take effect and are answered later, and
 /// containers start, fail, hang and disappear. The first word of a container's arguments

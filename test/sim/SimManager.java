@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import swarm.disk.Snapshots;
-import swarm.disk.Wal;
-import swarm.manager.Manager;
-import swarm.manager.ManagerInput;
-import swarm.manager.ManagerOutput;
-import swarm.model.NodeId;
+import swarm.core.manager.Manager;
+import swarm.core.manager.ManagerInput;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.RaftOutput;
+import swarm.core.store.View;
+import swarm.io.disk.Snapshots;
+import swarm.io.disk.Wal;
+import swarm.io.transport.SnapshotTransfer;
+import swarm.io.wire.AccessRules;
 import swarm.node.KnownNodes;
 import swarm.node.Round;
-import swarm.raft.MemberId;
-import swarm.raft.RaftOutput;
 import swarm.runtime.IoAction;
-import swarm.store.View;
-import swarm.transport.ManagerAddress;
-import swarm.transport.SnapshotTransfer;
-import swarm.wire.AccessRules;
 
 /// The manager of a daemon: the real manager, round and log, on this host's disk and clock. The
 /// outputs of a round take effect one after the other when the disk has finished. The process may

@@ -6,18 +6,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import swarm.ca.SecureRandomAdapter;
-import swarm.disk.Wal;
-import swarm.manager.ManagerInput;
-import swarm.membership.NodeState;
-import swarm.membership.RpcDecision;
-import swarm.membership.SwarmInit;
-import swarm.model.Cluster;
-import swarm.model.Node;
-import swarm.raft.MemberId;
-import swarm.transport.ManagerAddress;
-import swarm.transport.RpcReply;
-import swarm.transport.RpcRequest;
-import swarm.wire.Protocol;
+import swarm.core.manager.ManagerInput;
+import swarm.core.model.Cluster;
+import swarm.core.model.Node;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.raft.MemberId;
+import swarm.io.disk.Wal;
+import swarm.io.wire.Protocol;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.RpcDecision;
+import swarm.node.membership.SwarmInit;
 
 /// Hosts that join the swarm and leave it, in the same way as the daemon. Every host that is
 /// not in the swarm tries to join in the role that it has here.
@@ -121,8 +121,8 @@ final class SimMembership {
         requestJoin(host, others.get(random.nextInt(others.size())).addr());
     }
 
-    /// Asks to join as `membership.SwarmJoin` does. A manager first gets a worker's certificate,
-    /// then joins raft.
+    /// Asks to join as `node.membership.SwarmJoin` does. A manager first gets a worker's
+    /// certificate, then joins raft.
     private void requestJoin(SimHost host, String addr) {
         boolean manager = joinsAsManager(host);
         String token = manager ? tokens().manager() : tokens().worker();

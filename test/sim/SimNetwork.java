@@ -2,10 +2,10 @@ package sim;
 
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import swarm.raft.MemberId;
-import swarm.raft.Message;
-import swarm.raft.MessageCodec;
-import swarm.raft.RaftInput;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
+import swarm.core.raft.MessageCodec;
+import swarm.core.raft.RaftInput;
 
 /// The network between the nodes. It carries bytes, and delays, loses, duplicates and reorders
 /// them, or cuts one direction of a path. It does not interpret the bytes.

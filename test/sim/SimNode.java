@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import swarm.raft.Configuration;
-import swarm.raft.Entry;
-import swarm.raft.MemberId;
-import swarm.raft.Message;
-import swarm.raft.Raft;
-import swarm.raft.RaftEvent;
-import swarm.raft.RaftInput;
-import swarm.raft.RaftOutput;
-import swarm.raft.RecoveredState;
-import swarm.raft.SnapshotMeta;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.Entry;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftEvent;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.raft.SnapshotMeta;
 
 /// One process on one machine: the real Raft with the round that RaftOutput describes, a disk that
 /// takes time, a clock with a pace of its own, and a death that can come between any two outputs.

@@ -4,7 +4,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import swarm.raft.MemberId;
+import swarm.core.raft.MemberId;
 
 /// A process that starts, pauses and dies, again and again.
 abstract class SimProcess {

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.manager.ManagerInput;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
+import swarm.core.raft.MessageCodec;
+import swarm.core.raft.RaftEvent;
+import swarm.core.raft.RaftInput;
+import swarm.io.transport.RaftLinks;
+import swarm.io.wire.Protocol;
 import swarm.json.Since;
-import swarm.manager.ManagerInput;
-import swarm.raft.Configuration;
-import swarm.raft.MemberId;
-import swarm.raft.Message;
-import swarm.raft.MessageCodec;
-import swarm.raft.RaftEvent;
-import swarm.raft.RaftInput;
-import swarm.transport.ManagerAddress;
-import swarm.transport.RaftLinks;
-import swarm.wire.Protocol;
 
 /// One manager's connections to the other raft members, in the same way as the daemon's. Each
 /// connection carries messages in one direction. It is dialled when there is a message to send,

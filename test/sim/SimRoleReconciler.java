@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.agent.AgentInput;
-import swarm.dispatcher.AgentMessage;
-import swarm.model.Epoch;
-import swarm.model.Node;
-import swarm.model.TlsInfo;
-import swarm.raft.MemberId;
-import swarm.roles.RoleInput;
-import swarm.roles.RoleMachine;
-import swarm.roles.RoleOutput;
-import swarm.transport.RpcReply;
-import swarm.transport.RpcRequest;
-import swarm.wire.Greeting;
-import swarm.wire.Protocol;
+import swarm.core.agent.AgentInput;
+import swarm.core.model.Epoch;
+import swarm.core.model.Node;
+import swarm.core.model.TlsInfo;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.Greeting;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.raft.MemberId;
+import swarm.core.roles.RoleInput;
+import swarm.core.roles.RoleMachine;
+import swarm.core.roles.RoleOutput;
+import swarm.io.wire.Protocol;
 
-/// Runs the real `roles.RoleMachine` on a host, and performs its outputs.
+/// Runs the real `core.roles.RoleMachine` on a host, and performs its outputs.
 final class SimRoleReconciler {
     private static final long TIMEOUT_MS = 15_000;
     private static final long SURVEY_MAX_US = 300_000;

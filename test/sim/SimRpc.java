@@ -6,31 +6,31 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import swarm.api.ApiRequest;
-import swarm.api.ApiResponse;
-import swarm.api.ApiRouter;
-import swarm.api.Membership;
-import swarm.api.NetworkAttachments;
-import swarm.api.Route;
-import swarm.api.WriteOperation;
-import swarm.manager.Manager;
-import swarm.manager.ManagerInput;
-import swarm.manager.ManagerOutput;
-import swarm.membership.RpcDecision;
-import swarm.model.Cluster;
-import swarm.model.Ids;
-import swarm.model.TlsInfo;
-import swarm.store.View;
-import swarm.transport.LeaderSearch;
-import swarm.transport.ProxiedRequest;
-import swarm.transport.RpcReply;
-import swarm.transport.RpcRequest;
-import swarm.wire.Protocol;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.Membership;
+import swarm.core.api.NetworkAttachments;
+import swarm.core.api.Route;
+import swarm.core.api.WriteOperation;
+import swarm.core.manager.Manager;
+import swarm.core.manager.ManagerInput;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Cluster;
+import swarm.core.model.Ids;
+import swarm.core.model.TlsInfo;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.store.View;
+import swarm.io.transport.LeaderSearch;
+import swarm.io.transport.ProxiedRequest;
+import swarm.io.wire.Protocol;
+import swarm.node.membership.RpcDecision;
 
 /// Requests to managers, from clients and from other hosts. The daemon's own classes decide:
-/// `transport.ProxiedRequest` what a client is answered, `membership.RpcDecision` what the
-/// leader answers to another host, and `transport.LeaderSearch` which manager is asked next. Only
-/// the links and the threads are simulated.
+/// `io.transport.ProxiedRequest` what a client is answered, `node.membership.RpcDecision` what the
+/// leader answers to another host, and `io.transport.LeaderSearch` which manager is asked next.
+/// Only the links and the threads are simulated.
 final class SimRpc {
     static final String VERSION = "1.41";
     private static final Optional<RpcReply> UNREACHABLE = Optional.of(new RpcReply.NotLeader(""));

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import swarm.wire.Protocol;
+import swarm.io.wire.Protocol;
 
 /// The network between hosts, as TCP presents it: a connection delivers its messages once and in
 /// order, or ends. A lost packet is sent again and delays those after it. A cut of one direction

@@ -6,12 +6,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import swarm.api.ApiRequest;
-import swarm.api.ApiResponse;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.model.Epoch;
+import swarm.core.model.Ids;
+import swarm.core.model.StoredObject;
 import swarm.json.Json;
-import swarm.model.Epoch;
-import swarm.model.Ids;
-import swarm.model.StoredObject;
 
 /// An operator who forces managers to begin new clusters while others are cut off or lost, users
 /// who create secrets on every side, and the oracle for the outcome. The hosts' wall clocks differ

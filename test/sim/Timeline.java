@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import swarm.raft.MemberId;
+import swarm.core.raft.MemberId;
 
 /// The events of a run, with one line per event and one column per node,
 /// and a digest of all events.

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import swarm.api.ApiRequest;
-import swarm.api.ApiResponse;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonException;
-import swarm.model.Node;
-import swarm.model.Service;
-import swarm.store.View;
 
 /// Users of the swarm, who call Docker's API, each one request after the other. Some share a few
 /// services and use the label `value` of each as a register: an update is decided on the version

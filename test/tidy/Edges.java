@@ -43,7 +43,7 @@ record Edges(Map<String, String> edge, Map<String, String> reflection) {
         return reflection.containsKey(outermost(className));
     }
 
-    /// The top-level class: `swarm.raft.Raft` for `swarm.raft.Raft$1`.
+    /// The top-level class: `swarm.core.raft.Raft` for `swarm.core.raft.Raft$1`.
     static String outermost(String className) {
         int dollar = className.indexOf('$');
         return dollar < 0 ? className : className.substring(0, dollar);

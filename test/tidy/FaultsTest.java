@@ -21,7 +21,8 @@ class FaultsTest {
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final List<String> PAGES = List.of("man/swarm-raft.7", "man/swarm-faults.7");
     private static final Pattern NUMBER = Pattern.compile("\\bF\\d\\d\\b");
-    private static final Pattern TEST = Pattern.compile("(?m)^\\.I (\\w+)\\.(\\w+)(?:\\.(\\w+))?$");
+    private static final Pattern TEST =
+            Pattern.compile("(?m)^\\.I ([a-z0-9.]+)\\.([A-Z]\\w+)(?:\\.(\\w+))?$");
     private static final Pattern PLANTED = Pattern.compile("(?m)^\\\\\\(lq(.*)\\\\\\(rq$");
 
     @Test
@@ -43,7 +44,8 @@ class FaultsTest {
         List<String> missing = new ArrayList<>();
         for (String fault : faults()) {
             for (MatchResult test : TEST.matcher(fault).results().toList()) {
-                MatchResult file = Pattern.compile("(?m)^.*/" + test.group(1) + "/" + test.group(2)
+                String folder = test.group(1).replace('.', '/');
+                MatchResult file = Pattern.compile("(?m)^.*/" + folder + "/" + test.group(2)
                         + "\\.java$").matcher(files).results().findFirst().orElse(null);
                 if (file == null || test.group(3) != null && !Files.readString(
                         Path.of(file.group())).contains("void " + test.group(3) + "(")) {

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 /// The dependencies that `packages.txt` allows. A unit is a package, or a
 /// class of the root package.
 final class Packages {
-    /// The classes that every package may use.
-    private static final Set<String> COMMON = Set.of("Invariant", "Program");
+    /// The units that every package may use.
+    private static final Set<String> COMMON = Set.of("runtime", "Program");
 
     private final Map<String, Set<String>> mayUse = new TreeMap<>();
     private final Set<String> pure = new TreeSet<>();
@@ -40,7 +40,7 @@ final class Packages {
         }
     }
 
-    /// The unit of a class: `raft` for `swarm.raft.Raft$1`, `Main` for `swarm.Main`.
+    /// The unit of a class: `core.raft` for `swarm.core.raft.Raft$1`, `Main` for `swarm.Main`.
     static String unit(String className) {
         String inside = Edges.outermost(className).substring("swarm.".length());
         int dot = inside.lastIndexOf('.');
@@ -51,17 +51,23 @@ final class Packages {
         return mayUse.containsKey(unit) || COMMON.contains(unit);
     }
 
+    /// Whether the unit is in the folder `core`, where no class may be an edge.
+    static boolean core(String unit) {
+        return unit.split("\\.")[0].equals("core");
+    }
+
     boolean pure(String unit) {
-        return pure.contains(unit);
+        return core(unit) || pure.contains(unit);
     }
 
     boolean allows(String from, String target) {
         String to = unit(target);
+        String name = Edges.outermost(target).substring("swarm.".length());
         if (from.equals(to) || COMMON.contains(to)) {
             return true;
         }
         Set<String> uses = mayUse.getOrDefault(from, Set.of());
-        return uses.contains(to)
-                || uses.contains(Edges.outermost(target).substring("swarm.".length()));
+        return uses.contains(to) || uses.contains(name)
+                || uses.contains(to.split("\\.")[0] + ".*");
     }
 }

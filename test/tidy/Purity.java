@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 /// Checks in our class files that core classes follow their rules.
 ///
 /// The idea: a class is core by default. It may use only the part of the JDK that `allowed.txt`
-/// lists, unless `edges.txt` lists the class. Packages use each other only as `packages.txt`
-/// allows. An unnecessary line of `edges.txt` is a finding too, so that the list stays short.
+/// lists, unless `edges.txt` lists the class and it is outside the folder `core`. Packages use each
+/// other only as `packages.txt` allows. An unnecessary line of `edges.txt` is a finding too, so
+/// that the list stays short.
 ///
 /// Leaves to others: rules that only the source shows (`Tidy`).
 public final class Purity {
@@ -97,7 +98,7 @@ public final class Purity {
         reflection(facts);
         List<String> broken = impurities(facts);
         String outermost = Edges.outermost(facts.name());
-        if (!edges.edge(facts.name())) {
+        if (!edges.edge(facts.name()) || Packages.core(Packages.unit(facts.name()))) {
             broken.forEach(text -> add(facts, 5, text));
         } else if (!broken.isEmpty()) {
             needed.add("edge " + outermost);

@@ -109,7 +109,15 @@ class PurityTest {
 
     @Test
     void edgeMayTouchWhatTheCoreMayNot() throws IOException {
-        assertNone(check(core("System.nanoTime();"), "edge swarm.raft.A  reads the clock"));
+        assertNone(check(core("System.nanoTime();"), "edge swarm.ca.A  reads the clock"));
+    }
+
+    @Test
+    void noClassBelowCoreMayBeAnEdge() throws IOException {
+        Map<String, String> sources = Map.of("A.java",
+                "package swarm.core.raft; class A { long now() { return System.nanoTime(); } }");
+        List<Finding> findings = check(sources, "edge swarm.core.raft.A  reads the clock");
+        assertTrue(findings.toString().contains("System.nanoTime"), findings::toString);
     }
 
     @Test
@@ -122,48 +130,48 @@ class PurityTest {
 
     @Test
     void edgeThatTouchesNothingIsFound() throws IOException {
-        assertOne("swarm.raft.A touches nothing",
-                check(core("hashCode();"), "edge swarm.raft.A  reads the clock"));
+        assertOne("swarm.ca.A touches nothing",
+                check(core("hashCode();"), "edge swarm.ca.A  reads the clock"));
     }
 
     @Test
     void pureCoreThatUsesAnEdgeIsFound() throws IOException {
         Map<String, String> sources = core("new B().now();");
         sources.put("B.java", """
-                package swarm.raft;
+                package swarm.ca;
                 class B { long now() { return System.nanoTime(); } }
                 """);
-        assertOne("core that uses the edge swarm.raft.B",
-                check(sources, "edge swarm.raft.B  reads the clock"));
+        assertOne("core that uses the edge swarm.ca.B",
+                check(sources, "edge swarm.ca.B  reads the clock"));
     }
 
     @Test
     void onlyTheListedClassReflects() throws IOException {
         Map<String, String> sources = core("Class.forName(\"x\").getRecordComponents();");
-        assertNone(check(sources, "reflection swarm.raft.A  derives JSON from records"));
+        assertNone(check(sources, "reflection swarm.ca.A  derives JSON from records"));
     }
 
     @Test
     void packageThatUsesAnotherUnlistedIsFound() throws IOException {
-        Map<String, String> sources = core("new swarm.store.C();");
-        sources.put("C.java", "package swarm.store; public class C { }");
-        assertOne("uses swarm.store.C, which packages.txt does not allow to raft", check(sources));
+        Map<String, String> sources = core("new swarm.json.C();");
+        sources.put("C.java", "package swarm.json; public class C { }");
+        assertOne("uses swarm.json.C, which packages.txt does not allow to ca", check(sources));
     }
 
     @Test
     void cycleOfPackagesIsFound() throws IOException {
-        Map<String, String> sources = core("new swarm.store.C();");
-        sources.put("C.java", "package swarm.store; public class C { swarm.raft.A a; }");
-        Packages lax = new Packages(List.of("raft: pure store", "store: pure raft"));
+        Map<String, String> sources = core("new swarm.json.C();");
+        sources.put("C.java", "package swarm.json; public class C { swarm.ca.A a; }");
+        Packages lax = new Packages(List.of("ca: pure json", "json: pure ca"));
         List<Finding> findings = Purity.check(PlantedViolation.compile(scratch, sources),
                 AllowedApi.read(LISTS.resolve("allowed.txt")), Edges.parse(List.of()), lax);
-        assertEquals(List.of("raft", "store"), findings.stream().map(Finding::place).toList());
+        assertEquals(List.of("ca", "json"), findings.stream().map(Finding::place).toList());
     }
 
     /// A core class with one method that has this body.
     private static Map<String, String> core(String body) {
         Map<String, String> sources = new TreeMap<>();
-        sources.put("A.java", "package swarm.raft; public class A { enum E { A, B }"
+        sources.put("A.java", "package swarm.ca; public class A { enum E { A, B }"
                 + " void a() throws Exception { " + body + " } }");
         return sources;
     }

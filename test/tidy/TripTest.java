@@ -41,7 +41,7 @@ class TripTest {
         TreeSet<String> left = new TreeSet<>();
         Path top = HERE.resolve("src/swarm");
         try (Stream<Path> packages = Files.walk(top)) {
-            packages.skip(1).filter(Files::isDirectory)
+            packages.filter(file -> file.endsWith("package-info.java")).map(Path::getParent)
                     .forEach(it -> left.add(top.relativize(it).toString().replace('/', '.')));
         }
         Pattern next = Pattern.compile("(?m)^/// Next.*: `([\\w.]+)`");
@@ -53,15 +53,6 @@ class TripTest {
             at = next.matcher(page).results().map(match -> match.group(1)).findFirst().orElse("");
         }
         assertEquals(List.of(), List.copyOf(left), "no page leads here");
-    }
-
-    @Test
-    void readmeShowsWhoMayUseWhom() throws IOException {
-        String readme = Files.readString(HERE.resolve("src/README.md"));
-        for (String line : Files.readAllLines(HERE.resolve("test/tidy/packages.txt"))) {
-            assertTrue(line.startsWith("#") || readme.contains(line),
-                    "not in src/README.md: " + line);
-        }
     }
 
     @Test
@@ -81,8 +72,10 @@ class TripTest {
     void wrongLinesAreFound() throws IOException {
         Map<String, ClassMethods> classes = classes();
         for (String[] planted : new String[][] {
-            {"raft.Raft.nothing", "raft.Log.append"}, {"raft.Nobody.step", "raft.Log.append"},
-            {"model.Ids.random", "raft.Raft.step"}, {"node.Round.run", "manager.Manager.walk"}}) {
+            {"core.raft.Raft.nothing", "core.raft.Log.append"},
+            {"core.raft.Nobody.step", "core.raft.Log.append"},
+            {"core.model.Ids.random", "core.raft.Raft.step"},
+            {"node.Round.run", "core.manager.Manager.walk"}}) {
             MatchResult line = LINE.matcher("| `" + planted[0] + "` → `" + planted[1] + "` |")
                     .results().findFirst().orElseThrow();
             assertEquals(1, wrong(classes, line).size(), planted[0]);

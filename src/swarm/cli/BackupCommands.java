@@ -6,9 +6,9 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import swarm.disk.Backup;
 import swarm.http.Headers;
 import swarm.http.Request;
+import swarm.io.disk.Backup;
 import swarm.json.Json;
 
 /// `swarm backup` and `swarm restore`. The file is sealed and opened here, so the daemon never sees

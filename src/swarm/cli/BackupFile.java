@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Set;
-import swarm.disk.Backup;
-import swarm.disk.FileDisk;
+import swarm.io.disk.Backup;
+import swarm.io.disk.FileDisk;
 
 /// Writes a backup into a directory of the user's, where others may have files and links too.
 ///

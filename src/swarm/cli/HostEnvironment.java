@@ -19,15 +19,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.daemon.Daemon;
-import swarm.disk.Backup;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
 import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
+import swarm.io.disk.Backup;
 import swarm.json.Json;
+import swarm.node.daemon.Daemon;
 
 /// The environment of a real call: the daemon's socket, the terminal, files and the clock.
 ///

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import swarm.agent.Agent;
-import swarm.agent.AgentEvent;
-import swarm.agent.AgentInput;
-import swarm.agent.AgentOutput;
-import swarm.disk.StateDir;
-import swarm.engine.Engine;
-import swarm.engine.EngineAnswer;
-import swarm.engine.EngineCall;
-import swarm.membership.NodeContext;
+import swarm.core.agent.Agent;
+import swarm.core.agent.AgentEvent;
+import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentOutput;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.protocol.RpcRequest;
+import swarm.io.disk.StateDir;
+import swarm.io.engine.Engine;
+import swarm.node.membership.NodeContext;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Problems;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
-import swarm.transport.RpcRequest;
 
 /// The thread that owns an agent. Calls to the engine run on virtual threads, as many at once as
 /// the agent requests, and their results return as inputs. The agent's state is saved before any

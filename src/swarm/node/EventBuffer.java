@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import swarm.api.SwarmEvent;
+import swarm.core.api.SwarmEvent;
 import swarm.runtime.Time;
 
 /// The last events of the swarm, as this manager has applied them. There may be any number of

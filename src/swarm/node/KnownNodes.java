@@ -2,11 +2,11 @@ package swarm.node;
 
 import java.util.List;
 import java.util.Optional;
-import swarm.membership.RpcDecision;
-import swarm.model.NodeId;
-import swarm.store.View;
-import swarm.transport.ManagerAddress;
-import swarm.wire.AccessRules;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.store.View;
+import swarm.io.wire.AccessRules;
+import swarm.node.membership.RpcDecision;
 
 /// How far a manager may rely on the node records in its own view, which can be out of date. The
 /// daemon and the simulator both decide with it.

@@ -3,8 +3,8 @@ package swarm.node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import swarm.disk.StateDir;
-import swarm.disk.StateFiles;
+import swarm.io.disk.StateDir;
+import swarm.io.disk.StateFiles;
 
 /// Records that the daemon ran out of memory while it loaded the node's state, before it served any
 /// client. The next daemon with that heap would end in the same way. It answers its clients and

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
-import swarm.api.ApiResponse;
-import swarm.manager.ManagerInput;
-import swarm.manager.ManagerOutput;
+import swarm.core.api.ApiResponse;
+import swarm.core.manager.ManagerInput;
+import swarm.core.manager.ManagerOutput;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Time;
 

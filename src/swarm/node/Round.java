@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import swarm.Invariant;
-import swarm.disk.Wal;
-import swarm.manager.Manager;
-import swarm.manager.ManagerInput;
-import swarm.manager.ManagerOutput;
-import swarm.raft.Message;
-import swarm.raft.RaftInput;
-import swarm.raft.RaftOutput;
-import swarm.store.View;
-import swarm.wire.EpochStatus;
-import swarm.wire.EpochTracker;
-import swarm.wire.Greeting;
+import swarm.core.manager.Manager;
+import swarm.core.manager.ManagerInput;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.protocol.Greeting;
+import swarm.core.raft.Message;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RaftOutput;
+import swarm.core.roles.EpochStatus;
+import swarm.core.store.View;
+import swarm.io.disk.Wal;
+import swarm.io.wire.EpochTracker;
+import swarm.runtime.Invariant;
 
 /// One round of a manager, which guarantees *durable before visible*:
 /// 1. The manager steps every waiting input.

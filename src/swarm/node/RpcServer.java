@@ -5,37 +5,37 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import swarm.api.ApiResponse;
-import swarm.api.ApiRouter;
-import swarm.api.ClusterCa;
-import swarm.api.Membership;
-import swarm.api.NetworkAttachments;
-import swarm.api.Route;
-import swarm.api.WriteOperation;
-import swarm.api.WriteResult;
 import swarm.ca.Identity;
 import swarm.ca.MalformedException;
 import swarm.ca.NodeSubject;
 import swarm.ca.SigningRequest;
-import swarm.exec.ContainerForwarder;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.ClusterCa;
+import swarm.core.api.Membership;
+import swarm.core.api.NetworkAttachments;
+import swarm.core.api.Route;
+import swarm.core.api.WriteOperation;
+import swarm.core.api.WriteResult;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Ids;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.Greeting;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+import swarm.io.transport.RpcClient;
+import swarm.io.transport.StreamBroker;
+import swarm.io.wire.Link;
+import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
-import swarm.logs.LogSubscriber;
-import swarm.manager.ManagerOutput;
-import swarm.membership.Credentials;
-import swarm.membership.RpcDecision;
-import swarm.model.Ids;
-import swarm.model.Node;
-import swarm.model.NodeId;
+import swarm.node.exec.ContainerForwarder;
+import swarm.node.logs.LogSubscriber;
+import swarm.node.membership.Credentials;
+import swarm.node.membership.RpcDecision;
 import swarm.runtime.Time;
-import swarm.store.Moment;
-import swarm.store.View;
-import swarm.transport.RpcClient;
-import swarm.transport.RpcReply;
-import swarm.transport.RpcRequest;
-import swarm.transport.StreamBroker;
-import swarm.wire.Greeting;
-import swarm.wire.Link;
-import swarm.wire.Protocol;
 
 /// Serves other nodes' requests: to join, to become a manager, to leave, and clients' requests that
 /// other managers forward. Requests on one link are served in turn, on the link's own thread. A
@@ -99,7 +99,8 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
             case RpcRequest.SubscribeLogs subscribeLogs ->
                 RpcDecision.reply(manager.logs(subscribeLogs.target(), LogSubscriber.at(link)));
             case RpcRequest.ReachContainer reach -> RpcDecision.reply(
-                    manager.reachContainer(reach.node(), link.peerNode(), ContainerForwarder.at(link)));
+                    manager.reachContainer(reach.node(), link.peerNode(),
+                            ContainerForwarder.at(link)));
             case RpcRequest.PullImage pull -> manager.image(link, pull.image());
             case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };

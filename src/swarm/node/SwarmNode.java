@@ -6,55 +6,55 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import swarm.agent.Agent;
-import swarm.agent.AgentConfig;
-import swarm.agent.AgentInput;
-import swarm.agent.ContainerLabels;
-import swarm.agent.SavedTasks;
-import swarm.api.ApiRequest;
-import swarm.api.ApiResponse;
-import swarm.api.Messages;
-import swarm.api.Route;
-import swarm.disk.StateDir;
-import swarm.disk.StateFiles;
-import swarm.dispatcher.AgentMessage;
-import swarm.engine.docker.DockerEngine;
-import swarm.engine.docker.DockerImages;
-import swarm.exec.ContainerForwarder;
-import swarm.exec.ContainerServer;
+import swarm.core.agent.Agent;
+import swarm.core.agent.AgentConfig;
+import swarm.core.agent.AgentInput;
+import swarm.core.agent.ContainerLabels;
+import swarm.core.agent.SavedTasks;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.Messages;
+import swarm.core.api.Route;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Ids;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.roles.SavedEpoch;
 import swarm.http.HttpException;
-import swarm.images.ImageReceiver;
-import swarm.images.ImageSender;
+import swarm.io.disk.StateDir;
+import swarm.io.disk.StateFiles;
+import swarm.io.engine.docker.DockerEngine;
+import swarm.io.engine.docker.DockerImages;
+import swarm.io.transport.LeaderRpc;
+import swarm.io.transport.LeaderSearch;
+import swarm.io.transport.LinkStream;
+import swarm.io.transport.ManagerLink;
+import swarm.io.transport.ProxiedRequest;
+import swarm.io.transport.RpcClient;
+import swarm.io.transport.StreamBroker;
+import swarm.io.transport.StreamSender;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.Protocol;
+import swarm.io.wire.RefusedException;
 import swarm.json.JsonException;
-import swarm.logs.LogSubscriber;
-import swarm.logs.TaskLogs;
-import swarm.manager.ManagerOutput;
-import swarm.membership.AdvertiseAddress;
-import swarm.membership.Credentials;
-import swarm.membership.NodeContext;
-import swarm.membership.NodeState;
-import swarm.membership.RemoteManagers;
-import swarm.model.Ids;
-import swarm.model.NetworkEndpoint;
-import swarm.model.Node;
-import swarm.model.NodeId;
+import swarm.node.exec.ContainerForwarder;
+import swarm.node.exec.ContainerServer;
+import swarm.node.images.ImageReceiver;
+import swarm.node.images.ImageSender;
+import swarm.node.logs.LogSubscriber;
+import swarm.node.logs.TaskLogs;
+import swarm.node.membership.AdvertiseAddress;
+import swarm.node.membership.Credentials;
+import swarm.node.membership.NodeContext;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.RemoteManagers;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Problems;
 import swarm.runtime.Time;
-import swarm.transport.LeaderRpc;
-import swarm.transport.LeaderSearch;
-import swarm.transport.LinkStream;
-import swarm.transport.ManagerLink;
-import swarm.transport.ProxiedRequest;
-import swarm.transport.RpcClient;
-import swarm.transport.RpcReply;
-import swarm.transport.RpcRequest;
-import swarm.transport.StreamBroker;
-import swarm.transport.StreamSender;
-import swarm.wire.Dialer;
-import swarm.wire.SavedEpoch;
-import swarm.wire.Protocol;
-import swarm.wire.RefusedException;
 
 /// A node that is in a swarm: its agent, its manager if it has one, the agent's link to a manager,
 /// and the client for this node's and its users' requests to other managers. These parts find each
@@ -219,8 +219,8 @@ public final class SwarmNode implements AutoCloseable {
     /// Passes a link to a node's containers to a client. Returns status 200, or the error.
     public ApiResponse reachContainer(NodeId node, StreamBroker.Handler client) throws IOException {
         return askLeader((part, _) -> part.reachContainer(node, state().node(), client),
-                (leader, _) -> ContainerForwarder.through(credentials.dialer(), leader, node, client),
-                new ProxiedRequest("", false));
+                (leader, _) -> ContainerForwarder.through(credentials.dialer(), leader, node,
+                client), new ProxiedRequest("", false));
     }
 
     /// Asks this node's own manager, which may name another manager to ask.

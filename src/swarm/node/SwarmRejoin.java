@@ -4,18 +4,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import swarm.api.ApiResponse;
-import swarm.api.Messages;
-import swarm.api.Route;
 import swarm.ca.JoinToken;
 import swarm.ca.MalformedException;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.Messages;
+import swarm.core.api.Route;
+import swarm.core.protocol.Greeting;
+import swarm.core.protocol.RpcReply;
+import swarm.io.transport.LeaderRpc;
 import swarm.json.Json;
-import swarm.membership.NodeState;
-import swarm.membership.SwarmJoin;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.SwarmJoin;
 import swarm.runtime.Time;
-import swarm.transport.LeaderRpc;
-import swarm.transport.RpcReply;
-import swarm.wire.Greeting;
 
 /// A `join` on a node that is already in a swarm. It is refused, unless the node is a worker that
 /// no manager serves and the token has the digest of the root certificate that the node trusts.

@@ -5,5 +5,5 @@
 /// This package must not make decisions that a state machine could make.
 ///
 /// Start with [swarm.node.SwarmNode].
-/// Next: `membership`.
+/// Next: `node.membership`.
 package swarm.node;

@@ -3,7 +3,6 @@ package swarm.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.Invariant;
 
 /// A bounded queue of inputs for the thread that owns a state machine. A sender that finds the
 /// queue full waits, which slows it down to the machine's pace. The owner takes all inputs at once,

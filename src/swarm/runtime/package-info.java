@@ -3,5 +3,5 @@
 /// No state machine may use this package.
 ///
 /// Start with [swarm.runtime.Mailbox].
-/// Next: `model`.
+/// Next: `core.model`.
 package swarm.runtime;

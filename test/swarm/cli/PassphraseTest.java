@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import swarm.disk.Backup;
+import swarm.io.disk.Backup;
 import swarm.json.Json;
 
 /// One passphrase gives one text, and the files that 023258c sealed in each kind of locale open.

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import swarm.api.ApiRequest;
-import swarm.api.ApiRouter;
-import swarm.api.Route;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.Route;
 
 /// Everything that a release offered exists in every later one: the commands, flags, routes, fields
 /// and bodies in `golden/released.txt`.

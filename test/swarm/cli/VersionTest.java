@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import swarm.Program;
-import swarm.api.SystemInfo;
+import swarm.core.api.SystemInfo;
 import swarm.json.Json;
 
-/// The command, the API and the manual show the same version. `e2e.BuildSlow` checks the jar.
+/// The command, the API and the manual show the same version. `e2e.install.BuildSlow` checks the
+/// jar.
 class VersionTest {
     @Test
     void commandShowsIt() {

@@ -20,21 +20,21 @@ import java.util.TreeMap;
 final class StoredTypes {
     /// The types that are read with `RecordCodec.fromBytes`, by their names in the text.
     static final Map<String, String> ROOTS = new TreeMap<>(Map.ofEntries(
-            Map.entry("log-entry", "swarm.store.Command"),
-            Map.entry("snapshot-line", "swarm.store.Snapshot$Line"),
-            Map.entry("agent-to-manager", "swarm.dispatcher.AgentMessage$ToManager"),
-            Map.entry("manager-to-agent", "swarm.dispatcher.AgentMessage$ToAgent"),
-            Map.entry("request", "swarm.transport.RpcRequest"),
-            Map.entry("reply", "swarm.transport.RpcReply"),
-            Map.entry("attached", "swarm.model.TaskNetwork"),
-            Map.entry("raft-hello", "swarm.transport.RaftLinks$RaftHello"),
-            Map.entry("greeting", "swarm.wire.Greeting"),
-            Map.entry("file-node", "swarm.membership.NodeState"),
-            Map.entry("file-epoch", "swarm.wire.SavedEpoch"),
-            Map.entry("file-managers", "swarm.membership.RemoteManagers$FileContent"),
-            Map.entry("file-routes", "swarm.agent.SavedRoutes"),
-            Map.entry("file-task", "swarm.agent.SavedTasks$SavedTask"),
-            Map.entry("file-container", "swarm.engine.process.ProcessContainer$Spec")));
+            Map.entry("log-entry", "swarm.core.store.Command"),
+            Map.entry("snapshot-line", "swarm.core.store.Snapshot$Line"),
+            Map.entry("agent-to-manager", "swarm.core.protocol.AgentMessage$ToManager"),
+            Map.entry("manager-to-agent", "swarm.core.protocol.AgentMessage$ToAgent"),
+            Map.entry("request", "swarm.core.protocol.RpcRequest"),
+            Map.entry("reply", "swarm.core.protocol.RpcReply"),
+            Map.entry("attached", "swarm.core.model.TaskNetwork"),
+            Map.entry("raft-hello", "swarm.io.transport.RaftLinks$RaftHello"),
+            Map.entry("greeting", "swarm.core.protocol.Greeting"),
+            Map.entry("file-node", "swarm.node.membership.NodeState"),
+            Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),
+            Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
+            Map.entry("file-routes", "swarm.core.agent.SavedRoutes"),
+            Map.entry("file-task", "swarm.core.agent.SavedTasks$SavedTask"),
+            Map.entry("file-container", "swarm.io.engine.process.ProcessContainer$Spec")));
 
     private final int release;
     private final List<String> lines = new ArrayList<>();

@@ -10,16 +10,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.ca.NodeSubject;
-import swarm.model.Node;
-import swarm.model.NodeId;
-import swarm.store.Change;
-import swarm.store.Command;
-import swarm.store.Store;
-import swarm.store.Transaction;
-import swarm.store.View;
-import swarm.transport.ManagerAddress;
-import swarm.wire.AccessRules;
-import swarm.wire.Protocol;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.store.Change;
+import swarm.core.store.Command;
+import swarm.core.store.Store;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+import swarm.io.wire.AccessRules;
+import swarm.io.wire.Protocol;
 
 /// A manager whose view, at index 1, has the manager n1 and the worker n2.
 class KnownNodesTest {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import swarm.Invariant;
 
 /// The queue between a node's threads and the thread that owns a state machine.
 class MailboxTest {

@@ -1,0 +1,507 @@
+package swarm.core.agent;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.engine.EngineEvent;
+import swarm.core.model.DataPath;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.core.protocol.AgentMessage;
+
+/// A node's agent as a machine. It keeps the tasks that a manager assigned, advances the
+/// [TaskMachine] of each one, makes the engine calls that they need, within limits, and reports the
+/// observed statuses. It also decides where the node leads traffic, see [Routes].
+///
+/// Two rules protect running containers:
+/// - Before the first full set of assignments in a session, the agent removes nothing. After it,
+///   the agent removes every container of its own that is not in the set.
+/// - While a manager answers, only the managers replace tasks. If none has answered for three
+///   heartbeats, the agent restarts tasks by itself, see [LocalRestarts].
+///
+/// Invariants: one machine per task; assignments are saved before they are acted on or
+/// acknowledged. (swarmkit agent/agent.go, agent/worker.go)
+public final class Agent {
+    /// The node's problem until its engine has answered for the first time.
+    public static final String ENGINE_AWAITED = "the engine has not answered yet";
+
+    /// If a step is late by more than this, the process was suspended.
+    private static final long GAP_MS = 500;
+
+    /// Minimum time between two saves that only have new statuses. Lost statuses can be observed
+    /// again.
+    private static final long SAVE_MS = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /// Replaced when the host's addresses change.
+    private AgentConfig self;
+    private final ManagerSession session;
+    private final StatusReporter reporter = new StatusReporter();
+    private final PendingCalls calls = new PendingCalls();
+    private final EngineMonitor watch;
+    private final UnassignedContainers unassigned = new UnassignedContainers();
+    private final DependencyStore held = new DependencyStore();
+    private final RouteConfirmations confirmations = new RouteConfirmations();
+    private final Routes routes;
+    private final KernelWaits kernel = new KernelWaits();
+    private final AttachedAddresses attached = new AttachedAddresses();
+
+    /// By task. Added by assignments; removed when the task is no longer assigned and its container
+    /// was removed.
+    private final SortedMap<TaskId, TaskMachine> machines = new TreeMap<>();
+
+    /// The saved line of each task. A missing line is created at the next save.
+    private final SortedMap<TaskId, byte[]> lines = new TreeMap<>();
+
+    /// True once this session has brought the full set of assignments. Nothing is removed before
+    /// that.
+    private boolean settled;
+
+    /// The number of the last assignments; 0 before the first, and after a full set was requested.
+    private long assigned;
+
+    /// When unsaved statuses are to be saved (NEVER if there are none), and when they were last
+    /// saved.
+    private long saveAt = NEVER;
+    private long savedAt;
+
+    /// True if no manager was answering at the last step.
+    private boolean alone;
+
+    /// True from the request to announce a stop until the daemon may stop.
+    private boolean announcing;
+
+    /// The problems that the node's other parts have reported; empty if there is none.
+    private String problem = "";
+
+    /// The deadline that the last step returned; at first the time of the start.
+    private long promised;
+
+    public Agent(AgentConfig config, SavedTasks saved, RandomGenerator random, long now) {
+        self = config;
+        promised = now;
+        routes = new Routes(config.node());
+        session = new ManagerSession(random, now);
+        watch = new EngineMonitor(config, now);
+        for (SavedTasks.SavedTask savedTask : saved.tasks()) {
+            machines.put(savedTask.task().id(), new TaskMachine(config, savedTask, true, now));
+        }
+    }
+
+    /// Processes one input. Returns what is to be done, in order.
+    public List<AgentOutput> step(long now, Instant wallClock, AgentInput in) {
+        List<AgentOutput> out = new ArrayList<>();
+        if (now - promised > GAP_MS) {
+            session.ignoreGap(now - promised);
+            watch.resetSilence(now);
+        }
+        take(now, wallClock, in, out);
+        checkManagers(now, out);
+        watch.checkSilence(now, out);
+        List<AgentOutput> made = advance(now, wallClock);
+        routes.tick(now, out);
+        kernel.tick(out);
+        collect(now, out);
+        saveStatuses(now, out);
+        watch.description(now, routes.dataPath(), problem()).ifPresent(session::describe);
+        session.tick(now, out);
+        if (session.live()) {
+            reporter.tick(session.id(), now, out);
+        }
+        checkAnnounced(out);
+        out.addAll(made);
+        promised = deadlineAfter(now);
+        return out;
+    }
+
+    /// Returns when the next step is due if there is no input before.
+    public long deadline() {
+        return promised;
+    }
+
+    /// Returns the node's problems other than those of its engine, as the managers receive them.
+    public String problem() {
+        String unreached = routes.problem();
+        return problem + (problem.isEmpty() || unreached.isEmpty() ? "" : "; ") + unreached;
+    }
+
+    private void take(long now, Instant wallClock, AgentInput in, List<AgentOutput> out) {
+        switch (in) {
+            case AgentInput.Tick _ -> { }
+            case AgentInput.LinkUp _ -> onLink(now, out);
+            case AgentInput.LinkDown _ -> session.linkDown(now);
+            case AgentInput.Slack(long ms) -> session.setSlack(ms);
+            case AgentInput.FromManager from -> onMessage(from.message(), now, out);
+            case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
+                    call -> onAnswer(call, callFinished, now, wallClock, out));
+            case AgentInput.NetworksApplied(long number) -> {
+                kernel.onApplied(number);
+                confirmations.onApplied(number, out);
+            }
+            case AgentInput.Probed(List<NodeId> answered) -> routes.onProbed(answered);
+            case AgentInput.RoutesRestored(SavedRoutes saved) -> routes.restore(saved);
+            case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
+            case AgentInput.CertificateChanged certificateChanged ->
+                watch.certified(certificateChanged.tlsInfo());
+            case AgentInput.ProblemChanged(String text) -> problem = text;
+            case AgentInput.AnnounceStop _ -> {
+                announcing = true;
+                watch.announceStop(now);
+                session.registerAgain();
+            }
+            case AgentInput.FromEngine fromEngine -> onEvent(fromEngine.event(), now, out);
+        }
+    }
+
+    /// The leader drops the data path from a description as long as a manager of an earlier release
+    /// could not read it, so the description is repeated until the node has its number.
+    private void onDataPath(DataPath path) {
+        self = self.on(path);
+        routes.onDataPath(path);
+        if (!routes.isNumbered()) {
+            session.describeAgain();
+        }
+    }
+
+    private void onLink(long now, List<AgentOutput> out) {
+        session.linkUp(now);
+        reporter.resendAll();
+        if (session.live()) {
+            askForAll(out);
+        }
+    }
+
+    private void askForAll(List<AgentOutput> out) {
+        assigned = 0;
+        out.add(new AgentOutput.ToManager(new AgentMessage.AssignmentsAck(session.id(), 0)));
+    }
+
+    private void onMessage(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
+        switch (message) {
+            case AgentMessage.Session granted -> {
+                session.granted(granted, now);
+                reporter.resendAll();
+                confirmations.onSession();
+                settled = false;
+                assigned = 0;
+                out.add(new AgentOutput.Event(
+                        new AgentEvent.SessionGranted(granted.session())));
+            }
+            case AgentMessage.SessionRefused sessionRefused when session.asked(
+                    sessionRefused.session()) -> {
+                session.refused(sessionRefused.again(), now);
+                out.add(new AgentOutput.Event(
+                        new AgentEvent.SessionRefused(sessionRefused.reason(),
+                        sessionRefused.again())));
+            }
+            case AgentMessage.NotLeader not when session.asked(not.session()) ->
+                session.notLeading(not.leader(), now, out);
+            case AgentMessage.RoleAndManagers said when session.holds(said.session()) ->
+                out.add(new AgentOutput.RoleAndManagers(said.role(), said.managers()));
+            case AgentMessage.HeartbeatAck heard when session.holds(heard.session()) ->
+                session.heard(heard, now);
+            case AgentMessage.TaskStatusAck stored when session.holds(stored.session()) ->
+                reporter.stored(stored.number());
+            case AgentMessage.AssignAll all when session.holds(all.session()) ->
+                onAll(all, now, out);
+            case AgentMessage.AssignChanges changes when session.holds(changes.session()) ->
+                onChanges(changes, now, out);
+            case AgentMessage.AssignDependency assignDependency when session.holds(
+                    assignDependency.session()) ->
+                onNeeded(assignDependency, out);
+            case AgentMessage.ConfirmRoutes request when session.holds(request.session()) ->
+                confirmations.onRequest(request, kernel.await());
+            case AgentMessage.StillRouted routed when session.holds(routed.session()) ->
+                confirmations.onStillRouted(routed.tasks());
+            case AgentMessage.SessionRefused _, AgentMessage.NotLeader _,
+                    AgentMessage.RoleAndManagers _, AgentMessage.ConfirmRoutes _,
+                    AgentMessage.HeartbeatAck _, AgentMessage.TaskStatusAck _,
+                    AgentMessage.AssignAll _, AgentMessage.AssignChanges _,
+                    AgentMessage.AssignDependency _, AgentMessage.StillRouted _ -> {
+                // The session of this message has ended.
+            }
+            case AgentMessage.Peers peers -> routes.onPeers(peers);
+            case AgentMessage.PortBackends backends -> routes.onBackends(backends);
+            case AgentMessage.Networks networks -> {
+                routes.onNetworks(networks);
+                attached.onAddressed(routes.attachments(), now);
+            }
+            case AgentMessage.SubscribeLogs _, AgentMessage.SendImage _,
+                    AgentMessage.ServeContainer _, AgentMessage.RootCertificate _ -> {
+                // The node handles these messages before they reach the agent.
+            }
+        }
+    }
+
+    private void onAll(AgentMessage.AssignAll all, long now, List<AgentOutput> out) {
+        Set<TaskId> gone = new TreeSet<>(machines.keySet());
+        for (Task task : all.tasks()) {
+            gone.remove(task.id());
+            assign(task, now);
+        }
+        gone.forEach(this::forget);
+        settled = true;
+        watch.lookNow(now);
+        accept(all.number(), out);
+    }
+
+    private void onChanges(AgentMessage.AssignChanges changes, long now, List<AgentOutput> out) {
+        if (follows(changes.number(), out)) {
+            changes.changed().forEach(task -> assign(task, now));
+            changes.gone().forEach(this::forget);
+            accept(changes.number(), out);
+        }
+    }
+
+    private void onNeeded(AgentMessage.AssignDependency assignDependency, List<AgentOutput> out) {
+        if (follows(assignDependency.number(), out)) {
+            held.hold(assignDependency.file());
+            acknowledge(assignDependency.number(), out);
+        }
+    }
+
+    /// Returns true if a message is the next one. If messages were missed, requests all assignments
+    /// again, once.
+    private boolean follows(long number, List<AgentOutput> out) {
+        if (assigned != 0 && number != assigned + 1) {
+            out.add(new AgentOutput.Event(
+                    new AgentEvent.AssignmentsMissed(number, assigned + 1)));
+            askForAll(out);
+        }
+        return assigned != 0;
+    }
+
+    private void accept(long number, List<AgentOutput> out) {
+        held.retainFor(machines.values().stream().filter(machine -> !machine.forgotten())
+                .map(TaskMachine::task).toList());
+        save(out);
+        acknowledge(number, out);
+    }
+
+    private void acknowledge(long number, List<AgentOutput> out) {
+        assigned = number;
+        out.add(new AgentOutput.ToManager(new AgentMessage.AssignmentsAck(session.id(), number)));
+    }
+
+    /// Creates the task's machine if there is none, and updates it. If the task was begun earlier,
+    /// its container may exist already, so the new machine inspects it first.
+    private void assign(Task task, long now) {
+        boolean begun = task.state().after(TaskState.ASSIGNED);
+        TaskMachine machine = machines.computeIfAbsent(task.id(), _ -> new TaskMachine(self,
+                new SavedTasks.SavedTask(task, task.status()), begun, now));
+        machine.assign(task);
+        if (machine.status().newerThan(task.status())
+                || machine.status().explains(task.status())) {
+            reporter.put(task.id(), machine.status());
+        }
+        lines.remove(task.id());
+    }
+
+    private void forget(TaskId id) {
+        machine(id).ifPresent(TaskMachine::forget);
+        reporter.drop(id);
+        lines.remove(id);
+    }
+
+    private Optional<TaskMachine> machine(TaskId id) {
+        return Optional.ofNullable(machines.get(id));
+    }
+
+    private void onAnswer(PendingCalls.Pending ended, AgentInput.CallFinished callFinished,
+            long now, Instant wallClock, List<AgentOutput> out) {
+        EngineAnswer answer = callFinished.answer();
+        if (ended.call() instanceof EngineCall.Start) {
+            routes.onContainerStarted();
+        }
+        watch.onAnswer(answer, now);
+        switch (ended.caller()) {
+            case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
+            case PendingCalls.Caller.OfTask of -> machine(of.task()).ifPresent(
+                    machine -> machine.onAnswer(callFinished.callId(), answer, now, wallClock));
+            case PendingCalls.Caller.OfStray of ->
+                    unassigned.onAnswer(of.containerId(), ended.call(), answer, now);
+            case PendingCalls.Caller.OfWatch _ -> {
+                watch.onOwnAnswer(ended.call(), answer, now, out);
+                switch (answer) {
+                    case EngineAnswer.Listed listed -> onListed(listed.containers(), out);
+                    case EngineAnswer.Ended(List<String> ids) -> watch.loss().ifPresent(
+                            loss -> machines.values().forEach(
+                                    machine -> machine.onEngineLost(loss, ids, now, wallClock)));
+                    case EngineAnswer _ -> { }
+                }
+            }
+        }
+    }
+
+    private void onListed(List<Container> containers, List<AgentOutput> out) {
+        SortedMap<String, Container> byTask = new TreeMap<>();
+        List<Container> strays = new ArrayList<>();
+        for (Container container : containers) {
+            String task = container.labels().getOrDefault(Container.TASK, "");
+            Optional<TaskMachine> machine = machine(new TaskId(task));
+            if (machine.filter(its -> its.owns(container)).isPresent()) {
+                byTask.put(task, container);
+            }
+            boolean stray = machine.isEmpty() && container.isTask();
+            if (stray) {
+                strays.add(container);
+            }
+            if (stray && settled && unassigned.add(container)) {
+                out.add(new AgentOutput.Event(
+                        new AgentEvent.UnassignedContainerFound(container.name())));
+            }
+        }
+        unassigned.onListed(strays);
+        machines.forEach((id, machine) ->
+                machine.listed(Optional.ofNullable(byTask.get(id.text()))));
+    }
+
+    private void onEvent(EngineEvent event, long now, List<AgentOutput> out) {
+        switch (event) {
+            case EngineEvent.ContainerChanged containerChanged -> {
+                watch.resetSilence(now);
+                for (TaskMachine machine : machines.values()) {
+                    if (machine.task().containerName().equals(containerChanged.containerName())
+                            || machine.hasContainer(containerChanged.containerId())) {
+                        machine.onContainerEvent();
+                    }
+                }
+            }
+            case EngineEvent.AttachedRemoved(String id) -> attached.onRemoved(id, now);
+            case EngineEvent.AttachedChanged _ -> attached.onChanged(now);
+            case EngineEvent.Resync _ -> {
+                machines.values().forEach(TaskMachine::engineBack);
+                watch.lookNow(now);
+            }
+            case EngineEvent.Disconnected(String why) -> watch.lost(why, now, out);
+        }
+    }
+
+    private void checkManagers(long now, List<AgentOutput> out) {
+        boolean silent = session.isCutOff(now);
+        if (silent != alone) {
+            alone = silent;
+            out.add(new AgentOutput.Event(silent
+                    ? new AgentEvent.ManagersLost(session.silentMs(now))
+                    : new AgentEvent.ManagersBack()));
+        }
+    }
+
+    /// Lets the daemon stop once the managers know of the stop, and of every container that ended
+    /// before it. A container that ends later is not replaced until the daemon's time is over.
+    private void checkAnnounced(List<AgentOutput> out) {
+        if (announcing && (alone || session.live() && reporter.idle() && !watch.waits()
+                && !calls.anyInspection())) {
+            announcing = false;
+            out.add(new AgentOutput.Event(new AgentEvent.ReadyToStop()));
+        }
+    }
+
+    /// Takes all steps that are possible now. Returns the engine calls to make.
+    private List<AgentOutput> advance(long now, Instant wallClock) {
+        List<AgentOutput> made = new ArrayList<>();
+        for (EngineCall call : watch.startCalls(now, this::liveContainers)) {
+            calls.start(new PendingCalls.Caller.OfWatch(), call, made);
+        }
+        attached.startCall(now).ifPresent(call ->
+                calls.start(new PendingCalls.Caller.OfAttached(), call, made));
+        unassigned.startCalls(now, calls, made);
+        for (TaskMachine machine : machines.values()) {
+            machine.abandonPull().ifPresent(calls::end);
+            machine.planStop(confirmations.stillRouted(machine.id()), now);
+            if (routes.observe(machine)) {
+                kernel.await(machine.id());
+            }
+            machine.onHost(self, kernel.isApplied(machine.id()));
+            machine.advance(now, wallClock, alone, watch.platform(), held);
+            kernel.prepare(machine);
+            machine.nextCall(now)
+                    .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
+                    .ifPresent(call -> machine.onCallStarted(calls.start(
+                            new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
+        }
+        machines.values().removeIf(TaskMachine::finished);
+        routes.retain(machines.keySet());
+        return made;
+    }
+
+    /// Returns whether the call would start a task before its networks work, or a second writer.
+    private boolean mustWait(Task task, EngineCall call) {
+        return call instanceof EngineCall.Start
+                && (!kernel.isApplied(task.id()) || task.spec().hasData() && mayHaveWriter(task));
+    }
+
+    /// Returns whether an old container may still write to the data of the task's slot. The
+    /// managers cannot prevent that if they have given up the old task.
+    private boolean mayHaveWriter(Task task) {
+        Predicate<String> inSlot = name -> name.startsWith(task.slotPrefix());
+        return unassigned.anyMayRun(inSlot) || machines.values().stream()
+                .anyMatch(other -> other.ending() && inSlot.test(other.task().containerName()));
+    }
+
+    private List<String> liveContainers() {
+        return machines.values().stream().filter(machine -> !machine.status().state().terminal())
+                .flatMap(machine -> machine.containerId().stream()).toList();
+    }
+
+    private void collect(long now, List<AgentOutput> out) {
+        for (TaskMachine machine : machines.values()) {
+            for (TaskStatus status : machine.takeMoves()) {
+                reporter.put(machine.id(), status);
+                lines.remove(machine.id());
+                saveAt = Math.min(saveAt, Math.max(now, savedAt + SAVE_MS));
+                out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
+            }
+        }
+    }
+
+    private void saveStatuses(long now, List<AgentOutput> out) {
+        if (now >= saveAt) {
+            savedAt = now;
+            save(out);
+        }
+    }
+
+    /// Saves the tasks that may still run. Tasks that have ended and will not run again are left
+    /// out.
+    private void save(List<AgentOutput> out) {
+        List<byte[]> all = new ArrayList<>();
+        for (TaskMachine machine : machines.values()) {
+            TaskStatus status = machine.status();
+            boolean over = status.state().terminal()
+                    && machine.task().desiredState().after(TaskState.RUNNING);
+            if (!over && !machine.forgotten()) {
+                all.add(lines.computeIfAbsent(machine.id(),
+                        _ -> SavedTasks.line(machine.task(), status)));
+            }
+        }
+        saveAt = NEVER;
+        out.add(new AgentOutput.Save(SavedTasks.toBytes(all)));
+    }
+
+    private long deadlineAfter(long now) {
+        long next = Math.min(session.deadline(), saveAt);
+        next = Math.min(next, session.live() ? reporter.deadline() : NEVER);
+        next = Math.min(next, alone ? NEVER : session.aloneAt());
+        next = Math.min(next, Math.min(watch.deadline(now), routes.deadline()));
+        next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
+        for (TaskMachine machine : machines.values()) {
+            next = Math.min(next, machine.deadline(now, alone));
+        }
+        return next;
+    }
+}

@@ -1,0 +1,56 @@
+package swarm.core.agent;
+
+import java.util.List;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineEvent;
+import swarm.core.model.DataPath;
+import swarm.core.model.NodeId;
+import swarm.core.model.TlsInfo;
+import swarm.core.protocol.AgentMessage;
+
+/// The inputs of an agent.
+public sealed interface AgentInput {
+    /// The deadline has come, or there is no other input.
+    record Tick() implements AgentInput { }
+
+    /// A message from the manager at the other end of the newest link.
+    record FromManager(AgentMessage.ToAgent message) implements AgentInput { }
+
+    /// A link to a manager was opened. It replaces an older one.
+    record LinkUp() implements AgentInput { }
+
+    /// The link was closed, or none could be opened.
+    record LinkDown(String why) implements AgentInput { }
+
+    /// This process is short of processor time: from now on, wait this much longer for managers.
+    record Slack(long ms) implements AgentInput { }
+
+    /// A call to the engine ended.
+    record CallFinished(long callId, EngineAnswer answer) implements AgentInput { }
+
+    /// The answer to [AgentOutput.AwaitNetworks].
+    record NetworksApplied(long number) implements AgentInput { }
+
+    /// The answer to [AgentOutput.Probe].
+    record Probed(List<NodeId> answered) implements AgentInput { }
+
+    /// The host's addresses and MTU as they are now.
+    record DataPathRead(DataPath path) implements AgentInput { }
+
+    /// The tables that were saved before the daemon was started. Comes before any message.
+    record RoutesRestored(SavedRoutes routes) implements AgentInput { }
+
+    /// The node has another certificate, or trusts another root.
+    record CertificateChanged(TlsInfo tlsInfo) implements AgentInput { }
+
+    /// The node's problems have changed, for example the ports that it cannot bind. The text is
+    /// empty if nothing is wrong.
+    record ProblemChanged(String problem) implements AgentInput { }
+
+    /// The daemon is about to stop in order, and its containers are to go on. The agent announces
+    /// that to the managers, and answers with [AgentEvent.ReadyToStop].
+    record AnnounceStop() implements AgentInput { }
+
+    /// An event that the engine reported.
+    record FromEngine(EngineEvent event) implements AgentInput { }
+}

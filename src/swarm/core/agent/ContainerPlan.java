@@ -1,0 +1,107 @@
+package swarm.core.agent;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineCall;
+import swarm.core.engine.EngineCall.ContainerRequest;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.EndpointSpec;
+import swarm.core.model.GenericResource;
+import swarm.core.model.HostSettings;
+import swarm.core.model.NetworkAttachment;
+import swarm.core.model.Placement;
+import swarm.core.model.ResolverSettings;
+import swarm.core.model.Task;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.TemplateExpansion;
+
+/// The description of the container to create for a task: its name, its spec with expanded
+/// templates, Docker's labels and our own. (Docker's executor, as seen in the containers it makes)
+final class ContainerPlan {
+    private ContainerPlan() { }
+
+    /// Returns the plan for one run of a task on this node. `held` must be complete for the task.
+    ///
+    /// @throws DependencyStore.UnusableException if a template cannot be expanded, or a file was
+    /// removed
+    static ContainerRequest of(Task task, long run, AgentConfig self, Placement.Platform platform,
+            DependencyStore held) throws DependencyStore.UnusableException {
+        ContainerSpec spec = switch (
+                TemplateExpansion.of(task, self.node(), self.hostname(), platform)) {
+            case TemplateExpansion.Invalid(String message) ->
+                throw new DependencyStore.UnusableException(message);
+            case TemplateExpansion.Expanded(ContainerSpec expanded) -> expanded.withEnv(
+                    GenericResource.environment(task.genericResources()));
+        };
+        if (self.dns() && !task.networks().isEmpty()) {
+            spec = withResolver(task, spec);
+        }
+        return new ContainerRequest(task.containerName(), spec, labels(task, run, self),
+                task.spec().resources(), task.spec().logDriver(),
+                task.endpoint().orElse(EndpointSpec.DEFAULTS).bound(), self.bindAddress(),
+                ownNetwork(task), endpoints(task, self.dns()), held.of(task,
+                        TemplateExpansion.data(task, self.node(), self.hostname(), platform)),
+                task.spec().host().orElse(HostSettings.NONE));
+    }
+
+    /// Returns the spec with a resolver that asks the node, which forwards names outside the swarm
+    /// to the service's own name servers.
+    private static ContainerSpec withResolver(Task task, ContainerSpec spec) {
+        ResolverSettings settings = new ResolverSettings(
+                task.networks().stream().map(TaskNetwork::network).toList(), spec.dnsConfig()
+                .orElse(new ContainerSpec.DnsConfig(List.of(), List.of(), List.of())));
+        return spec.withDns(settings.config()).withEnv(settings.environment(spec.env()));
+    }
+
+    /// Returns the task's places on the swarm's networks. Without the node's DNS server the engine
+    /// answers the service's names, plain and as `tasks.NAME`, with the tasks of this node.
+    private static List<EngineCall.Endpoint> endpoints(Task task, boolean dns) {
+        List<EngineCall.Endpoint> endpoints = new ArrayList<>();
+        for (TaskNetwork attached : task.networks()) {
+            List<NetworkAttachment> wanted = task.spec().networks().stream()
+                    .filter(its -> its.target().equals(attached.network().id())).toList();
+            TreeMap<String, String> options = new TreeMap<>();
+            wanted.forEach(its -> options.putAll(its.driverOpts()));
+            if (dns) {
+                endpoints.add(new EngineCall.Endpoint(attached.network(), attached.address(),
+                        List.of(), options));
+                continue;
+            }
+            List<String> aliases = new ArrayList<>(List.of(task.serviceName()));
+            wanted.forEach(its -> aliases.addAll(its.aliases()));
+            List.copyOf(aliases).forEach(name -> aliases.add("tasks." + name));
+            endpoints.add(new EngineCall.Endpoint(attached.network(), attached.address(),
+                    aliases.stream().distinct().toList(), options));
+        }
+        return endpoints;
+    }
+
+    /// The network of the node's own that the task is to be on. Ports cannot be published on
+    /// internal networks, so a task that has no others is also on the engine's `bridge`. (Docker
+    /// puts it on `ingress`.)
+    private static String ownNetwork(Task task) {
+        boolean inside = !task.networks().isEmpty()
+                && task.networks().stream().allMatch(its -> its.network().spec().internal())
+                && !task.endpoint().orElse(EndpointSpec.DEFAULTS).bound().isEmpty();
+        return task.spec().networks().stream().map(NetworkAttachment::target)
+                .filter(target -> task.networks().stream()
+                        .noneMatch(shared -> shared.network().id().equals(target)))
+                .findFirst().orElse(inside ? "bridge" : ContainerRequest.DEFAULT_NETWORK);
+    }
+
+    private static SortedMap<String, String> labels(Task task, long run, AgentConfig self) {
+        SortedMap<String, String> labels = new TreeMap<>(task.spec().container().labels());
+        labels.put("com.docker.swarm.node.id", self.node().text());
+        labels.put("com.docker.swarm.service.id", task.serviceId().text());
+        labels.put("com.docker.swarm.service.name", task.serviceName());
+        labels.put("com.docker.swarm.task", "");
+        labels.put(Container.TASK, task.id().text());
+        labels.put(Container.TASK_NAME, task.containerName());
+        labels.put(ContainerLabels.LABEL, ContainerLabels.of(self.clusterId(), self.node()));
+        labels.put(ContainerLabels.RUN, Long.toString(run));
+        return labels;
+    }
+}

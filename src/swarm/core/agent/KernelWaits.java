@@ -1,0 +1,58 @@
+package swarm.core.agent;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+
+/// The agent's waits for the kernel to apply the tables of [Routes]. A task starts only when its
+/// networks work, because a program often begins with a name. It is RUNNING only when the rules for
+/// its container exist. Waits are numbered, and all that begin in one step share a number.
+final class KernelWaits {
+    /// The numbers of the last wait that was output, and of the last that is over.
+    private long awaited;
+    private long applied;
+    /// For each task that is about to start or to be RUNNING, the number of its last wait.
+    private final SortedMap<TaskId, Long> waits = new TreeMap<>();
+    /// True if the next wait is to be output at the end of this step.
+    private boolean due;
+
+    /// Has the tables applied. Returns the number of the wait that ends once they are.
+    long await() {
+        due = true;
+        return awaited + 1;
+    }
+
+    /// Has the tables applied before the task takes its next step.
+    void await(TaskId task) {
+        waits.put(task, await());
+    }
+
+    /// Has the networks applied once a task's container is created: the engine may have created
+    /// their bridges with it.
+    void prepare(TaskMachine machine) {
+        TaskState state = machine.status().state();
+        if (machine.forgotten() || state != TaskState.READY && state != TaskState.STARTING) {
+            waits.remove(machine.id());
+        } else if (!waits.containsKey(machine.id()) && !machine.task().networks().isEmpty()) {
+            await(machine.id());
+        }
+    }
+
+    void onApplied(long number) {
+        applied = Math.max(applied, number);
+    }
+
+    boolean isApplied(TaskId task) {
+        return applied >= waits.getOrDefault(task, 0L);
+    }
+
+    /// Outputs the wait of this step, if there is one. It must follow the tables.
+    void tick(List<AgentOutput> out) {
+        if (due) {
+            due = false;
+            out.add(new AgentOutput.AwaitNetworks(++awaited));
+        }
+    }
+}

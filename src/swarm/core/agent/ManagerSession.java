@@ -1,0 +1,377 @@
+package swarm.core.agent;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import swarm.core.model.Node;
+import swarm.core.protocol.AgentMessage;
+
+/// The agent's session with the managers. Decides when to dial a manager, to request a session and
+/// to send a heartbeat, and detects missing answers.
+///
+/// A session outlives its links. If a heartbeat is not answered within 500 ms, or within twice the
+/// last response time on a slow line, the agent dials another link while it keeps the present one,
+/// and the session continues on the new link. This is necessary because TCP's own back-off after a
+/// lost packet can be longer than the time after which a node counts as down.
+///
+/// A manager that does not lead neither grants nor ends a session. It names the leader, which is
+/// then dialled at once. If there is no leader, the agent asks this manager again, and others too.
+final class ManagerSession {
+    private static final long FIRST_PERIOD_MS = 1_000;
+    private static final long UNANSWERED_MS = 500;
+    /// Upper limit of the waiting time on a slow line. It leaves time for another link before the
+    /// node counts as down.
+    private static final long UNANSWERED_MAX_MS = 1_500;
+
+    /// A registration waits for a commit, so it may take longer than a heartbeat.
+    private static final long REGISTER_MS = 2_000;
+
+    /// Number of unanswered heartbeats after which the node counts as down, for the managers and
+    /// for itself. The last one may be late by half a period, as in the managers' `Liveness`.
+    private static final int MISSED = 3;
+
+    /// Number of successive answers without a leader after which another manager is dialled.
+    private static final int LEADERLESS_BEFORE_REDIAL = 3;
+
+    /// Waiting times:
+    /// - RETRY_MAX_MS: the longest wait after a refusal. Each request costs the leader work.
+    /// - LEADERLESS_MIN_MS, LEADERLESS_MAX_MS: the shortest and the longest wait after the answer
+    ///   of a manager that does not lead. Such an answer costs little, and several may come at
+    ///   once. A longer wait would delay the recovery after an election.
+    /// - REDIAL_MAX_MS: the longest wait between two dials.
+    /// - SPREAD_MS: the longest random delay after a link was lost.
+    private static final long RETRY_MAX_MS = 8_000;
+    private static final long LEADERLESS_MIN_MS = 50;
+    private static final long LEADERLESS_MAX_MS = 500;
+    private static final long REDIAL_MAX_MS = 500;
+    private static final long SPREAD_MS = 200;
+
+    /// Interval between checks of the standby links. The first check comes after a random part of
+    /// it, because all agents come to a new leader at once.
+    private static final long RESERVE_MS = 20_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final RandomGenerator random;
+    private final Backoff redial = new Backoff(250, REDIAL_MAX_MS);
+
+    /// Delays between dials to named leaders. The first dial is immediate and the next ones are
+    /// slower, because two managers may each name the other as the leader.
+    private final Backoff hops = new Backoff(100, 1_000);
+
+    /// The description of this machine; empty until the engine was asked once.
+    private Optional<Node.Description> description = Optional.empty();
+
+    /// The description last sent over this link and in this session; empty if none was sent.
+    private Optional<Node.Description> described = Optional.empty();
+
+    /// True if there is a link. Set by the shell's reports.
+    private boolean linked;
+
+    /// The granted session; empty for none.
+    private String id = "";
+
+    /// `mislinked` is true if the manager at the other end of the link does not lead. `leader` is
+    /// the leader that it named; empty if it named none, or once that leader is dialled.
+    private boolean mislinked;
+    private Optional<String> leader = Optional.empty();
+
+    /// `askAt` is when to register, or to ask a manager again that did not lead; NEVER after a
+    /// final refusal. `askedAt` is when the unanswered registration was sent; NEVER if there is
+    /// none.
+    private long askAt;
+    private long askedAt = NEVER;
+
+    /// `leaderless` is the number of answers without a leader since a heartbeat was last answered.
+    /// `waitMs` is the longest wait after the next refusal; 0 at first, so that a new leader is
+    /// asked at once.
+    private int leaderless;
+    private long waitMs;
+
+    /// The interval of heartbeats, when the next one is due, and when the oldest unanswered one was
+    /// sent.
+    private long periodMs = FIRST_PERIOD_MS;
+    private long beatAt = NEVER;
+    private long unansweredSince = NEVER;
+    /// Response time of the last heartbeat, in ms; 0 before the first answer.
+    private long answerMs;
+
+    /// The slack of this host, and that of the leader that last answered a heartbeat; unlimited
+    /// before the first answer.
+    private long ownSlackMs;
+    private long leaderSlackMs = NEVER;
+
+    /// The standby links are checked with the first heartbeat after this time.
+    private long reserveAt;
+
+    /// When a manager last answered; at first the time of the agent's start.
+    private long heardAt;
+
+    /// True if a manager refused a session. The node is then rejected, not disconnected, and must
+    /// not restart tasks by itself.
+    private boolean unwanted;
+
+    ManagerSession(RandomGenerator random, long now) {
+        this.random = random;
+        this.askAt = now;
+        this.heardAt = now;
+    }
+
+    boolean holds(String session) {
+        return !id.isEmpty() && id.equals(session);
+    }
+
+    /// True if an answer belongs to the present session, or to the present registration if there is
+    /// no session. Others must be ignored: every message of an ended session is answered
+    /// separately, and an answer to an older registration may come late.
+    boolean asked(String session) {
+        return id.equals(session);
+    }
+
+    boolean live() {
+        return !id.isEmpty() && linked && !mislinked;
+    }
+
+    String id() {
+        return id;
+    }
+
+    /// True if no manager has answered for so long that the node counts as down.
+    boolean isCutOff(long now) {
+        return now >= aloneAt();
+    }
+
+    /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
+    /// manager refused the node.
+    long aloneAt() {
+        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs();
+    }
+
+    long silentMs(long now) {
+        return now - heardAt;
+    }
+
+    /// Excludes a time in which the process did not run. It does not count as silence of the
+    /// managers.
+    void ignoreGap(long gapMs) {
+        heardAt += gapMs;
+        unansweredSince = unansweredSince == NEVER ? NEVER : unansweredSince + gapMs;
+    }
+
+    void setSlack(long ms) {
+        ownSlackMs = ms;
+    }
+
+    /// Returns what is added to each wait for an answer, and to the time between two dials. On a
+    /// host that is short of processor time a dial takes seconds, and delays every answer further.
+    /// But a node that waits longer than its leader does would be marked down.
+    private long slackMs() {
+        return Math.min(ownSlackMs, leaderSlackMs);
+    }
+
+    /// Sets the description of this machine. A change is sent with the next tick.
+    void describe(Node.Description now) {
+        description = Optional.of(now);
+    }
+
+    /// Has the description sent again, changed or not.
+    void describeAgain() {
+        described = Optional.empty();
+    }
+
+    /// Drops the session, and requests another one with the next description. The grant then
+    /// proves that this description is committed.
+    void registerAgain() {
+        id = "";
+        description = Optional.empty();
+        askedAt = NEVER;
+    }
+
+    void linkUp(long now) {
+        linked = true;
+        mislinked = false;
+        leader = Optional.empty();
+        described = Optional.empty();
+        redial.succeeded();
+        redial.defer(now + slackMs());
+        askAt = askAt == NEVER ? NEVER : Math.min(askAt, now);
+        askedAt = NEVER;
+        beatAt = id.isEmpty() ? NEVER : now;
+        unansweredSince = NEVER;
+    }
+
+    /// Handles the loss of the link. A manager that stops is lost by all its agents at once. They
+    /// dial the others after a short random delay, because those must first elect a leader.
+    void linkDown(long now) {
+        linked = false;
+        askedAt = NEVER;
+        if (leader.isEmpty()) {
+            redial.failed(now + random.nextLong(SPREAD_MS));
+        }
+    }
+
+    /// Starts a session. The description is sent again: the manager may have got several
+    /// registrations, over several links and in any order, and the session has the one of the last.
+    void granted(AgentMessage.Session session, long now) {
+        id = session.session();
+        described = Optional.empty();
+        unwanted = false;
+        askedAt = NEVER;
+        reserveAt = now + random.nextLong(RESERVE_MS);
+        answered(session.heartbeatMs(), now);
+    }
+
+    /// Handles the answer to a heartbeat. Only this proves that a session works; until then the
+    /// waits keep growing.
+    void heard(AgentMessage.HeartbeatAck ack, long now) {
+        leaderSlackMs = ack.slackMs();
+        leaderless = 0;
+        waitMs = 0;
+        hops.succeeded();
+        answerMs = unansweredSince == NEVER ? answerMs : now - unansweredSince;
+        answered(ack.heartbeatMs(), now);
+    }
+
+    private void answered(long heartbeatMs, long now) {
+        mislinked = false;
+        leader = Optional.empty();
+        periodMs = heartbeatMs;
+        heardAt = now;
+        unansweredSince = NEVER;
+        beatAt = now + periodMs;
+    }
+
+    /// Handles a refusal: the manager does not have this session, or rejects the node. A node that
+    /// had a session requests the next one within one heartbeat, whatever was refused before.
+    /// Otherwise it would count as down.
+    void refused(boolean again, long now) {
+        long mostMs = id.isEmpty() ? waitMs : Math.min(waitMs, periodMs);
+        unwanted = id.isEmpty() || !again;
+        id = "";
+        mislinked = false;
+        beatAt = NEVER;
+        unansweredSince = NEVER;
+        askedAt = NEVER;
+        askAt = again ? now + random.nextLong(mostMs + 1) : NEVER;
+        waitMs = Math.min(100 + 2 * waitMs, RETRY_MAX_MS);
+    }
+
+    /// Handles the answer of a manager that does not lead. Such a manager answers every message in
+    /// this way. Only the first answer counts, until the manager is asked again.
+    void notLeading(String named, long now, List<AgentOutput> out) {
+        if (mislinked) {
+            return;
+        }
+        mislinked = true;
+        unansweredSince = NEVER;
+        askedAt = NEVER;
+        if (!named.isEmpty()) {
+            leader = Optional.of(named);
+            askLater(now + LEADERLESS_MAX_MS);
+            return;
+        }
+        leaderless++;
+        long mostMs = Math.min(leaderless * LEADERLESS_MIN_MS, LEADERLESS_MAX_MS);
+        askLater(now + LEADERLESS_MIN_MS + random.nextLong(mostMs));
+        if (leaderless % LEADERLESS_BEFORE_REDIAL == 0) {
+            redial("no manager leads", now, out);
+        }
+    }
+
+    private void askLater(long at) {
+        askAt = askAt == NEVER ? NEVER : at;
+    }
+
+    void tick(long now, List<AgentOutput> out) {
+        if (!linked) {
+            redial("no link to a manager", now, out);
+        } else if (mislinked) {
+            seekLeader(now, out);
+        } else if (id.isEmpty()) {
+            ask(now, out);
+        } else {
+            beat(now, out);
+        }
+    }
+
+    long deadline() {
+        if (!linked) {
+            return askAt == NEVER ? NEVER : redial.notBefore();
+        }
+        if (mislinked) {
+            return leader.isEmpty() ? askAt : Math.min(askAt, hops.notBefore());
+        }
+        if (id.isEmpty()) {
+            long ask = description.isPresent() ? askAt : NEVER;
+            return askedAt == NEVER ? ask : askedAt + REGISTER_MS + slackMs();
+        }
+        return unansweredSince == NEVER ? beatAt : Math.min(beatAt,
+                Math.max(unansweredSince + unansweredMs(), redial.notBefore()));
+    }
+
+    /// The waiting time for the answer to a heartbeat, after which the agent dials another link.
+    private long unansweredMs() {
+        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS) + slackMs();
+    }
+
+    /// Dials a manager, if the last dial was long enough ago. Every dial counts as failed until a
+    /// link is open, so that repeated dials become slower. They do not in the last period before
+    /// the node counts as down: a network that returns then leaves little time for the handshakes.
+    private void redial(String why, long now, List<AgentOutput> out) {
+        if (redial.due(now) && askAt != NEVER) {
+            if (!isCutOff(now) && isCutOff(now + periodMs)) {
+                redial.succeeded();
+            }
+            redial.failed(now + slackMs());
+            out.add(new AgentOutput.Redial(why, leader));
+            leader = Optional.empty();
+        }
+    }
+
+    /// Dials the leader that was named. Also asks the present manager again, because it may have
+    /// become the leader since, and can then grant or end a session.
+    private void seekLeader(long now, List<AgentOutput> out) {
+        if (leader.isPresent() && hops.due(now)) {
+            hops.failed(now);
+            out.add(new AgentOutput.Redial("another manager leads", leader));
+            leader = Optional.empty();
+        }
+        if (now >= askAt) {
+            mislinked = false;
+            beatAt = id.isEmpty() ? NEVER : now;
+            tick(now, out);
+        }
+    }
+
+    private void ask(long now, List<AgentOutput> out) {
+        if (askedAt != NEVER && now - askedAt >= REGISTER_MS + slackMs()) {
+            askedAt = NEVER;
+            redial("a registration was not answered", now, out);
+        }
+        if (description.isPresent() && askedAt == NEVER && now >= askAt) {
+            askedAt = now;
+            described = description;
+            out.add(new AgentOutput.ToManager(
+                    new AgentMessage.Register(description.get())));
+        }
+    }
+
+    private void beat(long now, List<AgentOutput> out) {
+        if (!described.equals(description)) {
+            described = description;
+            description.ifPresent(machine -> out.add(new AgentOutput.ToManager(
+                    new AgentMessage.UpdateDescription(id, machine))));
+        }
+        if (now >= beatAt) {
+            beatAt = now + periodMs;
+            unansweredSince = Math.min(unansweredSince, now);
+            out.add(new AgentOutput.ToManager(new AgentMessage.Heartbeat(id)));
+            if (now >= reserveAt) {
+                reserveAt = now + RESERVE_MS;
+                out.add(new AgentOutput.OpenStandbyLinks());
+            }
+        }
+        if (unansweredSince != NEVER && now - unansweredSince >= unansweredMs()) {
+            redial("a heartbeat was not answered", now, out);
+        }
+    }
+}

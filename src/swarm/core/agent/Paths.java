@@ -1,0 +1,108 @@
+package swarm.core.agent;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+
+/// Which other nodes the tunnel for published ports reaches. The kernel does not try the next task
+/// as a proxy does, so the agent probes the nodes, and leads clients only to those that answer.
+final class Paths {
+    /// The interval of probes: for nodes that get traffic or do not answer, and for the others.
+    private static final long OFTEN_MS = 1_000;
+    private static final long SELDOM_MS = 10_000;
+    /// The number of probes in a row without an answer after which a node's tasks are left out,
+    /// and after which users are told.
+    private static final int SILENT = 2;
+    private static final int REPORTED = 6;
+    private static final int NAMES_MAX = 3;
+
+    /// A node has NEVER answered, is UP, or has answered before and is SILENT now.
+    enum State { NEVER, UP, SILENT }
+
+    /// The nodes to probe, and those of them that get traffic.
+    private List<Peer> watched = List.of();
+    private SortedSet<NodeId> used = new TreeSet<>();
+    /// The nodes that have ever answered, and the number of probes in a row that a node has missed.
+    private final TreeSet<NodeId> answered = new TreeSet<>();
+    private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
+    /// The nodes of the probe in progress; empty if there is none.
+    private List<Peer> asked = List.of();
+    /// When the next probe is due, and the next one of all nodes.
+    private long dueAt;
+    private long allDueAt;
+
+    /// Continues with the nodes that answered before the daemon was started.
+    void restore(List<NodeId> up) {
+        answered.addAll(up);
+    }
+
+    List<NodeId> answered() {
+        return List.copyOf(answered);
+    }
+
+    /// Sets the nodes to probe. A node that was not probed before is probed at once.
+    void watch(List<Peer> peers, SortedSet<NodeId> busy) {
+        List<NodeId> nodes = peers.stream().map(Peer::node).toList();
+        watched = peers;
+        used = busy;
+        answered.retainAll(new TreeSet<>(nodes));
+        misses.keySet().retainAll(new TreeSet<>(nodes));
+        dueAt = misses.size() < nodes.size() ? 0 : dueAt;
+    }
+
+    State state(NodeId node) {
+        return !answered.contains(node) ? State.NEVER
+                : misses.getOrDefault(node, 0) < SILENT ? State.UP : State.SILENT;
+    }
+
+    /// Returns the nodes to probe now, and records that they are.
+    List<Peer> startProbe(long now) {
+        if (now < deadline()) {
+            return List.of();
+        }
+        boolean all = now >= allDueAt;
+        allDueAt = all ? now + SELDOM_MS : allDueAt;
+        dueAt = now + OFTEN_MS;
+        asked = watched.stream().filter(peer -> all || used.contains(peer.node())
+                || misses.getOrDefault(peer.node(), 1) > 0).toList();
+        return asked;
+    }
+
+    /// Takes the result of the probe. Returns whether the state of a node has changed.
+    boolean onProbed(List<NodeId> answers) {
+        List<State> before = asked.stream().map(peer -> state(peer.node())).toList();
+        TreeSet<NodeId> heard = new TreeSet<>(answers);
+        answered.addAll(heard);
+        asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
+                : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
+        boolean changed = !before.equals(asked.stream().map(peer -> state(peer.node())).toList());
+        asked = List.of();
+        return changed;
+    }
+
+    long deadline() {
+        return watched.isEmpty() || !asked.isEmpty() ? Long.MAX_VALUE : dueAt;
+    }
+
+    /// Returns which nodes do not answer although their daemons run, and the remedy.
+    String problem(Peer self, long port) {
+        List<Peer> failed = watched.stream().filter(peer -> peer.ready()
+                && misses.getOrDefault(peer.node(), 0) >= REPORTED).toList();
+        if (failed.isEmpty()) {
+            return "";
+        }
+        Peer first = failed.getFirst();
+        return "cannot reach the containers on " + failed.stream().limit(NAMES_MAX).map(Peer::name)
+                .collect(Collectors.joining(", "))
+                + (failed.size() > NAMES_MAX ? " and " + (failed.size() - NAMES_MAX) + " more" : "")
+                + (self.relayed() || first.relayed()
+                        ? " through the relay; both nodes must reach one manager's port"
+                        : ": no answer from " + first.address() + " on " + port + "/udp; open this "
+                                + "port between the nodes, see swarm-net(7)");
+    }
+}

@@ -1,0 +1,243 @@
+package swarm.core.agent;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import swarm.core.model.Backend;
+import swarm.core.model.DataPath;
+import swarm.core.model.HostSettings;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.NetworkTable;
+import swarm.core.routes.RouteTables;
+
+/// Where this node leads traffic: the tasks behind the published ports, and the containers on its
+/// networks. Merges the managers' differences and outputs the whole state, which `mesh` and
+/// `overlay` apply. Without a manager the last state stays, also over a restart. Nothing is output
+/// before there is one, so a daemon that knows nothing leaves the kernel as it is.
+final class Routes {
+    /// How long the tunnel for published ports stays after its last use, because other nodes learn
+    /// of that a little later.
+    private static final long LINGER_MS = 3_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final NodeId node;
+    private final Paths paths = new Paths();
+    /// Empty on a loopback address.
+    private Optional<DataPath> path = Optional.empty();
+    private final SortedMap<NodeId, Peer> peers = new TreeMap<>();
+    /// Whether the kernels forward the swarm's published ports.
+    private boolean forwarding;
+    private final SortedMap<TaskId, Backend> backends = new TreeMap<>();
+    /// The running containers on this node that have ports for other nodes.
+    private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
+
+    /// By network id.
+    private final SortedMap<String, NetworkTable> networks = new TreeMap<>();
+    /// The UDP port of the tunnels; 0 before the first message.
+    private long tunnelPort;
+
+    /// True if the proxy's ports, or the kernel's tables, are to be output at the end of this step.
+    private boolean portsDue;
+    private boolean tablesDue;
+    /// The ports that the kernel is to forward, as of the last output for the proxy.
+    private List<RouteTables.Port> forwarded = List.of();
+    /// When the tunnel for published ports is removed; NEVER while it is used, 0 if there is none.
+    private long tunnelUntil;
+
+    Routes(NodeId node) {
+        this.node = node;
+    }
+
+    void restore(SavedRoutes saved) {
+        onPeers(saved.peers());
+        onBackends(saved.backends());
+        onNetworks(saved.networks());
+        saved.local().forEach(task -> local.put(task.task(), task));
+        paths.restore(saved.answered());
+    }
+
+    void onDataPath(DataPath now) {
+        portsDue |= !backends.isEmpty() && !path.equals(Optional.of(now));
+        path = Optional.of(now);
+    }
+
+    Optional<DataPath> dataPath() {
+        return path;
+    }
+
+    /// Whether the managers have given this node its number.
+    boolean isNumbered() {
+        return peers.containsKey(node) && peers.get(node).number() > 0;
+    }
+
+    void onPeers(AgentMessage.Peers message) {
+        if (message.all()) {
+            peers.clear();
+        }
+        message.gone().forEach(peers::remove);
+        message.peers().forEach(peer -> peers.put(peer.node(), peer));
+        forwarding = message.forwarding();
+        portsDue = true;
+    }
+
+    void onProbed(List<NodeId> answered) {
+        portsDue |= paths.onProbed(answered);
+    }
+
+    void onBackends(AgentMessage.PortBackends message) {
+        if (message.all()) {
+            backends.clear();
+        }
+        message.gone().forEach(backends::remove);
+        message.backends().forEach(backend -> backends.put(backend.task(), backend));
+        portsDue = true;
+    }
+
+    /// On a new link, the changes of an unknown network may arrive before the complete state.
+    void onNetworks(AgentMessage.Networks message) {
+        if (message.all()) {
+            networks.clear();
+        }
+        for (AgentMessage.NetworkUpdate update : message.networks()) {
+            if (update.left()) {
+                networks.remove(update.id());
+            } else if (update.network().isPresent()) {
+                networks.put(update.id(),
+                        NetworkTable.of(update.network().get(), update.endpoints()));
+            } else {
+                networks.computeIfPresent(update.id(),
+                        (_, table) -> table.with(update.endpoints(), update.gone()));
+            }
+        }
+        tunnelPort = message.port();
+        tablesDue = true;
+    }
+
+    List<NetworkEndpoint> attachments() {
+        return NetworkTable.attachments(networks.values(), node);
+    }
+
+    /// Has the networks applied again, because the engine may have added a container's interface.
+    void onContainerStarted() {
+        tablesDue |= !networks.isEmpty();
+    }
+
+    /// Follows the ports of a task's container. Until it has been inspected after a restart of the
+    /// daemon, the saved ports count. Returns whether they have changed.
+    boolean observe(TaskMachine machine) {
+        Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(machine.id()));
+        boolean closed = machine.task().spec().host().flatMap(HostSettings::publishSubnet)
+                .isPresent();
+        Optional<RouteTables.LocalTask> now = machine.status().state().terminal() || !isOwner()
+                ? Optional.empty() : machine.container().map(container -> container.addresses()
+                        .filter(_ -> container.alive()).map(addresses -> new RouteTables.LocalTask(
+                                machine.id(), addresses, container.ports(), closed)))
+                        .orElse(before);
+        if (!now.equals(before)) {
+            now.ifPresentOrElse(task -> local.put(task.task(), task),
+                    () -> local.remove(machine.id()));
+            portsDue = true;
+        }
+        return !now.equals(before);
+    }
+
+    /// Drops the containers of tasks that the agent no longer has.
+    void retain(Set<TaskId> tasks) {
+        portsDue |= local.keySet().retainAll(tasks);
+    }
+
+    /// Outputs what has become due in this step.
+    void tick(long now, List<AgentOutput> out) {
+        if (portsDue) {
+            PortPlan plan = new PortPlan(node, self().filter(_ -> isTunnelled()), path, peers,
+                    local, paths);
+            out.add(new AgentOutput.SetPorts(
+                    backends.values().stream().map(plan::forProxy).toList()));
+            forwarded = forwarding ? plan.forKernel(backends.values()) : List.of();
+        }
+        if (tunnelPort > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
+            out.add(new AgentOutput.SetRoutes(tables(now), saved()));
+        }
+        List<Peer> probed = paths.startProbe(now);
+        if (!probed.isEmpty()) {
+            out.add(new AgentOutput.Probe(peers.get(node), probed));
+        }
+        portsDue = false;
+        tablesDue = false;
+    }
+
+    long deadline() {
+        return Math.min(paths.deadline(), tunnelUntil == 0 ? NEVER : tunnelUntil);
+    }
+
+    /// Returns why other nodes' containers cannot be reached; empty if they can.
+    String problem() {
+        return !isNumbered() ? "" : peers.get(node).relayed() && !isOwner()
+                && backends.values().stream().anyMatch(its -> its.node().equals(Optional.of(node)))
+                ? "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
+                        + "relay needs root and a Docker engine"
+                : paths.problem(peers.get(node), tunnelPort);
+    }
+
+    private boolean isOwner() {
+        return path.filter(DataPath::tunnel).isPresent();
+    }
+
+    /// Returns this node if it can have the tunnel for published ports.
+    private Optional<Peer> self() {
+        return Optional.ofNullable(peers.get(node)).filter(self -> self.tunnel() && isOwner());
+    }
+
+    /// Whether published ports use the tunnel. All nodes come to the same result.
+    private boolean isTunnelled() {
+        return forwarding
+                || backends.values().stream().anyMatch(its -> PortPlan.needsTunnel(its, peers));
+    }
+
+    /// A node with a network has the tunnel too, because the probes show whether its port is open.
+    private RouteTables tables(long now) {
+        boolean tunnelled = isTunnelled();
+        boolean needed = tunnelled || !networks.isEmpty()
+                || local.values().stream().anyMatch(RouteTables.LocalTask::closed);
+        tunnelUntil = self().isEmpty() || !needed && now >= tunnelUntil ? 0
+                : needed ? NEVER : Math.min(tunnelUntil, now + LINGER_MS);
+        watch(tunnelled);
+        List<RouteTables.LocalTask> tasks = local.values().stream().map(task ->
+                new RouteTables.LocalTask(task.task(), task.addresses(), task.ports().stream()
+                        .filter(port -> !port.onHost()).toList(), task.closed() || forwarding))
+                .toList();
+        return new RouteTables(node, tunnelPort, isOwner(), new TreeMap<>(peers),
+                Optional.of(new RouteTables.Forwarding(forwarded, tasks))
+                        .filter(_ -> tunnelUntil > 0), List.copyOf(networks.values()));
+    }
+
+    /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
+    private void watch(boolean all) {
+        TreeSet<NodeId> neighbours = new TreeSet<>();
+        networks.values().stream().filter(table -> !all && !table.network().encrypted()).forEach(
+                table -> table.endpoints().values().forEach(its -> neighbours.add(its.node())));
+        TreeSet<NodeId> used = new TreeSet<>();
+        backends.values().forEach(backend -> backend.node().ifPresent(used::add));
+        paths.watch(peers.values().stream().filter(peer -> self().isPresent() && peer.tunnel()
+                && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))
+                .toList(), used);
+    }
+
+    private SavedRoutes saved() {
+        return new SavedRoutes(
+                new AgentMessage.Peers(true, List.copyOf(peers.values()), List.of(), forwarding),
+                new AgentMessage.PortBackends(true, List.copyOf(backends.values()), List.of()),
+                new AgentMessage.Networks(true, tunnelPort, networks.values().stream().map(table ->
+                        new AgentMessage.NetworkUpdate(table.network().id(),
+                                Optional.of(table.network()),
+                                List.copyOf(table.endpoints().values()), List.of())).toList()),
+                List.copyOf(local.values()), paths.answered());
+    }
+}

@@ -1,0 +1,33 @@
+package swarm.core.agent;
+
+import java.util.List;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.RouteTables;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// The tables that a node has applied last. A daemon that starts while no manager answers has its
+/// names and ports again from these. `answered` are the nodes that its tunnel has reached.
+@Since(3)
+public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends backends,
+        AgentMessage.Networks networks, List<RouteTables.LocalTask> local, List<NodeId> answered) {
+    /// Parses the output of [#toBytes].
+    ///
+    /// @throws JsonException if the bytes are something else
+    public static SavedRoutes fromBytes(byte[] saved) throws JsonException {
+        return RecordCodec.fromBytes(SavedRoutes.class, saved);
+    }
+
+    public byte[] toBytes() {
+        return RecordCodec.toBytes(this, JsonView.LOG);
+    }
+
+    /// Whether there is nothing worth saving.
+    public boolean isEmpty() {
+        return peers.peers().isEmpty() && backends.backends().isEmpty()
+                && networks.networks().isEmpty() && local.isEmpty();
+    }
+}

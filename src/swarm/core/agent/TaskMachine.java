@@ -1,0 +1,564 @@
+package swarm.core.agent;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.Placement;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.runtime.Invariant;
+
+/// Runs one task on its node, one legal step at a time. [#advance] takes the steps that need no
+/// engine call, and [#nextCall] returns the call that leads to the next step. States, messages and
+/// errors are those of Docker. Only inspections are trusted: a call without an answer, an event and
+/// a restart of the agent each cause one. Once an inspection has shown that the container is our
+/// own, calls refer to it by its id.
+///
+/// Invariants: (run, state) only increases; at most one call is in progress; a container does not
+/// keep running if its task has ended or is to end. (swarmkit agent/exec/controller.go,
+/// agent/task.go)
+final class TaskMachine {
+    /// Interval between inspections of a container that is becoming healthy or being removed.
+    private static final long POLL_MS = 1_000;
+
+    /// How long a task that should stop runs on after the last node has ceased to lead clients to
+    /// it, so that it answers the requests in progress. Departs: Docker waits two seconds in all,
+    /// whatever the other nodes have applied.
+    private static final long LEAVE_MS = 1_000;
+    /// The longest that it runs on in all. It covers an election and a node's missed heartbeats.
+    private static final long LEAVE_MAX_MS = 10_000;
+
+    /// How long a lost engine is awaited for a task that has not started, or for a job's result.
+    private static final long ENGINE_WAIT_MS = 5_000;
+
+    private static final long RETRY_MS = 1_000;
+    private static final long RETRY_MAX_MS = 8_000;
+
+    private final ObservedContainer observed;
+    private final LocalRestarts restarts;
+    private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
+
+    /// Replaced by [#onHost].
+    private AgentConfig self;
+
+    /// False while other nodes could not reach the container's ports. Set by [#onHost].
+    private boolean reachable = true;
+
+    /// The last assignment from a manager. Replaced by [#assign].
+    private Task task;
+
+    /// The observed status. Changed by [#set], which records it for the agent, and by [#assign].
+    private TaskStatus status;
+
+    /// The statuses that the agent has not taken yet, in order.
+    private final List<TaskStatus> moves = new ArrayList<>();
+
+    /// True if the engine has confirmed in this run that the image is present.
+    private boolean imageThere;
+
+    /// The container to create in this run. Set once, when its image is present.
+    private Optional<EngineCall.ContainerRequest> plan = Optional.empty();
+
+    /// Why the engine could not start the container; empty if it did not fail.
+    private Optional<String> startError = Optional.empty();
+
+    /// True if the health check failed in this run. The container is then stopped.
+    private boolean unhealthy;
+
+    /// True if the task is no longer assigned. Its container is removed, and then this machine.
+    private boolean forgotten;
+
+    /// The number of the last call, and the call itself while it is in progress.
+    private long callId;
+    private Optional<EngineCall> call = Optional.empty();
+
+    /// When to inspect a container that changes by itself, in monotonic ms. MAX_VALUE if it does
+    /// not.
+    private long pollAt = Long.MAX_VALUE;
+
+    /// When the task ended, in monotonic ms. Only valid in a terminal state.
+    private long endedAt;
+
+    /// When to stop the container of a task that should stop, and the limit of that time, in
+    /// monotonic ms. Set by [#planStop]; MAX_VALUE before.
+    private long leaveAt = Long.MAX_VALUE;
+    private long leaveBy = Long.MAX_VALUE;
+
+    TaskMachine(AgentConfig self, SavedTasks.SavedTask savedTask, boolean doubted, long now) {
+        this.self = self;
+        this.task = savedTask.task();
+        this.status = savedTask.status();
+        this.observed = new ObservedContainer(doubted);
+        this.restarts = new LocalRestarts(status.run(), now);
+        this.endedAt = now;
+    }
+
+    Task task() {
+        return task;
+    }
+
+    TaskId id() {
+        return task.id();
+    }
+
+    TaskStatus status() {
+        return status;
+    }
+
+    /// Takes an assignment. The desired state never goes back. If this machine was restored from
+    /// old data, the manager may have a later run: its status is then taken, and the container
+    /// inspected.
+    void assign(Task assigned) {
+        if (assigned.desiredState().before(task.desiredState())) {
+            return;
+        }
+        task = assigned;
+        if (assigned.status().run() > status.run()) {
+            status = assigned.status();
+            observed.markStale();
+        }
+    }
+
+    /// Returns the container as last inspected; empty if there is none, or it was not inspected.
+    Optional<Container> container() {
+        return observed.shown();
+    }
+
+    /// Takes the node's present addresses, and whether its kernel leads other nodes to the
+    /// container. The task is not RUNNING before it does.
+    void onHost(AgentConfig config, boolean routed) {
+        self = config;
+        reachable = routed;
+    }
+
+    /// Marks the task as no longer assigned.
+    void forget() {
+        forgotten = true;
+    }
+
+    boolean forgotten() {
+        return forgotten;
+    }
+
+    /// True if nothing is left to do for a task that is no longer assigned.
+    boolean finished() {
+        return forgotten && settled() && observed.id().isEmpty();
+    }
+
+    /// True if the task is to end and its container may still run.
+    boolean ending() {
+        return mustEnd() && (observed.alive() || !settled());
+    }
+
+    /// Requests an inspection, because the container has changed or may have.
+    void onContainerEvent() {
+        if (!status.state().before(TaskState.STARTING)) {
+            observed.markStale();
+        }
+    }
+
+    /// Handles the return of the engine: the container may have changed, and calls may succeed
+    /// again.
+    void engineBack() {
+        onContainerEvent();
+        backoff.succeeded();
+    }
+
+    /// Ends the task without its engine if its container is among the `ended`, or does not exist.
+    /// Exceptions:
+    /// - A start that is in progress may still succeed.
+    /// - A task that has not started and would not be replaced loses nothing by waiting.
+    void onEngineLost(EngineMonitor.Loss loss, List<String> ended, long now, Instant wallClock) {
+        boolean ran = status.state() == TaskState.RUNNING;
+        boolean due = ran && task.jobIteration().isEmpty() || now - loss.since() >= ENGINE_WAIT_MS;
+        if (!due || forgotten || status.state().terminal()
+                || !containerId().map(ended::contains).orElse(true)
+                || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
+            return;
+        }
+        if (task.shouldStop()) {
+            move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
+        } else if (ran) {
+            end(wallClock, TaskState.FAILED,
+                    "the container has ended, and its engine is lost: " + loss.why(), now);
+        } else if (task.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE) {
+            end(wallClock, TaskState.REJECTED, "cannot start the container: " + loss.why(), now);
+        }
+        observed.markStale();
+    }
+
+    /// Returns the id of the task's container, as last observed, saved or stored by a manager.
+    Optional<String> containerId() {
+        return observed.id().or(() -> status.containerStatus()
+                .or(task.status()::containerStatus).map(TaskStatus.ContainerStatus::containerId));
+    }
+
+    boolean hasContainer(String id) {
+        return containerId().filter(id::equals).isPresent();
+    }
+
+    /// True if this node created the container for this task. A user may have renamed it since.
+    boolean owns(Container container) {
+        return hasContainer(container.id()) || container.name().equals(task.containerName())
+                && task.id().text().equals(container.labels().get(Container.TASK))
+                && ContainerLabels.of(self.clusterId(), self.node())
+                        .equals(container.labels().get(ContainerLabels.LABEL));
+    }
+
+    /// Compares the container with the engine's list of all containers. Requests an inspection if
+    /// they differ.
+    void listed(Optional<Container> found) {
+        if (observed.differsFrom(found)) {
+            found.filter(renamed -> !renamed.name().equals(task.containerName()))
+                    .ifPresent(renamed -> observed.onInspected(renamed, true));
+            onContainerEvent();
+        }
+    }
+
+    /// Returns the statuses since the last call, in order.
+    List<TaskStatus> takeMoves() {
+        List<TaskStatus> taken = List.copyOf(moves);
+        moves.clear();
+        return taken;
+    }
+
+    /// Sets the time at which a task that should stop does. `routed` tells whether some node may
+    /// still lead clients to it. Called before each [#advance].
+    void planStop(boolean routed, long now) {
+        if (task.shouldStop()) {
+            boolean found = !status.portStatus().inner().isEmpty() || !task.networks().isEmpty();
+            leaveBy = Math.min(leaveBy, now + (found ? LEAVE_MAX_MS : 0));
+            leaveAt = Math.min(leaveBy, routed ? leaveBy : Math.min(leaveAt, now + LEAVE_MS));
+        }
+    }
+
+    /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
+    void advance(long now, Instant wallClock, boolean alone, Placement.Platform platform,
+            DependencyStore held) {
+        if (now >= pollAt) {
+            pollAt = Long.MAX_VALUE;
+            observed.markStale();
+        }
+        if (now >= rerunAt(alone)) {
+            restarts.began(now);
+            startOver(wallClock, status.run() + 1);
+        }
+        boolean moved = true;
+        while (moved) {
+            moved = !forgotten
+                    && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
+        }
+    }
+
+    /// Abandons a pull, which can take hours, if the task is to end; returns the call's number.
+    Optional<Long> abandonPull() {
+        Optional<Long> pull = call.filter(EngineCall.EnsureImage.class::isInstance)
+                .filter(_ -> mustEnd()).map(_ -> callId);
+        call = pull.isPresent() ? Optional.empty() : call;
+        return pull;
+    }
+
+    /// Returns the call that leads to the next step, if one can be made now.
+    Optional<EngineCall> nextCall(long now) {
+        if (call.isPresent() || !backoff.due(now)) {
+            return Optional.empty();
+        }
+        if (observed.isStale()) {
+            return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName())));
+        }
+        if (observed.alive() && mustEnd()) {
+            boolean leaves = task.shouldStop() && !unhealthy && now < leaveAt;
+            return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
+                    task.spec().container().graceNs()));
+        }
+        boolean leftOver = status.state() == TaskState.PREPARING
+                && observed.ofOtherRun(status.run());
+        if (forgotten || leftOver) {
+            return observed.id().map(EngineCall.Remove::new);
+        }
+        if (mustEnd()) {
+            return Optional.empty();
+        }
+        return switch (status.state()) {
+            case PREPARING -> preparing();
+            case STARTING -> observed.ended() || observed.alive() || observed.leaving()
+                    ? Optional.empty() : observed.id().map(EngineCall.Start::new);
+            case NEW, PENDING, ASSIGNED, ACCEPTED, READY, RUNNING, COMPLETE, SHUTDOWN, FAILED,
+                    REJECTED, REMOVE, ORPHANED -> Optional.empty();
+        };
+    }
+
+    /// Records that the call from [#nextCall] was made.
+    void onCallStarted(long id, EngineCall made) {
+        callId = id;
+        call = Optional.of(made);
+        if (made instanceof EngineCall.Inspect) {
+            observed.onInspecting();
+        }
+    }
+
+    /// Handles the answer to a call. The answer to an abandoned call is ignored.
+    void onAnswer(long id, EngineAnswer answer, long now, Instant wallClock) {
+        if (id != callId || call.isEmpty()) {
+            return;
+        }
+        EngineCall made = call.get();
+        call = Optional.empty();
+        switch (answer) {
+            case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
+            case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
+            case EngineAnswer.Created created -> observed.onCreated(created.containerId());
+            case EngineAnswer.Done _ -> onDone(made);
+            case EngineAnswer.InProgress waits -> explain(waits.message());
+            case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _ -> { }
+        }
+        if (!(answer instanceof EngineAnswer.Failed)) {
+            backoff.succeeded();
+        }
+    }
+
+    /// Returns when [#advance] is due if nothing happens before.
+    long deadline(long now, boolean alone) {
+        long again = call.isPresent() ? Long.MAX_VALUE : backoff.deadline(now);
+        long leave = leaveAt > now ? leaveAt : Long.MAX_VALUE;
+        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), leave));
+    }
+
+    /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
+    private long rerunAt(boolean alone) {
+        return alone && status.state().terminal() && settled() && !forgotten
+                ? restarts.dueAt(task, status.state(), endedAt) : Long.MAX_VALUE;
+    }
+
+    private boolean settled() {
+        return call.isEmpty() && !observed.isStale();
+    }
+
+    private boolean mustEnd() {
+        return forgotten || task.shouldStop() || unhealthy || status.state().terminal();
+    }
+
+    private boolean step(long now, Instant wallClock) {
+        TaskState state = status.state();
+        if (state.terminal()) {
+            return false;
+        }
+        if (task.shouldStop()) {
+            return settled() && !observed.alive()
+                    && move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
+        }
+        return switch (state) {
+            case NEW, PENDING, ASSIGNED ->
+                    move(status.timestamp(), TaskState.ACCEPTED, "accepted", now);
+            case ACCEPTED -> move(wallClock, TaskState.PREPARING, "preparing", now);
+            case PREPARING -> settled() && finishPreparing(wallClock, now);
+            case READY -> task.desiredState().after(TaskState.READY)
+                    && move(wallClock, TaskState.STARTING, "starting", now);
+            case STARTING -> settled() && finishStarting(wallClock, now);
+            case RUNNING -> settled() && finishRunning(wallClock, now);
+            case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> false;
+        };
+    }
+
+    private boolean finishPreparing(Instant wallClock, long now) {
+        if (observed.foreign()) {
+            return end(wallClock, TaskState.REJECTED, "the container name \"" + task.containerName()
+                    + "\" is in use by a container that is not this node's", now);
+        }
+        return observed.id().isPresent() && !observed.ofOtherRun(status.run())
+                && move(wallClock, TaskState.READY, "prepared", now);
+    }
+
+    /// Leaves the state STARTING when possible. Without a health check, a container that has
+    /// already ended counts as having been running, as in Docker.
+    private boolean finishStarting(Instant wallClock, long now) {
+        if (startError.isPresent() && !observed.alive()) {
+            return end(wallClock, TaskState.FAILED, startError.get(), now);
+        }
+        if (observed.id().isEmpty()) {
+            return failAsMissing(wallClock, now);
+        }
+        boolean checked = observed.shown().flatMap(Container::health).isPresent();
+        if (observed.alive()) {
+            boolean waits = observed.health(Container.Health.STARTING);
+            pollIf(waits, now);
+            return !waits && !unhealthy && reachable
+                    && move(wallClock, TaskState.RUNNING, "started", now);
+        }
+        pollIf(observed.leaving(), now);
+        if (observed.ended() && checked && observed.failure(unhealthy).isPresent()) {
+            return finishRunning(wallClock, now);
+        }
+        return observed.ended() && move(wallClock, TaskState.RUNNING, "started", now);
+    }
+
+    private boolean finishRunning(Instant wallClock, long now) {
+        Optional<String> replaced = observed.contradiction(status, task.containerName())
+                .or(() -> observed.contradiction(task.status(), task.containerName()));
+        if (replaced.isPresent()) {
+            return end(wallClock, TaskState.FAILED, replaced.get(), now);
+        }
+        pollIf(observed.leaving(), now);
+        if (observed.alive() || observed.leaving()) {
+            return false;
+        }
+        if (!observed.ended()) {
+            return failAsMissing(wallClock, now);
+        }
+        return observed.failure(unhealthy).map(err -> end(wallClock, TaskState.FAILED, err, now))
+                .orElseGet(() -> move(wallClock, TaskState.COMPLETE, "finished", now));
+    }
+
+    private boolean failAsMissing(Instant wallClock, long now) {
+        return end(wallClock, TaskState.FAILED, "No such container: " + task.containerName(), now);
+    }
+
+    private void pollIf(boolean changing, long now) {
+        pollAt = changing ? Math.min(pollAt, now + POLL_MS) : pollAt;
+    }
+
+    private Optional<EngineCall> preparing() {
+        if (observed.id().isPresent()) {
+            return Optional.empty();
+        }
+        ContainerSpec spec = task.spec().container();
+        return imageThere ? plan.map(EngineCall.Create::new)
+                : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
+                        task.serviceId().text() + " " + task.specVersion().index()));
+    }
+
+    /// Plans the container once its image and its files are present. Returns true if the plan
+    /// failed, which ends the task.
+    private boolean planContainer(Placement.Platform platform, DependencyStore held,
+            Instant wallClock, long now) {
+        if (status.state() != TaskState.PREPARING || task.shouldStop() || !imageThere
+                || plan.isPresent() || !held.completeFor(task)) {
+            return false;
+        }
+        try {
+            plan = Optional.of(ContainerPlan.of(task, status.run(), self, platform, held));
+            return false;
+        } catch (DependencyStore.UnusableException wrong) {
+            return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
+        }
+    }
+
+    private void onSeen(Container container, Instant wallClock) {
+        boolean ours = owns(container);
+        observed.onInspected(container, ours);
+        if (ours && ContainerLabels.run(container) > status.run()) {
+            startOver(wallClock, ContainerLabels.run(container));
+        }
+        if (!status.state().before(TaskState.STARTING) && !status.state().terminal()) {
+            unhealthy |= observed.health(Container.Health.UNHEALTHY) && observed.alive();
+        }
+    }
+
+    private void onDone(EngineCall made) {
+        switch (made) {
+            case EngineCall.EnsureImage _ -> imageThere = true;
+            case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
+            case EngineCall.Remove _ -> observed.onRemoved();
+            case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
+                    EngineCall.ListContainers _, EngineCall.FindEnded _ -> { }
+        }
+    }
+
+    private void onFailure(EngineCall made, EngineAnswer.Failed failed, long now,
+            Instant wallClock) {
+        boolean absent = failed.cause() == EngineAnswer.Cause.NOT_FOUND;
+        boolean unknown = failed.cause() == EngineAnswer.Cause.UNAVAILABLE;
+        switch (made) {
+            case EngineCall.Inspect _, EngineCall.Stop _, EngineCall.Remove _ -> {
+                if (absent) {
+                    observed.onRemoved();
+                } else {
+                    retry(now);
+                }
+            }
+            case EngineCall.EnsureImage _ ->
+                rejectUnless(unknown, failed.message(), wallClock, now);
+            case EngineCall.Create _ -> rejectUnless(unknown
+                    || failed.cause() == EngineAnswer.Cause.CONFLICT, failed.message(), wallClock,
+                    now);
+            case EngineCall.Start _ -> {
+                if (unknown) {
+                    retry(now);
+                } else {
+                    startError = Optional.of("starting container failed: " + failed.message());
+                    observed.markStale();
+                }
+            }
+            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _ -> { }
+        }
+    }
+
+    private void retry(long now) {
+        backoff.failed(now);
+        observed.markStale();
+    }
+
+    private void rejectUnless(boolean temporary, String message, Instant wallClock, long now) {
+        if (temporary) {
+            retry(now);
+        } else if (!mustEnd()) {
+            end(wallClock, TaskState.REJECTED, message, now);
+        }
+    }
+
+    /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
+    private void startOver(Instant wallClock, long run) {
+        set(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(run));
+        imageThere = false;
+        plan = Optional.empty();
+        startError = Optional.empty();
+        unhealthy = false;
+    }
+
+    private boolean end(Instant wallClock, TaskState state, String err, long now) {
+        endedAt = now;
+        set(withContainer(status.withState(wallClock, state, status.message()).withErr(err)));
+        return true;
+    }
+
+    private boolean move(Instant at, TaskState state, String message, long now) {
+        endedAt = now;
+        set(withContainer(status.withState(at, state, message)));
+        return true;
+    }
+
+    /// Adds the container from its start on: users look into one that is not healthy yet.
+    private TaskStatus withContainer(TaskStatus moved) {
+        if (moved.state().before(TaskState.STARTING) || observed.status().isEmpty()) {
+            return moved;
+        }
+        TaskStatus seen = moved.withContainer(observed.status().get());
+        return moved.state() == TaskState.RUNNING && observed.alive()
+                ? seen.withPorts(TaskStatus.PortStatus.of(observed.shown().orElseThrow().ports(),
+                        self.address()))
+                : seen;
+    }
+
+    /// Says what the task waits for.
+    private void explain(String err) {
+        TaskStatus next = status.withErr(err);
+        if (next.explains(status)) {
+            status = next;
+            moves.add(next);
+        }
+    }
+
+    private void set(TaskStatus next) {
+        Invariant.check(next.newerThan(status), "a task's (run, state) only goes forward");
+        status = next;
+        moves.add(next);
+    }
+}

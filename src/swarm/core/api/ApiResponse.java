@@ -1,0 +1,55 @@
+package swarm.core.api;
+
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// An HTTP response: a status, a body with its type, and `stale`, which tells the client how old
+/// the state behind it may be. `stale` is empty if the state is current.
+public record ApiResponse(int status, String contentType, byte[] body, String stale) {
+    /// The header that carries `stale`.
+    public static final String STALE_HEADER = "Swarm-Stale";
+    /// The header that warns of a problem of the node that answers.
+    public static final String WARNING_HEADER = "Swarm-Warning";
+    private static final String JSON = "application/json";
+
+    /// A response with a JSON body.
+    public static ApiResponse json(int status, Json body) {
+        return text(status, body.text());
+    }
+
+    /// A response whose body is JSON text already.
+    public static ApiResponse text(int status, String json) {
+        return new ApiResponse(status, JSON, (json + "\n").getBytes(StandardCharsets.UTF_8), "");
+    }
+
+    /// A response with a list of objects.
+    static ApiResponse list(Stream<? extends Json> objects) {
+        return json(200, new Json.Arr(objects.<Json>map(object -> object).toList()));
+    }
+
+    /// An error in Docker's form: an object with one message.
+    public static ApiResponse error(int status, String message) {
+        return json(status, Json.obj().with("message", new Json.Str(message)));
+    }
+
+    /// Returns an error's message; the whole body if it is not JSON.
+    public String message() {
+        try {
+            return Json.parse(body).asObj().str("message");
+        } catch (JsonException noError) {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
+
+    /// Returns the same response, marked as made from a state that may be old.
+    public ApiResponse marked(String staleness) {
+        return new ApiResponse(status, contentType, body, staleness);
+    }
+
+    /// A response without a body.
+    public static ApiResponse empty(int status) {
+        return new ApiResponse(status, JSON, new byte[0], "");
+    }
+}

@@ -1,0 +1,106 @@
+package swarm.core.api;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The filter of a `GET /events` request. It selects the swarm's events by Docker's rules. The
+/// node's engine applies the same filters to its own events.
+///
+/// Source: moby daemon/events/filter.go.
+public final class EventFilter {
+    /// Seconds since 1970 with an optional fraction. Longer numbers are not accepted as a time.
+    private static final String TIME = "[0-9]{1,12}(\\.[0-9]{1,9})?";
+    private static final List<String> TYPES = List.of("config", "node", "secret", "service");
+    /// Filters that name an object. Docker applies each of them to events of every type:
+    /// `container=web` also selects the events of the service `web`.
+    private static final List<String> NAMES = List.of("config", "container", "daemon", "network",
+            "node", "plugin", "secret", "service", "volume");
+
+    private final Filters filters;
+    private final Optional<Instant> since;
+    private final Optional<Instant> until;
+    /// The request for the engine, without times.
+    private final String target;
+
+    private EventFilter(ApiRequest request, Filters filters) {
+        this.filters = filters;
+        this.since = time(request.value("since"));
+        this.until = time(request.value("until"));
+        this.target = request.path() + "?filters="
+                + URLEncoder.encode(request.value("filters"), StandardCharsets.UTF_8);
+    }
+
+    static Route route(ApiRequest request) {
+        Optional<String> wrong = request.wrongTime(TIME);
+        if (wrong.isPresent()) {
+            return new Route.Refused(400, wrong.get());
+        }
+        return Filters.route(request, filters -> {
+            EventFilter query = new EventFilter(request, filters);
+            return query.until.isPresent()
+                    && query.since.filter(query.until.get()::isBefore).isPresent()
+                    ? new Route.Refused(400, "`since` time (" + request.value("since")
+                            + ") cannot be after `until` time (" + request.value("until") + ")")
+                    : new Route.Events(query);
+        });
+    }
+
+    private static Optional<Instant> time(String text) {
+        String[] parts = (text + ".").split("\\.", -1);
+        String nanos = (parts[1] + "000000000").substring(0, 9);
+        return text.isEmpty() ? Optional.empty() : Optional.of(
+                Instant.ofEpochSecond(Long.parseLong(parts[0]), Long.parseLong(nanos)));
+    }
+
+    /// Whether an event is sent to the client. A past event is sent only if it is in the time range
+    /// that the client asked for.
+    public boolean admits(SwarmEvent event, boolean past) {
+        return (!past || past() && since.filter(event.at()::isBefore).isEmpty()
+                && until.filter(event.at()::isAfter).isEmpty()) && admits(event);
+    }
+
+    private boolean admits(SwarmEvent event) {
+        String name = event.attributes().get("name");
+        return filters.has("type", event.type()) && filters.has("scope", "swarm")
+                && filters.has("event", event.action()) && filters.of("image").isEmpty()
+                && filters.labelled("label", event.attributes())
+                && NAMES.stream().allMatch(filter -> filters.prefixed(filter, event.id())
+                        || filters.prefixed(filter, name));
+    }
+
+    /// Whether the client asks for past events.
+    public boolean past() {
+        return since.isPresent() || until.isPresent();
+    }
+
+    /// The start of the time range. Empty means now, or the whole past if the range has an end.
+    public Optional<Instant> since() {
+        return since;
+    }
+
+    /// The time when the stream ends. Empty means that it ends when the client closes it.
+    public Optional<Instant> until() {
+        return until;
+    }
+
+    /// Whether the engine can have matching events. It is not in a swarm of its own, so it has no
+    /// events of the swarm's types.
+    public boolean engineToo() {
+        return filters.has("scope", "local")
+                && (filters.of("type").isEmpty() || !TYPES.containsAll(filters.of("type")));
+    }
+
+    /// Returns the request target for the engine's events between two times.
+    public String target(Optional<Instant> since, Optional<Instant> until) {
+        return target + since.map(time -> "&since=" + text(time)).orElse("")
+                + until.map(time -> "&until=" + text(time)).orElse("");
+    }
+
+    private static String text(Instant time) {
+        return time.getEpochSecond() + "."
+                + Integer.toString(1_000_000_000 + time.getNano()).substring(1);
+    }
+}

@@ -1,0 +1,120 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// The `filters` of a request: values by filter name. Docker accepts two forms,
+/// `{"name":{"web":true}}` and the older `{"name":["web"]}`. An object must match every filter. It
+/// matches a filter if it matches one of its values; a label filter requires all of them.
+record Filters(SortedMap<String, List<String>> values) {
+    private static final String FORMS = "{\"name\":[\"value\"]} or {\"name\":{\"value\":true}}";
+
+    /// Returns the route of a list request that supports only the filters in `known`.
+    static Route list(ApiRequest request, List<String> known, Function<Filters, Query> query) {
+        return route(request, filters -> new Route.Read((view, quorum) -> filters.unknown(known)
+                .orElseGet(() -> query.apply(filters).answer(view, quorum))));
+    }
+
+    /// Returns an error if a filter is not one of `known`; otherwise empty.
+    Optional<ApiResponse> unknown(List<String> known) {
+        return values.keySet().stream().filter(name -> !known.contains(name)).findFirst()
+                .map(name -> ApiResponse.error(400, "Invalid filter '" + name + "'"));
+    }
+
+    /// Returns the route of a request that may have filters; a refusal if they are malformed.
+    static Route route(ApiRequest request, Function<Filters, Route> route) {
+        String text = request.value("filters");
+        TreeMap<String, List<String>> values = new TreeMap<>();
+        try {
+            Json json = text.isEmpty() || text.equals("null") ? Json.obj() : Json.parse(text);
+            if (!(json instanceof Json.Obj object)) {
+                return refused(json.text());
+            }
+            for (Map.Entry<String, Json> filter : object.members().entrySet()) {
+                if (!wellFormed(filter.getValue())) {
+                    return refused(filter.getValue().text() + " at " + filter.getKey());
+                }
+                values.put(filter.getKey(), valuesOf(filter.getValue()));
+            }
+            return route.apply(new Filters(values));
+        } catch (JsonException e) {
+            return new Route.Refused(400, "filters are " + e.getMessage());
+        }
+    }
+
+    private static Route refused(String found) {
+        return new Route.Refused(400, "filters: found " + found + ", expected " + FORMS);
+    }
+
+    private static boolean wellFormed(Json filter) {
+        return switch (filter) {
+            case Json.Obj(Map<String, Json> members) -> members.values().stream()
+                    .allMatch(used -> used instanceof Json.Bool || used instanceof Json.Null);
+            case Json.Arr(List<Json> items) -> items.stream()
+                    .allMatch(value -> value instanceof Json.Str || value instanceof Json.Null);
+            case Json.Null _ -> true;
+            case Json.Str _, Json.Num _, Json.Bool _ -> false;
+        };
+    }
+
+    private static List<String> valuesOf(Json json) {
+        List<String> values = new ArrayList<>(json.asObj().members().keySet());
+        json.asArr().forEach(item -> values.add(item.asStr()));
+        return values;
+    }
+
+    /// Returns an error if a value of the filter is not one of `words`; otherwise empty.
+    Optional<ApiResponse> unknownValue(String filter, List<String> words) {
+        return words(filter).filter(value -> !words.contains(value)).findFirst()
+                .map(value -> ApiResponse.error(400,
+                        "Invalid " + filter + " filter: '" + value + "'"));
+    }
+
+    /// Returns the values of a filter; empty if it is not used.
+    List<String> of(String filter) {
+        return values.getOrDefault(filter, List.of());
+    }
+
+    /// Whether a text starts with one of the filter's values; true if the filter is not used.
+    boolean prefixed(String filter, String text) {
+        return of(filter).isEmpty() || of(filter).stream().anyMatch(text::startsWith);
+    }
+
+    /// Whether a name is one of the filter's values, which may also be written as `^name$`; true if
+    /// the filter is not used.
+    boolean named(String filter, String name) {
+        return of(filter).isEmpty() || of(filter).contains(name)
+                || of(filter).contains("^" + name + "$");
+    }
+
+    /// Whether a word is one of the filter's values; true if the filter is not used.
+    boolean has(String filter, String word) {
+        return words(filter).findAny().isEmpty() || words(filter).anyMatch(word::equals);
+    }
+
+    /// Returns the values of a filter that takes keywords, in lower case, because clients may write
+    /// them in any case. Empty values are ignored.
+    private Stream<String> words(String filter) {
+        return of(filter).stream().filter(value -> !value.isEmpty())
+                .map(value -> value.toLowerCase(Locale.ROOT));
+    }
+
+    /// Whether the labels match all values of the filter: `key` requires the label,
+    /// `key=value` also its value.
+    boolean labelled(String filter, SortedMap<String, String> labels) {
+        return of(filter).stream().allMatch(wanted -> {
+            String[] parts = wanted.split("=", 2);
+            return labels.containsKey(parts[0]) && (parts.length == 1 || parts[1].isEmpty()
+                    || labels.get(parts[0]).equals(parts[1]));
+        });
+    }
+}

@@ -1,0 +1,93 @@
+package swarm.core.api;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.Subnet;
+import swarm.core.model.Task;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskState;
+import swarm.core.model.Version;
+import swarm.core.model.VirtualIp;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// The network `ingress`, which exists only in the API's answers. Prometheus finds a service or a
+/// task by its addresses on networks, and connects to such an address at the published port. So a
+/// service that has a published port and no network is shown with addresses of nodes, where that
+/// port works. (prometheus discovery/moby/tasks.go, services.go)
+final class IngressNetwork {
+    private static final String NAME = "ingress";
+    private static final Network.Driver DRIVER =
+            new Network.Driver(NetworkApi.OVERLAY, new TreeMap<>());
+    private static final Network NETWORK = new Network(NAME + "0".repeat(18), Version.NONE,
+            Instant.EPOCH, Instant.EPOCH,
+            new Network.Spec(NAME, new TreeMap<>(), DRIVER, false, false, NetworkApi.SWARM), DRIVER,
+            new Network.AddressRanges(new Network.Driver("default", new TreeMap<>()), List.of()),
+            List.of());
+
+    private IngressNetwork() { }
+
+    /// Returns the network as it is listed, while a service is on it.
+    static Optional<Json.Obj> listed(View view) {
+        return view.services().stream().filter(service -> has(view, service)).findFirst()
+                .map(_ -> NetworkApi.json(NETWORK).with("Ingress", true));
+    }
+
+    /// Returns the listed network if a client means it by this name or id.
+    static Optional<Json.Obj> find(View view, String text) {
+        return text.startsWith(NAME) && NETWORK.id().startsWith(text) ? listed(view)
+                : Optional.empty();
+    }
+
+    /// Returns the service, with the address of a manager that is ready if it is on the network.
+    static Service shown(View view, Service service) {
+        Stream<Node> managers = !has(view, service) ? Stream.empty()
+                : view.nodes().stream().filter(node -> node.manager().isPresent()
+                        && node.status().state() == Node.State.READY);
+        return managers.flatMap(node -> address(node).stream()).findFirst()
+                .map(address -> service.withVirtualIps(
+                        List.of(new VirtualIp(NETWORK.id(), address)))).orElse(service);
+    }
+
+    /// Returns a task's JSON, with the address of its node while it runs on the network.
+    static Json.Obj shown(View view, Task task, Json.Obj json) {
+        boolean attached = task.state() == TaskState.RUNNING && task.networks().isEmpty()
+                && view.service(task.serviceId()).filter(IngressNetwork::onlyPublishes).isPresent();
+        return task.nodeId().filter(_ -> attached).flatMap(view::node)
+                .flatMap(IngressNetwork::address).map(address -> json.with("NetworksAttachments",
+                        new Json.Arr(List.of(attachment(address))))).orElse(json);
+    }
+
+    private static Json attachment(String address) {
+        Json.Obj json = RecordCodec.toJson(new TaskNetwork(NETWORK, List.of(address)), JsonView.API)
+                .asObj();
+        return json.with("Network", json.obj("Network")
+                .with("Spec", json.obj("Network").obj("Spec").with("Ingress", true)));
+    }
+
+    /// The port works only while a task runs.
+    private static boolean has(View view, Service service) {
+        return onlyPublishes(service) && view.tasksOf(service.id()).stream()
+                .anyMatch(task -> task.state() == TaskState.RUNNING);
+    }
+
+    private static boolean onlyPublishes(Service service) {
+        return service.endpoint().virtualIps().isEmpty()
+                && service.endpoint().ports().stream().anyMatch(port -> !port.onHost());
+    }
+
+    /// Clients reject the whole answer if an address is malformed.
+    private static Optional<String> address(Node node) {
+        String address = node.status().addr();
+        return Subnet.parse(address + "/32").map(Subnet::toString)
+                .or(() -> Optional.of(address + "/128").filter(_ -> address.matches("[0-9a-f:]+")));
+    }
+}

@@ -1,0 +1,81 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.function.Function;
+import swarm.core.model.Dependency;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.store.View;
+
+/// The result of looking up the object that a client names. The text is the whole id, otherwise the
+/// name, otherwise a prefix of the id that only one object has.
+public sealed interface Lookup<T> {
+    /// Exactly one object matches.
+    record Found<T>(T object) implements Lookup<T> { }
+
+    /// No object matches, or several do; `answer` is the error.
+    record Failed<T>(ApiResponse answer) implements Lookup<T> { }
+
+    /// Returns the result of `found` for the object, or of `missed` for the error.
+    default <R> R fold(Function<T, R> found, Function<ApiResponse, R> missed) {
+        return switch (this) {
+            case Found<T>(T object) -> found.apply(object);
+            case Failed<T>(ApiResponse answer) -> missed.apply(answer);
+        };
+    }
+
+    /// Finds a node. Its name is its host name, which several nodes may have.
+    static Lookup<Node> node(View view, String text) {
+        return among("node", view.nodes(), text, node -> node.description().hostname());
+    }
+
+    /// Finds a service. Two names cannot differ in case alone, but the lookup is case-sensitive.
+    static Lookup<Service> service(View view, String text) {
+        return among("service", view.services(), text, service -> service.spec().name());
+    }
+
+    /// Finds a secret or a config.
+    static Lookup<Dependency> dependency(View view, StoredObject.Kind kind, String text) {
+        return among(Messages.lowerCase(kind), view.dependencies(kind), text,
+                some -> some.spec().name());
+    }
+
+    /// Finds a network of the swarm.
+    static Lookup<Network> network(View view, String text) {
+        return among("network", view.networks(), text, Network::name);
+    }
+
+    /// Finds a task. Its name is the name of its container.
+    static Lookup<Task> task(View view, String text) {
+        return among("task", view.tasks(), text, Task::containerName);
+    }
+
+    /// Finds the tasks whose output is requested.
+    static Lookup<List<Task>> logged(View view, Route.LogTarget target) {
+        return target.task()
+                ? task(view, target.id()).fold(task -> new Found<>(List.of(task)), Failed::new)
+                : service(view, target.id()).fold(
+                        service -> new Found<>(view.tasksOf(service.id())), Failed::new);
+    }
+
+    /// Finds an object of any kind, by the first of the three ways that has a match.
+    static <T extends StoredObject> Lookup<T> among(String kind, List<T> all, String text,
+            Function<T, String> name) {
+        List<T> found = all.stream().filter(object -> object.key().equals(text)).toList();
+        if (found.isEmpty()) {
+            found = all.stream().filter(object -> name.apply(object).equals(text)).toList();
+        }
+        if (found.isEmpty()) {
+            found = all.stream().filter(object -> object.key().startsWith(text)).toList();
+        }
+        return switch (found.size()) {
+            case 0 -> new Failed<>(Messages.notFound(kind, text));
+            case 1 -> new Found<>(found.getFirst());
+            default -> new Failed<>(ApiResponse.error(400, kind + " " + text + " is ambiguous ("
+                    + found.size() + " matches found)"));
+        };
+    }
+}

@@ -1,0 +1,226 @@
+package swarm.core.api;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import swarm.core.model.Cluster;
+import swarm.core.model.HostPort;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Version;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+
+/// The changes to the store when nodes join and leave the swarm. A node's id is a digest of its
+/// key, so a join can be repeated, and a machine that returns with its key gets its old node
+/// record. The record says whether the node is a raft member; the leader then changes raft's member
+/// list to match the records.
+public final class Membership {
+    /// The largest accepted difference between two clocks. Certificates are back-dated by it.
+    private static final Duration CLOCKS_MAX = Duration.ofHours(1);
+
+    private Membership() { }
+
+    /// The node that sends a request. `joinedMs` is when it asked to join, by its own clock.
+    public record Requester(NodeId id, long joinedMs) {
+        /// Whether this request is stale: the node has left or joined again since.
+        private boolean isGone(Node row) {
+            return row.joinedMs() > joinedMs || row.joinedMs() == joinedMs && row.left();
+        }
+    }
+
+    /// Returns the role that a join token grants; empty if the token is not, or no longer, valid.
+    public static Optional<Node.Role> roleOf(View view, String token) {
+        Optional<Cluster.JoinTokens> tokens = view.cluster().map(Cluster::joinTokens);
+        boolean worker = tokens.filter(all -> same(all.worker(), token)).isPresent();
+        boolean manager = tokens.filter(all -> same(all.manager(), token)).isPresent();
+        return manager ? Optional.of(Node.Role.MANAGER)
+                : worker ? Optional.of(Node.Role.WORKER) : Optional.empty();
+    }
+
+    /// Returns an error if the clocks of two machines differ too much. They would reject
+    /// each other's certificates.
+    public static Optional<String> clockSkewError(Instant there, Instant here) {
+        return Duration.between(there, here).abs().compareTo(CLOCKS_MAX) <= 0 ? Optional.empty()
+                : Optional.of("the clocks differ too much: this machine has "
+                + there.truncatedTo(ChronoUnit.SECONDS) + ", the manager "
+                + here.truncatedTo(ChronoUnit.SECONDS) + "; correct the clock (for example with "
+                + "NTP)");
+    }
+
+    /// Adds a machine as a worker.
+    public static WriteOperation worker(String token, Requester requester,
+            Node.Availability availability, String addr) {
+        return (latestView, moment) -> {
+            if (!roleOf(latestView, token).equals(Optional.of(Node.Role.WORKER))) {
+                return invalidToken();
+            }
+            Optional<Node> old = latestView.node(requester.id());
+            if (old.filter(requester::isGone).isPresent()) {
+                return staleRequest(old.get(), requester);
+            }
+            if (old.flatMap(Node::manager).isPresent()) {
+                return new WriteResult.Refuse(
+                        GrpcCode.ALREADY_EXISTS.error("node " + requester.id() + " is already "
+                                + "a manager of this swarm; demote it, or let it leave the swarm "
+                                + "first"));
+            }
+            return propose(
+                    nodeRecord(old.orElseGet(() -> fresh(requester.id(), addr, moment.wallClock())),
+                            Node.Role.WORKER, availability, addr)
+                    .withJoinedMs(requester.joinedMs()));
+        };
+    }
+
+    /// Makes a machine a raft member after the leader has dialled it back. This needs a manager's
+    /// token, or no token if an operator has promoted the node.
+    public static WriteOperation joinRaft(Optional<String> token, Requester requester,
+            Node.Manager raftMember,
+            Node.Availability availability) {
+        return (latestView, moment) -> {
+            NodeId id = requester.id();
+            String addr = raftMember.addr();
+            Optional<Node> old = latestView.node(id);
+            boolean allowed = token.map(text -> roleOf(latestView, text))
+                    .orElseGet(() -> old.map(node -> node.spec().role()))
+                    .equals(Optional.of(Node.Role.MANAGER));
+            if (!allowed) {
+                return invalidToken();
+            }
+            if (old.filter(requester::isGone).isPresent()) {
+                return staleRequest(old.get(), requester);
+            }
+            Optional<Node> holder = latestView.nodes().stream().filter(node -> !node.id().equals(id)
+                    && node.manager().filter(m -> m.addr().equals(addr)).isPresent()).findFirst();
+            if (holder.filter(node -> node.status().state() != Node.State.DOWN).isPresent()) {
+                return new WriteResult.Refuse(
+                        GrpcCode.ALREADY_EXISTS.error("address " + addr + " is in use by manager "
+                                + holder.get().id()
+                                + "; choose another --advertise-addr, or wait until "
+                                + "that node is down"));
+            }
+            Node before = old.orElseGet(() -> fresh(id, host(addr), moment.wallClock()));
+            Node row = nodeRecord(before, Node.Role.MANAGER, token.isPresent() ? availability
+                    : before.spec().availability(), host(addr));
+            List<Change> changes = new ArrayList<>();
+            holder.ifPresent(node -> changes.add(new Change.Update(withoutRaft(node))));
+            changes.add(put(row.withManager(Optional.of(raftMember))
+                    .withJoinedMs(requester.joinedMs())));
+            return new WriteResult.Propose(changes, ApiResponse.empty(200));
+        };
+    }
+
+    /// Removes a node from the swarm, and the containers of its users from the networks. Its record
+    /// stays, as a worker that is down, until an operator removes it. A manager is demoted first
+    /// and gets the status 202; it repeats the request until it is no longer a raft member. A node
+    /// that has joined again since then stays.
+    public static WriteOperation leave(Requester requester) {
+        return (latestView, _) -> {
+            NodeId id = requester.id();
+            Optional<Node> node = latestView.node(id);
+            if (node.filter(row -> row.joinedMs() <= requester.joinedMs()).isEmpty()) {
+                return new WriteResult.Propose(List.of(), ApiResponse.empty(200));
+            }
+            Node worker = withRole(node.get(), Node.Role.WORKER);
+            if (node.get().manager().isEmpty()) {
+                List<Change> changes = NetworkAttachments.detachAll(latestView, id);
+                changes.add(put(worker.withStatus(new Node.Status(Node.State.DOWN, Node.LEFT,
+                        node.get().status().addr()))));
+                return new WriteResult.Propose(changes, ApiResponse.empty(200));
+            }
+            if (raftMembers(latestView).allMatch(other -> other.id().equals(id))) {
+                return new WriteResult.Refuse(ApiResponse.error(503, Messages.LAST_MANAGER));
+            }
+            return new WriteResult.Propose(worker.equals(node.get()) ? List.of()
+                    : List.of(put(worker)), ApiResponse.empty(202));
+        };
+    }
+
+    /// Returns the changes that start the next epoch, that of `cluster`, with the node `self` as
+    /// the only manager. The records of the other managers stay, as workers; their agents must show
+    /// whether they are up.
+    public static List<Change> forceNewCluster(View view, Cluster cluster, Node self) {
+        List<Change> changes = new ArrayList<>();
+        changes.add(new Change.Update(cluster));
+        for (Node node : view.nodes()) {
+            Node wanted = node.id().equals(self.id()) ? self : withoutRaft(node);
+            if (!wanted.equals(node)) {
+                changes.add(new Change.Update(wanted));
+            }
+        }
+        return changes;
+    }
+
+    /// Returns the raft members that are not being demoted.
+    static Stream<Node> raftMembers(View view) {
+        return view.nodes().stream().filter(node -> node.manager().isPresent()
+                && node.spec().role() == Node.Role.MANAGER);
+    }
+
+    private static WriteResult staleRequest(Node row, Requester requester) {
+        return new WriteResult.Refuse(
+                GrpcCode.FAILED_PRECONDITION.error("node " + row.id()
+                        + " has joined since this request (joined "
+                        + Instant.ofEpochMilli(row.joinedMs()) + ", request from "
+                        + Instant.ofEpochMilli(requester.joinedMs())
+                        + "); if its clock was set back, correct it, then join again"));
+    }
+
+    private static WriteResult invalidToken() {
+        return new WriteResult.Refuse(ApiResponse.error(400, Messages.INVALID_TOKEN));
+    }
+
+    /// Compares in constant time, so that the duration does not reveal where the texts differ.
+    private static boolean same(String one, String other) {
+        return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8),
+                other.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Node fresh(NodeId id, String addr, Instant now) {
+        return new Node(id, Version.NONE, now, now,
+                new Node.Spec("", new TreeMap<>(), Node.Role.WORKER, Node.Availability.ACTIVE),
+                Node.Description.EMPTY, new Node.Status(Node.State.UNKNOWN, "", addr),
+                Optional.empty());
+    }
+
+    /// Returns the node record with the values of the joining machine. Only the node's
+    /// agent can make it ready. If the node had left, its state is reset, so that its
+    /// agent may register again.
+    private static Node nodeRecord(Node node, Node.Role role, Node.Availability availability,
+            String addr) {
+        Node.Spec spec = node.spec();
+        return node.withSpec(new Node.Spec(spec.name(), spec.labels(), role, availability))
+                .withStatus(node.left() ? new Node.Status(Node.State.UNKNOWN, "", addr)
+                        : new Node.Status(node.status().state(), node.status().message(), addr));
+    }
+
+    private static Node withoutRaft(Node node) {
+        return withRole(node.withManager(Optional.empty()), Node.Role.WORKER);
+    }
+
+    private static Node withRole(Node node, Node.Role role) {
+        Node.Spec spec = node.spec();
+        return node.withSpec(new Node.Spec(spec.name(), spec.labels(), role,
+                spec.availability()));
+    }
+
+    private static String host(String addr) {
+        return HostPort.of(addr, 0).map(HostPort::host).orElse("");
+    }
+
+    private static Change put(Node node) {
+        return node.version().equals(Version.NONE) ? new Change.Create(node)
+                : new Change.Update(node);
+    }
+
+    private static WriteResult propose(Node node) {
+        return new WriteResult.Propose(List.of(put(node)), ApiResponse.empty(200));
+    }
+}

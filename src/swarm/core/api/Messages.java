@@ -1,0 +1,127 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Docker's messages that are used in more than one place.
+public final class Messages {
+    /// On a node that is not in a swarm.
+    public static final String NOT_A_MANAGER = "This node is not a swarm manager. Use \"docker "
+            + "swarm init\" or \"docker swarm join\" to connect this node to swarm and try again.";
+    /// On a worker.
+    public static final String WORKER = "This node is not a swarm manager. Worker nodes can't be "
+            + "used to view or modify cluster state. Please run this command on a manager node "
+            + "or promote the current node to a manager.";
+    /// For `leave` on a node that is not in a swarm.
+    public static final String NOT_IN_A_SWARM = "This node is not part of a swarm";
+    /// For `init` and `join` on a node that is in a swarm.
+    public static final String ALREADY_IN_A_SWARM = "This node is already part of a swarm. Use "
+            + "\"docker swarm leave\" to leave this swarm and join another one.";
+    /// On a manager that waits for its unlock key.
+    public static final String LOCKED = "Swarm is encrypted and needs to be unlocked before it can "
+            + "be used. Please use \"docker swarm unlock\" to unlock it.";
+    /// For `leave` without force on a locked manager.
+    public static final String LEAVING_LOCKED = "Swarm is encrypted and locked. Please unlock it "
+            + "first or use `--force` to ignore this message.";
+    /// For `leave` without force on the last manager.
+    public static final String LAST_MANAGER = "You are attempting to leave the swarm on a node "
+            + "that is participating as a manager. Removing the last manager erases all current "
+            + "state of the swarm. Use `--force` to ignore this message. ";
+
+    /// For a join that takes longer than a client waits.
+    public static final String JOIN_GOES_ON = "Timeout was reached before node joined. The attempt "
+            + "to join the swarm will continue in the background. Use the \"docker info\" command "
+            + "to see the current swarm status of your node.";
+
+    /// For a join token that was never valid in this swarm, or no longer is.
+    public static final String INVALID_TOKEN = GrpcCode.INVALID_ARGUMENT.text(
+            "A valid join token is necessary to join this cluster");
+
+    /// There is no leader, or this manager does not know it.
+    public static final String NO_LEADER = "The swarm does not have a leader. It's possible that "
+            + "too few managers are online. Make sure more than half of the managers are online.";
+
+    /// The answer to `--force-new-cluster` in a cluster that works. The other managers would keep
+    /// it.
+    public static final String HAS_QUORUM = "cannot begin a new cluster: this one has a leader and "
+            + "a majority of its managers; to go on with fewer, use `node demote` and `node rm`";
+
+    /// The answer to every request of a manager whose committed log conflicts with the leader's.
+    public static final String DIVERGED = "this manager has stopped: it has committed changes that "
+            + "the leader lacks, because the disks of other managers were set back. To give these "
+            + "changes up, run `swarm leave --force` here, then join again. To go on with them, "
+            + "run `swarm init --force-new-cluster` here.";
+
+    private Messages() { }
+
+    /// What to do if the quorum is lost for good.
+    private static final String ALONE = "if they are lost for good, run `init --force-new-cluster` "
+            + "here: the swarm goes on with this manager alone";
+
+    /// There is no quorum. `missing` names the managers that are down;
+    /// `managers` is the number of all.
+    public static String noQuorum(List<String> missing, int managers) {
+        int needed = managers / 2 + 1;
+        int here = managers - missing.size();
+        return NO_LEADER + " Missing: " + String.join("; ", missing) + ". " + needed + " of "
+                + managers + " managers are needed, " + here + (here == 1 ? " is" : " are")
+                + " online. Restart the daemon on at least " + (needed - here)
+                + " of the missing managers; " + ALONE + ".";
+    }
+
+    /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
+    /// cause.
+    public static String superseded(String why) {
+        return why + ", without this manager. Run `leave --force` here, then join again.";
+    }
+
+    /// Warns that an even number of managers tolerates no more losses than one manager less.
+    /// Empty for an odd number.
+    static List<String> evenManagers(int managers) {
+        int lost = (managers - 1) / 2;
+        return managers == 0 || managers % 2 == 1 ? List.of() : List.of(managers
+                + " managers tolerate " + (lost == 0 ? "no failure" : lost == 1 ? "1 failure"
+                        : lost + " failures") + ", the same as " + (managers - 1)
+                + ". Use an odd number.");
+    }
+
+    /// For `leave` without force on one of `managers` managers, if `reachable` answer.
+    public static String leavingManager(int managers, long reachable) {
+        boolean quorum = reachable > (managers - 1) / 2;
+        return managers <= 1 ? LAST_MANAGER : "You are attempting to leave the swarm on a node "
+                + "that is participating as a manager, one of " + managers + ". "
+                + (!quorum ? "Of the others only " + reachable + (reachable == 1 ? " is" : " are")
+                        + " reachable: without a Raft quorum your swarm will be inaccessible. "
+                        + "Start the daemons of the others first; " + ALONE
+                : "The swarm goes on with " + (managers == 2 ? "one manager"
+                        : managers - 1 + " managers")
+                + (managers == 3 ? ", neither of which may then be lost" : ""))
+                + ". Use `--force` to ignore this message.";
+    }
+
+    /// Returns the error if a rule is broken; otherwise empty.
+    static <T> Optional<T> when(boolean broken, T error) {
+        return broken ? Optional.of(error) : Optional.empty();
+    }
+
+    /// Returns a constant as Docker writes it.
+    static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /// The error for a feature that this version does not support. It names the feature.
+    public static ApiResponse notCarried(String what) {
+        return ApiResponse.error(501, what + " is not supported by this version of swarm");
+    }
+
+    /// The error for a name that another network has.
+    public static ApiResponse networkExists(String name) {
+        return ApiResponse.error(409, "network with name " + name + " already exists");
+    }
+
+    /// The error for an object that does not exist.
+    public static ApiResponse notFound(String kind, String id) {
+        return ApiResponse.error(404, kind + " " + id + " not found");
+    }
+}

@@ -1,0 +1,99 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import swarm.core.model.Network;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// `/networks`, as far as they are the swarm's; [NetworkWrites] creates them. All others are the
+/// engine's. (swarmkit manager/controlapi/network.go)
+final class NetworkApi {
+    static final String OVERLAY = "overlay";
+    static final String SWARM = "swarm";
+
+    private NetworkApi() { }
+
+    static Route inspect(String id) {
+        return new Route.Read((view, _) -> Lookup.network(view, id)
+                .fold(network -> ApiResponse.json(200, json(network, peers(network, view))),
+                missed -> IngressNetwork.find(view, id).map(shown -> ApiResponse.json(200, shown))
+                        .orElse(missed)));
+    }
+
+    /// The nodes that have containers on the network. (Docker's `PeerInfo`)
+    private static List<Json> peers(Network network, View view) {
+        TreeSet<NodeId> nodes = new TreeSet<>();
+        view.tasks().stream().filter(task -> !task.state().terminal() && isOn(task, network))
+                .forEach(task -> task.nodeId().ifPresent(nodes::add));
+        network.attachments().forEach(container -> nodes.add(container.node()));
+        return nodes.stream().flatMap(id -> view.node(id).stream()).<Json>map(node -> Json.obj()
+                .with("Name", node.description().hostname()).with("IP", node.status().addr()))
+                .toList();
+    }
+
+    private static Json.Obj json(Network network, List<Json> peers) {
+        return peers.isEmpty() ? json(network)
+                : json(network).with("Peers", new Json.Arr(peers));
+    }
+
+    /// A network whose services are gone can be removed while their tasks still stop.
+    static Route remove(String id) {
+        return new Route.Write((latestView, _) -> Lookup.network(latestView, id).fold(
+                network -> user(network, latestView)
+                .<WriteResult>map(user -> new WriteResult.Refuse(
+                        GrpcCode.FAILED_PRECONDITION.error("network " + network.id()
+                                + " is in use by " + user)))
+                .orElseGet(() -> new WriteResult.Propose(List.of(Change.Delete.of(network)),
+                        ApiResponse.empty(204))), WriteResult.Refuse::new));
+    }
+
+    /// Returns a service, a task or a container on the network. The tasks of a service that was
+    /// removed do not count, nor those that are to stop.
+    static Optional<String> user(Network network, View view) {
+        return view.services().stream().filter(service -> service.spec().taskTemplate().networks()
+                .stream().anyMatch(its -> its.target().equals(network.id()))).findFirst()
+                .map(service -> "service " + service.id())
+                .or(() -> view.tasks().stream().filter(task -> !task.state().terminal()
+                        && !task.desiredState().after(TaskState.RUNNING)
+                        && view.service(task.serviceId()).isPresent() && isOn(task, network))
+                        .findFirst().map(Task::id).map(TaskId::text)
+                        .or(() -> view.attachments(network).stream().findFirst()
+                                .map(Network.Attachment::id))
+                        .map(id -> "task " + id));
+    }
+
+    private static boolean isOn(Task task, Network network) {
+        return task.networks().stream()
+                .anyMatch(attached -> attached.network().id().equals(network.id()));
+    }
+
+    /// A network as Docker's `NetworkResource`, which is not how it shows one in a task.
+    static Json.Obj json(Network network) {
+        return Json.obj().with("Name", network.name()).with("Id", network.id())
+                .with("Created", network.createdAt().toString()).with("Scope", SWARM)
+                .with("Driver", OVERLAY).with("EnableIPv6", false)
+                .with("IPAM", Json.obj().with("Driver", "default").with("Options", Json.NULL)
+                        .with("Config", new Json.Arr(network.ipamOptions().configs().stream()
+                                .map(NetworkApi::json).toList())))
+                .with("Internal", network.spec().internal())
+                .with("Attachable", network.spec().attachable()).with("Ingress", false)
+                .with("ConfigFrom", Json.obj().with("Network", "")).with("ConfigOnly", false)
+                .with("Containers", Json.NULL)
+                .with("Options", Json.obj(network.driverState().options()))
+                .with("Labels", network.spec().labels().isEmpty() ? Json.NULL
+                        : Json.obj(network.spec().labels()));
+    }
+
+    private static Json json(Network.AddressRange range) {
+        Json.Obj subnet = Json.obj().with("Subnet", range.subnet());
+        return (range.range().isEmpty() ? subnet : subnet.with("IPRange", range.range()))
+                .with("Gateway", range.gateway());
+    }
+}

@@ -1,0 +1,113 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskNetwork;
+import swarm.core.scheduler.AddressAllocator;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// The addresses of containers that users start on attachable networks, with `docker run
+/// --network`. A container keeps its address until its node reports that it is gone. (swarmkit
+/// manager/resourceapi/allocator.go)
+public final class NetworkAttachments {
+    private NetworkAttachments() { }
+
+    /// Assigns a container an address on a network, given by name or id: the one that its user has
+    /// chosen, or any. The answer is a [TaskNetwork]. If the request is repeated, the container
+    /// keeps its address.
+    public static WriteOperation attach(String name, Network.Attachment container) {
+        return (latestView, _) -> Lookup.network(latestView, name).fold(network -> {
+            if (!network.spec().attachable()) {
+                return new WriteResult.Refuse(ApiResponse.error(403, "Could not attach to network "
+                        + name + ": rpc error: code = PermissionDenied desc = network " + name
+                        + " not manually attachable"));
+            }
+            if (network.encrypted()
+                    && latestView.node(container.node()).filter(Node::encrypts).isEmpty()) {
+                return refused(403, name, "it is encrypted, and this node runs an older version; "
+                        + "upgrade it first");
+            }
+            String chosen = container.address();
+            AddressAllocator allocator = new AddressAllocator(latestView);
+            if (!chosen.isEmpty() && !network.subnet().hasHost(chosen)) {
+                return refused(400, name, "its subnet " + network.subnet() + " has no host "
+                        + chosen + "; choose another --ip");
+            }
+            Optional<String> address = network.attachments().stream()
+                    .filter(known -> known.id().equals(container.id())).findFirst()
+                    .map(known -> known.address() + "/" + network.subnet().bits())
+                    .or(() -> chosen.isEmpty() ? allocator.address(network)
+                            : allocator.chosen(network, chosen));
+            if (address.isEmpty()) {
+                return chosen.isEmpty() ? refused(503, name, "it has no free address")
+                        : refused(409, name, "address " + chosen + " is in use; choose another "
+                                + "--ip");
+            }
+            TaskNetwork attached = new TaskNetwork(network.withAttachments(List.of()),
+                    List.of(address.get()));
+            List<Network.Attachment> now = new ArrayList<>(latestView.attachments(network).stream()
+                    .filter(known -> !known.id().equals(container.id())).toList());
+            now.add(new Network.Attachment(container.id(), container.node(), attached.address(),
+                    container.names(), container.nameservers()));
+            return new WriteResult.Propose(
+                    List.of(new Change.Update(network.withAttachments(now))),
+                    new ApiResponse(200, "application/json",
+                            RecordCodec.toBytes(attached, JsonView.LOG), ""));
+        }, WriteResult.Refuse::new);
+    }
+
+    private static WriteResult refused(int status, String network, String cause) {
+        return new WriteResult.Refuse(ApiResponse.error(status,
+                "Could not attach to network " + network + ": " + cause));
+    }
+
+    /// Stores the names and states of a node's containers, on each network that they are on.
+    public static WriteOperation update(NodeId node, List<Network.AttachmentStatus> statuses) {
+        return (latestView, _) -> {
+            List<Change> changes = new ArrayList<>();
+            for (Network network : latestView.networks()) {
+                List<Network.Attachment> now = network.attachments().stream().map(known ->
+                        statuses.stream().filter(status -> status.id().equals(known.id())
+                                && known.node().equals(node))
+                        .findFirst().map(known::with).orElse(known)).toList();
+                if (!now.equals(network.attachments())) {
+                    changes.add(new Change.Update(network.withAttachments(now)));
+                }
+            }
+            return new WriteResult.Propose(changes, ApiResponse.empty(200));
+        };
+    }
+
+    /// Releases the addresses of these containers of a node, on one network or, if that is empty,
+    /// on all.
+    public static WriteOperation detach(NodeId node, List<String> ids, String from) {
+        return (latestView, _) -> new WriteResult.Propose(detach(latestView, (network, known) ->
+                known.node().equals(node) && ids.contains(known.id())
+                && (from.isEmpty() || from.equals(network.id()))), ApiResponse.empty(200));
+    }
+
+    /// Returns the changes that release the addresses of all containers of a node.
+    static List<Change> detachAll(View view, NodeId node) {
+        return detach(view, (_, known) -> known.node().equals(node));
+    }
+
+    private static List<Change> detach(View view, BiPredicate<Network, Network.Attachment> gone) {
+        List<Change> changes = new ArrayList<>();
+        for (Network network : view.networks()) {
+            List<Network.Attachment> left = network.attachments().stream()
+                    .filter(known -> !gone.test(network, known)).toList();
+            if (left.size() < network.attachments().size()) {
+                changes.add(new Change.Update(network.withAttachments(left)));
+            }
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,51 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import swarm.core.model.Network;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// `GET /networks`, as far as they are the swarm's. On a node that cannot read the swarm's state
+/// the same filters choose among the networks that the node takes part in.
+public record NetworkList(Filters filters) implements Query {
+    private static final List<String> FILTERS =
+            List.of("dangling", "driver", "id", "label", "name", "scope", "type");
+
+    static Route route(ApiRequest request) {
+        return Filters.route(request, filters -> new Route.Read(new NetworkList(filters)));
+    }
+
+    @Override public ApiResponse answer(View view, QuorumStatus quorum) {
+        return filters.unknown(FILTERS).orElseGet(() -> ApiResponse.list(selected(Stream.concat(
+                view.networks().stream().filter(network -> filters.has("dangling",
+                        Boolean.toString(NetworkApi.user(network, view).isEmpty())))
+                .map(NetworkApi::json),
+                IngressNetwork.listed(view).filter(_ -> filters.has("dangling", "false"))
+                        .stream()))));
+    }
+
+    /// Returns the networks, as clients see them, that the filters select. They do not show whether
+    /// they are in use.
+    Stream<Json.Obj> selected(Stream<Json.Obj> networks) {
+        return networks.filter(network -> filters.prefixed("id", network.str("Id"))
+                && filters.named("name", network.str("Name"))
+                && filters.labelled("label", labels(network))
+                && filters.has("driver", network.str("Driver"))
+                && filters.has("scope", network.str("Scope")) && filters.has("type", "custom"));
+    }
+
+    /// Returns the filters of the request to the engine for the bridges of the swarm's networks.
+    public Json.Obj ofBridges() {
+        Json.Obj bridges = Json.obj().with("label", Json.arr(List.of(Network.LABEL)));
+        return filters.of("dangling").isEmpty() ? bridges
+                : bridges.with("dangling", Json.arr(filters.of("dangling")));
+    }
+
+    static TreeMap<String, String> labels(Json.Obj network) {
+        TreeMap<String, String> labels = new TreeMap<>();
+        network.obj("Labels").members().forEach((name, value) -> labels.put(name, value.asStr()));
+        return labels;
+    }
+}

@@ -1,0 +1,130 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Node;
+import swarm.core.model.Version;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Serves `/nodes`. The leader and the reachability of the managers are not stored; they come from
+/// the [QuorumStatus] of the manager that answers. Every node's membership is `accepted`.
+final class NodeApi {
+    private static final List<String> FILTERS =
+            List.of("id", "label", "membership", "name", "node.label", "role");
+
+    private NodeApi() { }
+
+    static Route list(ApiRequest request) {
+        return Filters.list(request, FILTERS, filters -> (view, quorum) ->
+                filters.unknownValue("role", List.of("worker", "manager"))
+                .or(() -> filters.unknownValue("membership", List.of("pending", "accepted")))
+                .orElseGet(() -> NodeVersions.added(ApiResponse.list(view.nodes().stream()
+                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum))),
+                        quorum)));
+    }
+
+    /// Whether a node matches the filters. `label` means the engine's labels, `node.label` the
+    /// labels that operators set.
+    private static boolean matches(Filters filters, Node node) {
+        return filters.prefixed("id", node.key())
+                && filters.prefixed("name", node.description().hostname())
+                && filters.labelled("label", node.description().engine().labels())
+                && filters.labelled("node.label", node.spec().labels())
+                && filters.has("membership", "accepted")
+                && filters.has("role", Messages.lowerCase(node.spec().role()));
+    }
+
+    static Route inspect(String id) {
+        return new Route.Read((view, quorum) -> NodeVersions.added(Lookup.node(view, id)
+                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed),
+                quorum));
+    }
+
+    /// Returns a node as the API shows it. If the node is reachable but its engine is not, the
+    /// state is `disconnected`, which Docker uses for no other case.
+    private static Json json(Node node, QuorumStatus quorum) {
+        Json.Obj json = RecordCodec.toJson(node, JsonView.API).asObj();
+        if (node.status().state() == Node.State.READY && !node.engineError().isEmpty()) {
+            json = json.with("Status", json.obj("Status").with("State", "disconnected"));
+        }
+        if (node.relayed()) {
+            json = json.with("Status", json.obj("Status").with("Relayed", true));
+        } else if (!node.dataAddress().equals(node.status().addr())) {
+            json = json.with("Status", json.obj("Status").with("DataPathAddr", node.dataAddress()));
+        }
+        return node.manager().isEmpty() ? json
+                : json.with("ManagerStatus", manager(node, node.manager().get(), quorum));
+    }
+
+    private static Json manager(Node node, Node.Manager manager, QuorumStatus quorum) {
+        Optional<Boolean> heard = Optional.ofNullable(quorum.reachable().get(node.id()));
+        Json.Obj leader = quorum.leader().equals(Optional.of(node.id()))
+                ? Json.obj().with("Leader", true) : Json.obj();
+        String reachability = heard.map(reached -> reached ? "reachable" : "unreachable")
+                .orElse("unknown");
+        return leader.with("Reachability", reachability)
+                .with("Addr", manager.addr());
+    }
+
+    static Route update(String id, ApiRequest request) {
+        return RequestBody.update("node", request, Node.Spec.class, (spec, version) ->
+                new Route.Write((latestView, _) -> update(latestView, id, spec, version)));
+    }
+
+    private static WriteResult update(View latestView, String id, Node.Spec spec, Version version) {
+        return Lookup.node(latestView, id).fold(node -> {
+            Optional<String> refusal = spec.role() == Node.Role.WORKER
+                    && node.spec().role() == Node.Role.MANAGER ? demotion(latestView, node)
+                    : Optional.empty();
+            if (refusal.isPresent()) {
+                return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error(refusal.get()));
+            }
+            return node.version().equals(version)
+                    ? propose(List.of(new Change.Update(node.withSpec(spec))))
+                    : new WriteResult.Refuse(GrpcCode.outOfSequence());
+        }, WriteResult.Refuse::new);
+    }
+
+    /// Returns an error if the swarm would lose its quorum by demoting this manager: a majority of
+    /// the remaining managers must be reachable. Raft has more recent data and would wait for the
+    /// majority; this check gives the client an error at once.
+    private static Optional<String> demotion(View latestView, Node node) {
+        if (latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
+                && other.spec().role() == Node.Role.MANAGER)) {
+            return Optional.of("attempting to demote the last manager of the swarm");
+        }
+        List<Node> left = Membership.raftMembers(latestView)
+                .filter(other -> !other.id().equals(node.id())).toList();
+        long heard = left.stream()
+                .filter(other -> other.status().state() == Node.State.READY).count();
+        return node.manager().isEmpty() || 2 * heard > left.size() ? Optional.empty()
+                : Optional.of("can't remove member from the raft: this would result in a loss of "
+                        + "quorum");
+    }
+
+    static Route remove(String id, boolean force) {
+        return new Route.Write((latestView, _) -> Lookup.node(latestView, id)
+                .fold(node -> remove(node, force), WriteResult.Refuse::new));
+    }
+
+    private static WriteResult remove(Node node, boolean force) {
+        if (node.manager().isPresent() || node.spec().role() == Node.Role.MANAGER) {
+            return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error("node " + node.key()
+                    + " is a cluster manager and is a member of the raft cluster. It must be "
+                    + "demoted to worker before removal"));
+        }
+        if (!force && node.status().state() == Node.State.READY) {
+            return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error("node " + node.key()
+                    + " is not down and can't be removed"));
+        }
+        return propose(List.of(Change.Delete.of(node)));
+    }
+
+    private static WriteResult propose(List<Change> changes) {
+        return new WriteResult.Propose(changes, ApiResponse.empty(200));
+    }
+}

@@ -1,0 +1,33 @@
+package swarm.core.api;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.model.NodeId;
+
+/// The state of the managers that is not in the store, as seen by `self`, the manager that answers.
+/// `reachable` has the managers that it monitors. `problem` says why the swarm has no leader; it is
+/// empty if nothing prevents one. The store is known to have been current at `asOf`. `versions`
+/// has the nodes whose version of this program is known.
+public record QuorumStatus(NodeId self, Optional<NodeId> leader,
+        SortedMap<NodeId, Boolean> reachable, String problem, Instant asOf,
+        SortedMap<NodeId, String> versions) {
+    /// A status without versions.
+    public QuorumStatus(NodeId self, Optional<NodeId> leader, SortedMap<NodeId, Boolean> reachable,
+            String problem, Instant asOf) {
+        this(self, leader, reachable, problem, asOf, new TreeMap<>());
+    }
+
+    /// Returns a copy with these versions.
+    public QuorumStatus withVersions(SortedMap<NodeId, String> versions) {
+        return new QuorumStatus(self, leader, reachable, problem, asOf, versions);
+    }
+
+    /// Returns the warning that is sent with a view that may be out of date.
+    public String staleness() {
+        return "as of " + asOf.truncatedTo(ChronoUnit.SECONDS)
+                + (problem.isEmpty() ? "" : ", no leader");
+    }
+}

@@ -1,0 +1,127 @@
+package swarm.core.api;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Dependency;
+import swarm.core.model.Ids;
+import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Version;
+import swarm.core.store.Change;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Serves `/secrets` and `/configs`. They differ in their size limits, and a secret's data is never
+/// shown. (swarmkit manager/controlapi/secret.go, config.go)
+enum SecretConfigApi {
+    SECRET(StoredObject.Kind.SECRET, 512_000, List.of("id", "label", "name", "names")),
+    CONFIG(StoredObject.Kind.CONFIG, 1_024_000, List.of("id", "label", "name"));
+
+    private static final String NAME = "[a-zA-Z0-9]([a-zA-Z0-9._-]{0,62}[a-zA-Z0-9])?";
+
+    private final StoredObject.Kind kind;
+    private final int bytesMax;
+    private final List<String> filters;
+
+    SecretConfigApi(StoredObject.Kind kind, int bytesMax, List<String> filters) {
+        this.kind = kind;
+        this.bytesMax = bytesMax;
+        this.filters = filters;
+    }
+
+    Route list(ApiRequest request) {
+        return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(view
+                .dependencies(kind).stream().filter(some -> matches(asked, some)).map(this::json)));
+    }
+
+    private static boolean matches(Filters asked, Dependency some) {
+        List<String> names = asked.of("names");
+        return asked.prefixed("id", some.id()) && asked.prefixed("name", some.spec().name())
+                && (names.isEmpty() || names.contains(some.spec().name()))
+                && asked.labelled("label", some.spec().labels());
+    }
+
+    private Json json(Dependency some) {
+        Json.Obj json = RecordCodec.toJson(some, JsonView.API).asObj();
+        return this == CONFIG ? json : json.with("Spec", json.obj("Spec").without("Data"));
+    }
+
+    Route inspect(String id) {
+        return new Route.Read((view, _) -> Lookup.dependency(view, kind, id)
+                .fold(some -> ApiResponse.json(200, json(some)), missed -> missed));
+    }
+
+    Route create(ApiRequest request) {
+        return RequestBody.read(request, Dependency.Spec.class,
+                spec -> new Route.Write((latestView, moment) ->
+                        validate(latestView, spec).<WriteResult>map(WriteResult.Refuse::new)
+                        .orElseGet(() -> create(spec, moment))));
+    }
+
+    private Optional<ApiResponse> validate(View latestView, Dependency.Spec spec) {
+        String wrong = spec.name().isEmpty() ? "name must be provided"
+                : !spec.name().matches(NAME) ? "invalid name, only 64 [a-zA-Z0-9-_.] characters "
+                        + "allowed, and the start and end character must be [a-zA-Z0-9]"
+                : spec.data().length == 0 || spec.data().length >= bytesMax
+                ? Messages.lowerCase(kind)
+                        + " data must be larger than 0 and less than " + bytesMax + " bytes" : "";
+        if (!wrong.isEmpty()) {
+            return Optional.of(GrpcCode.INVALID_ARGUMENT.error(wrong));
+        }
+        return latestView.dependencies(kind).stream()
+                .filter(some -> some.spec().name().equalsIgnoreCase(spec.name())).findFirst()
+                .map(_ -> GrpcCode.ALREADY_EXISTS.error(Messages.lowerCase(kind) + " " + spec.name()
+                        + " already exists"));
+    }
+
+    private WriteResult create(Dependency.Spec spec, Moment moment) {
+        String id = Ids.random(moment.random());
+        return new WriteResult.Propose(List.of(new Change.Create(new Dependency(id, Version.NONE,
+                moment.wallClock(), moment.wallClock(), spec, kind))),
+                ApiResponse.json(201, Json.obj().with("ID", id)));
+    }
+
+    Route update(String id, ApiRequest request) {
+        return RequestBody.update(Messages.lowerCase(kind), request, Dependency.Spec.class,
+                (spec, version) ->
+                new Route.Write((latestView, _) -> Lookup.dependency(latestView, kind, id).fold(
+                        some -> update(some, spec, version), WriteResult.Refuse::new)));
+    }
+
+    /// Changes only the labels. Empty data means unchanged data, because a
+    /// client cannot read a secret's.
+    private static WriteResult update(Dependency some, Dependency.Spec spec, Version version) {
+        boolean same = spec.name().equals(some.spec().name()) && (spec.data().length == 0
+                || Arrays.equals(spec.data(), some.spec().data()));
+        if (!same) {
+            return new WriteResult.Refuse(
+                    GrpcCode.INVALID_ARGUMENT.error("only updates to Labels are allowed"));
+        }
+        return !some.version().equals(version) ? new WriteResult.Refuse(GrpcCode.outOfSequence())
+                : new WriteResult.Propose(
+                List.of(new Change.Update(some.withLabels(spec.labels()))),
+                ApiResponse.empty(200));
+    }
+
+    Route remove(String id) {
+        return new Route.Write((latestView, _) -> Lookup.dependency(latestView, kind, id)
+                .fold(some -> remove(latestView, some), WriteResult.Refuse::new));
+    }
+
+    private WriteResult remove(View latestView, Dependency some) {
+        List<String> users = latestView.services().stream().map(Service::spec)
+                .filter(spec -> spec.taskTemplate().container().files().stream()
+                        .anyMatch(file -> file.id().equals(some.id())))
+                .map(spec -> spec.name()).toList();
+        return users.isEmpty()
+                ? new WriteResult.Propose(List.of(Change.Delete.of(some)), ApiResponse.empty(204))
+                : new WriteResult.Refuse(
+                GrpcCode.INVALID_ARGUMENT.error(Messages.lowerCase(kind) + " '"
+                        + some.spec().name() + "' is in use by the following service"
+                        + (users.size() == 1 ? ": " : "s: ") + String.join(", ", users)));
+    }
+}

@@ -1,0 +1,98 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceMode;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.Version;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Serves the reads of services; [ServiceWrites] changes them.
+final class ServiceApi {
+    private static final List<String> FILTERS = List.of("id", "label", "mode", "name", "runtime");
+
+    private ServiceApi() { }
+
+    static Route list(ApiRequest request) {
+        boolean status = request.flag("status");
+        return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(
+                view.services().stream().filter(service -> matches(filters, service))
+                .map(service -> IngressNetwork.shown(view, service))
+                .map(service -> !status ? json(service, false) : json(service, false)
+                        .with("ServiceStatus", status(view, service)))));
+    }
+
+    private static boolean matches(Filters filters, Service service) {
+        return filters.prefixed("id", service.key())
+                && filters.prefixed("name", service.spec().name())
+                && filters.labelled("label", service.spec().labels())
+                && filters.has("runtime", "container")
+                && filters.has("mode", mode(service.spec().modeOrReplicated()));
+    }
+
+    private static String mode(ServiceMode mode) {
+        return switch (mode) {
+            case ServiceMode.Replicated _ -> "replicated";
+            case ServiceMode.Global _ -> "global";
+            case ServiceMode.ReplicatedJob _ -> "replicated-job";
+            case ServiceMode.GlobalJob _ -> "global-job";
+        };
+    }
+
+    /// Returns the numbers of desired, running and completed tasks.
+    ///
+    /// Departs: Docker counts a task as running until its status changes, even on a node that
+    /// Docker knows to be down.
+    private static Json status(View view, Service service) {
+        Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
+        List<Task> tasks = view.tasksOf(service.id()).stream()
+                .filter(task -> task.jobIteration().equals(iteration)).toList();
+        long running = tasks.stream().filter(task ->
+                task.state() == TaskState.RUNNING && heard(view, task)).count();
+        long completed = tasks.stream().filter(task -> iteration.isPresent()
+                && task.state() == TaskState.COMPLETE).count();
+        long wanted = tasks.stream().filter(task -> task.desiredState() == (iteration.isPresent()
+                ? TaskState.COMPLETE : TaskState.RUNNING)).count();
+        long desired = switch (service.spec().modeOrReplicated()) {
+            case ServiceMode.Replicated replicated -> replicated.replicas().orElse(1L);
+            case ServiceMode.ReplicatedJob job -> job.maxConcurrent().orElse(1L);
+            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> wanted - completed;
+        };
+        return Json.obj().with("RunningTasks", running).with("DesiredTasks", desired)
+                .with("CompletedTasks", completed);
+    }
+
+    private static boolean heard(View view, Task task) {
+        return task.nodeId().flatMap(view::node).map(Node::status).map(Node.Status::state)
+                .filter(state -> state != Node.State.DOWN && state != Node.State.DISCONNECTED)
+                .isPresent();
+    }
+
+    static Route inspect(String id, boolean defaults) {
+        return new Route.Read((view, _) -> Lookup.service(view, id).fold(
+                service -> ApiResponse.json(200,
+                        json(IngressNetwork.shown(view, service), defaults)), missed -> missed));
+    }
+
+    private static Json.Obj json(Service service, boolean defaults) {
+        Json.Obj json = RecordCodec.toJson(service, JsonView.API).asObj()
+                .with("Spec", json(service.spec(), defaults));
+        return service.previousSpec().map(spec -> json.with("PreviousSpec", json(spec, false)))
+                .orElse(json);
+    }
+
+    /// Returns a spec as the API shows it, with its networks only where the client named them.
+    private static Json json(ServiceSpec spec, boolean defaults) {
+        Json.Obj json = RecordCodec.toJson(SpecDefaults.shown(spec, defaults), JsonView.API)
+                .asObj();
+        return spec.networks().isEmpty() ? json
+                : json.with("TaskTemplate", json.obj("TaskTemplate").without("Networks"));
+    }
+}

@@ -1,0 +1,125 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.Program;
+import swarm.core.model.Cluster;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonName;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.WriteEmpty;
+
+/// Builds the answers to `/info` and `/version`: the engine's own answers with the swarm's part
+/// added. If the engine has not answered (an empty object), the values come from the node's
+/// description in the store.
+public final class SystemInfo {
+    private static final String SWARM = "Swarm";
+    private static final List<String> DEFAULT_ADDR_POOL = List.of("10.0.0.0/8");
+
+    private SystemInfo() { }
+
+    /// A manager's id and address. The id is empty if only the address is known.
+    public record Remote(@WriteEmpty @JsonName("NodeID") String node, @WriteEmpty String addr) { }
+
+    /// `/info` of a node that is not in a swarm.
+    public static Json.Obj inactive(Json.Obj engineInfo) {
+        return engineInfo.with(SWARM, member("", "", "inactive", false)
+                .with("Error", "").with("RemoteManagers", Json.NULL));
+    }
+
+    /// `/info` of a node that does not start now, such as a locked manager.
+    public static Json.Obj suspended(Json.Obj engineInfo, String addr, String state,
+            String reason) {
+        return engineInfo.with(SWARM, member("", addr, state, false)
+                .with("Error", reason).with("RemoteManagers", Json.NULL));
+    }
+
+    /// `/info` of a manager, from its own copy of the state, so that it is available in
+    /// every state of the swarm.
+    public static Json.Obj manager(Json.Obj engineInfo, View view, QuorumStatus quorum,
+            String addr) {
+        List<Node> managers = view.nodes().stream()
+                .filter(node -> node.manager().isPresent()).toList();
+        List<Remote> remote = managers.stream().map(node -> new Remote(node.key(),
+                node.manager().map(Node.Manager::addr).orElse(""))).toList();
+        Json.Obj swarm = member(quorum.self().text(), addr, "active", true)
+                .with("Error", quorum.problem()).with("RemoteManagers", json(remote))
+                .with("Nodes", view.nodes().size()).with("Managers", managers.size());
+        Optional<Cluster> cluster = view.cluster();
+        if (cluster.isPresent()) {
+            swarm = swarm.with("Cluster", cluster(cluster.get()).without("JoinTokens"));
+            swarm = cluster.get().kernelForwarding() ? swarm
+                    : swarm.with("PortForwarding", "proxy");
+        }
+        return warned(described(engineInfo, view.node(quorum.self())), swarm,
+                Messages.evenManagers(managers.size()));
+    }
+
+    /// Adds the warnings in both places where Docker has them.
+    private static Json.Obj warned(Json.Obj info, Json.Obj swarm, List<String> warnings) {
+        if (warnings.isEmpty()) {
+            return info.with(SWARM, swarm);
+        }
+        Json.Arr ours = Json.arr(warnings);
+        List<Json> all = new ArrayList<>(info.arr("Warnings"));
+        all.addAll(ours.items());
+        return info.with("Warnings", new Json.Arr(all))
+                .with(SWARM, swarm.with("Warnings", ours));
+    }
+
+    /// `/info` of a worker, which has only the addresses of the swarm's managers.
+    public static Json.Obj worker(Json.Obj engineInfo, NodeId self, String addr,
+            List<Remote> managers) {
+        return engineInfo.with(SWARM, member(self.text(), addr, "active", false)
+                .with("Error", "").with("RemoteManagers", json(managers)));
+    }
+
+    /// `/version`, with this program as one of the daemon's components.
+    public static Json.Obj version(Json.Obj engineVersion) {
+        List<Json> components = new ArrayList<>(engineVersion.arr("Components"));
+        components.add(Json.obj().with("Name", SWARM).with("Version", Program.VERSION)
+                .with("Details", Json.obj().with("ApiVersion", ApiRouter.MAX_VERSION)
+                        .with("MinAPIVersion", ApiRouter.MIN_VERSION)));
+        Json.Obj version = engineVersion.with("Components", new Json.Arr(components));
+        return engineVersion.isEmpty() ? version.with("ApiVersion", ApiRouter.MAX_VERSION)
+                .with("MinAPIVersion", ApiRouter.MIN_VERSION) : version;
+    }
+
+    /// Returns the swarm as the API shows it. Clients expect an address pool, so Docker's default
+    /// is shown if none was given.
+    static Json.Obj cluster(Cluster cluster) {
+        Json.Obj json = RecordCodec.toJson(cluster, JsonView.API).asObj();
+        Json.Obj shown = Json.obj();
+        for (String name : List.of("ID", "Version", "CreatedAt", "UpdatedAt", "Spec", "TLSInfo",
+                "RootRotationInProgress", "DefaultAddrPool", "SubnetSize", "DataPathPort",
+                "JoinTokens")) {
+            shown = shown.with(name, json.find(name).orElse(Json.NULL));
+        }
+        return cluster.defaultAddrPool().isEmpty()
+                ? shown.with("DefaultAddrPool", Json.arr(DEFAULT_ADDR_POOL)) : shown;
+    }
+
+    private static Json json(List<Remote> managers) {
+        return new Json.Arr(managers.stream()
+                .map(manager -> RecordCodec.toJson(manager, JsonView.API)).toList());
+    }
+
+    private static Json.Obj member(String id, String addr, String state, boolean control) {
+        return Json.obj().with("NodeID", id).with("NodeAddr", addr)
+                .with("LocalNodeState", state).with("ControlAvailable", control);
+    }
+
+    private static Json.Obj described(Json.Obj engineInfo, Optional<Node> node) {
+        return node.isEmpty() || !engineInfo.isEmpty() ? engineInfo
+                : Json.obj().with("OSType", node.get().description().platform().os())
+                        .with("Architecture", node.get().description().platform().architecture())
+                        .with("NCPU", node.get().description().resources().nanoCpus()
+                                / 1_000_000_000L)
+                        .with("MemTotal", node.get().description().resources().memoryBytes());
+    }
+}

@@ -1,0 +1,141 @@
+package swarm.core.api;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import swarm.core.model.DataLocation;
+import swarm.core.model.LogOptions;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.orchestrator.NewTask;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Serves `/tasks`, which is read-only, and routes the requests for logs.
+final class TaskApi {
+    private static final List<String> FILTERS = List.of("_up-to-date", "desired-state", "id",
+            "label", "name", "node", "runtime", "service");
+    /// Seconds since 1970 with an optional fraction. Longer numbers are not accepted as a time.
+    private static final String TIME = "-?[0-9]{1,18}(\\.[0-9]{1,9})?";
+
+    private TaskApi() { }
+
+    static Route list(ApiRequest request) {
+        return Filters.list(request, FILTERS, filters -> (view, _) -> resolved(view, filters));
+    }
+
+    /// Answers a list request. Services and nodes are looked up as in all other requests; the first
+    /// one that is not found makes the error.
+    private static ApiResponse resolved(View view, Filters filters) {
+        TreeSet<ServiceId> services = new TreeSet<>();
+        TreeSet<NodeId> nodes = new TreeSet<>();
+        return missed(filters.of("service"), text -> Lookup.service(view, text),
+                        service -> services.add(service.id()))
+                .or(() -> missed(filters.of("node"), text -> Lookup.node(view, text),
+                        node -> nodes.add(node.id())))
+                .or(() -> filters.unknownValue("desired-state",
+                        Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList()))
+                .orElseGet(() -> ApiResponse.list(candidates(view, services, nodes)
+                        .filter(task -> !leftOver(view, task) && matches(view, filters, task))
+                        .map(task -> json(view, task))));
+    }
+
+    private static <T> Optional<ApiResponse> missed(List<String> names,
+            Function<String, Lookup<T>> lookup, Consumer<T> found) {
+        for (String name : names) {
+            switch (lookup.apply(name)) {
+                case Lookup.Found<T>(T object) -> found.accept(object);
+                case Lookup.Failed<T>(ApiResponse answer) -> {
+                    return Optional.of(answer);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the tasks of the given services and nodes in the order of
+    /// ids, by the narrowest index.
+    private static Stream<Task> candidates(View view, TreeSet<ServiceId> services,
+            TreeSet<NodeId> nodes) {
+        Stream<Task> tasks = !services.isEmpty()
+                ? services.stream().flatMap(id -> view.tasksOf(id).stream())
+                : !nodes.isEmpty() ? nodes.stream().flatMap(id -> view.tasksOn(id).stream())
+                : view.tasks().stream();
+        return tasks.filter(task -> nodes.isEmpty()
+                || task.nodeId().filter(nodes::contains).isPresent())
+                .sorted(Comparator.comparing(Task::id));
+    }
+
+    /// Returns whether the task has ended and its service was removed. Such a task is soon deleted.
+    /// `docker stack rm` waits for ever if it is listed first and then deleted.
+    private static boolean leftOver(View view, Task task) {
+        return task.state().terminal() && view.service(task.serviceId()).isEmpty();
+    }
+
+    private static boolean matches(View view, Filters filters, Task task) {
+        return filters.prefixed("id", task.key())
+                && filters.prefixed("name", task.containerName())
+                && filters.labelled("label", task.serviceLabels())
+                && filters.has("runtime", "container")
+                && filters.has("desired-state", Messages.lowerCase(task.desiredState()))
+                && (filters.of("_up-to-date").isEmpty() || upToDate(view, task));
+    }
+
+    private static boolean upToDate(View view, Task task) {
+        return view.service(task.serviceId())
+                .filter(service -> !NewTask.isOutdated(task, service, view)).isPresent();
+    }
+
+    static Route inspect(String id) {
+        return new Route.Read((view, _) -> Lookup.task(view, id)
+                .fold(task -> ApiResponse.json(200, json(view, task)), missed -> missed));
+    }
+
+    /// Returns a task as the API shows it. A task that waits because its node's engine fails shows
+    /// the engine's error, and one that has left its data says where that is. The slots of jobs
+    /// count from 0 for Docker's clients.
+    private static Json json(View view, Task task) {
+        String problem = task.state().before(TaskState.RUNNING) ? task.nodeId()
+                .flatMap(view::node).map(Node::engineError).orElse("") : "";
+        String err = problem.isEmpty() ? oldData(view, task).orElse("") : problem;
+        Task told = err.isEmpty() ? task : task.withStatus(task.status().withErr(err));
+        Task shown = told.jobIteration().isPresent() && told.slot() > 0
+                ? told.withSlot(told.slot() - 1) : told;
+        return IngressNetwork.shown(view, task, RecordCodec.toJson(shown, JsonView.API).asObj());
+    }
+
+    private static Optional<String> oldData(View view, Task task) {
+        boolean current = task.desiredState().before(TaskState.SHUTDOWN)
+                && !task.state().terminal() && task.status().err().isEmpty();
+        return !current || !DataLocation.isKeptFor(task) ? Optional.empty()
+                : view.dataLocation(DataLocation.key(task)).flatMap(its -> its.noteFor(task));
+    }
+
+    static Route logs(boolean task, String id, ApiRequest request) {
+        String tail = request.value("tail");
+        if (!request.flag("stdout") && !request.flag("stderr")) {
+            return new Route.Refused(400, "Bad parameters: you must choose at least one stream");
+        }
+        if (!tail.isEmpty() && !tail.equals("all") && !tail.matches("[0-9]{1,18}")) {
+            return new Route.Refused(500, "tail value must be a positive integer or \"all\"");
+        }
+        Optional<String> wrong = request.wrongTime(TIME);
+        if (wrong.isPresent()) {
+            return new Route.Refused(500, wrong.get());
+        }
+        return new Route.Logs(new Route.LogTarget(task, id, new LogOptions(
+                request.flag("stdout"), request.flag("stderr"), request.flag("follow"),
+                request.flag("timestamps"), request.value("since"), request.value("until"),
+                tail.isEmpty() ? "all" : tail, request.flag("details"))));
+    }
+}

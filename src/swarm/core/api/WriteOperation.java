@@ -1,0 +1,21 @@
+package swarm.core.api;
+
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+
+/// A write: a pure function of the leader's latest view that either refuses or proposes changes. It
+/// runs on the manager's thread and must be short; checks that need no view were made before. It
+/// may run again on a newer view if a leader change lost the first proposal.
+public interface WriteOperation {
+    /// Returns a refusal, or changes with the response that the client gets
+    /// once they are committed.
+    WriteResult decide(View latestView, Moment moment);
+
+    /// A change of the swarm's settings, which may have a new unlock key. The leader must have
+    /// saved the result before the client gets a successful response.
+    record OfSettings(WriteOperation change) implements WriteOperation {
+        @Override public WriteResult decide(View latestView, Moment moment) {
+            return change.decide(latestView, moment);
+        }
+    }
+}

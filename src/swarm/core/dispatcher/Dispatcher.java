@@ -1,0 +1,476 @@
+package swarm.core.dispatcher;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import swarm.core.model.Backend;
+import swarm.core.model.Cluster;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Dependency;
+import swarm.core.model.Ids;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.Change;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+
+/// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
+/// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
+/// committed view has these changes, so that agents never learn anything that a lost leader could
+/// take back. A leader change alone writes nothing: nodes keep their state while their agents find
+/// the new leader. Only nodes that do not appear are marked down. (Departs: swarmkit marks all
+/// nodes unknown.) (swarmkit manager/dispatcher/dispatcher.go)
+public final class Dispatcher implements ControlLoop {
+    private static final long NS_PER_MS = 1_000_000;
+    /// Minimum heartbeat period. This loop checks no more often; with a shorter period all
+    /// nodes would seem to be down.
+    private static final long PERIOD_MS_MIN = 250;
+
+    /// Maximum number of undecided registrations: more than the largest swarm has nodes.
+    private static final int REGISTERING_MAX = 10_000;
+
+    private final Liveness liveness = new Liveness();
+    private final FlapDamping damping = new FlapDamping();
+
+    /// By node, from its registration until it is down, deleted or registers again.
+    private final SortedMap<NodeId, NodeSession> sessions = new TreeMap<>();
+
+    /// The sessions with something to send or to wait for. In a large swarm most sessions only
+    /// exchange heartbeats and need not be checked.
+    private final SortedMap<NodeId, NodeSession> busy = new TreeMap<>();
+
+    /// Undecided registrations, the newest of each node.
+    private final SortedMap<NodeId, PendingRegistration> registering = new TreeMap<>();
+
+    /// Nodes created under this leader that have no heartbeat deadline yet.
+    private final List<NodeId> fresh = new ArrayList<>();
+
+    /// Replies that need no commit. Emptied by each [#nextMessages].
+    private final List<Outgoing> replies = new ArrayList<>();
+
+    /// The committed addresses of the managers, in the order in which they start elections after
+    /// the loss of a leader. Recomputed when `moved` is set.
+    private List<String> managers = List.of();
+    private boolean moved = true;
+
+    /// During a rotation of the root certificate, the nodes that should renew their certificates
+    /// now. Recomputed when `certified` is set.
+    private List<NodeId> renewing = List.of();
+    private boolean certified = true;
+
+    private final ServingTasks serving = new ServingTasks();
+    private final Withdrawals withdrawals = new Withdrawals();
+    private final Peers peers = new Peers();
+
+    /// The tasks behind published ports.
+    private final TaskIndex<Backend> backends = Backends.index(serving);
+
+    /// The tasks on the swarm's networks.
+    private final NetworkEndpoints endpoints = new NetworkEndpoints(serving);
+
+    /// The current heartbeat period in ms, from the cluster's spec.
+    private long periodMs = 1_000;
+
+    /// How much longer nodes may be silent, because this leader is short of processor time; in ms.
+    private long slackMs;
+
+    /// A message and the agent that gets it.
+    public record Outgoing(AgentId to, AgentMessage.ToAgent message) { }
+
+    private record PendingRegistration(AgentId agent, String addr,
+            AgentMessage.Register request) { }
+
+    /// Returns the reply of a manager that is not the leader. The leader's address may be empty.
+    public static AgentMessage.ToAgent notLeading(AgentMessage.ToManager message, String leader) {
+        return new AgentMessage.NotLeader(message.session(), leader);
+    }
+
+    @Override public void onStart(View view, Moment moment) {
+        liveness.tick(moment.nowMs());
+        serving.onStart(view);
+        withdrawals.onStart(view);
+        backends.onStart(view);
+        endpoints.onStart(view);
+        view.cluster().ifPresent(this::follow);
+        for (Node node : view.nodes()) {
+            if (node.down()) {
+                liveness.down(node.id(), moment.nowMs());
+            } else {
+                liveness.unheard(node.id(), moment.nowMs(), periodMs);
+                awaitIfStopping(node.id(), node.description(), moment.nowMs());
+            }
+        }
+    }
+
+    public void setSlack(long ms) {
+        slackMs = ms;
+    }
+
+    private void awaitIfStopping(NodeId node, Node.Description description, long now) {
+        if (description.stopping()) {
+            liveness.awaitRestart(node, now);
+        }
+    }
+
+    @Override public void onEvent(StoreEvent event, View view) {
+        switch (event.object()) {
+            case Cluster cluster -> follow(cluster);
+            case Node node -> {
+                switch (event) {
+                    case StoreEvent.Created _ -> fresh.add(node.id());
+                    case StoreEvent.Deleted _ -> {
+                        liveness.forget(node.id());
+                        damping.forget(node.id());
+                    }
+                    case StoreEvent.Updated updated -> follow(node, updated.before());
+                }
+            }
+            case Service _, Task _, Dependency _, Network _, DataLocation _ -> { }
+        }
+    }
+
+    /// Ends the session of a node that leaves: it is down at once, and its silence is not a
+    /// failure. If it joins again, it gets the deadline of a new node.
+    private void follow(Node node, StoredObject before) {
+        boolean away = before instanceof Node was && was.left();
+        if (node.left()) {
+            endSession(node.id());
+            liveness.left(node.id());
+        } else if (away) {
+            liveness.forget(node.id());
+            fresh.add(node.id());
+        }
+    }
+
+    private void markBusy(NodeId node, Consumer<NodeSession> change) {
+        Optional.ofNullable(sessions.get(node)).ifPresent(session -> {
+            change.accept(session);
+            busy.put(node, session);
+        });
+    }
+
+    private void wakeAll(Consumer<NodeSession> change) {
+        sessions.values().forEach(change);
+        busy.putAll(sessions);
+    }
+
+    private Optional<NodeSession> endSession(NodeId node) {
+        busy.remove(node);
+        return Optional.ofNullable(sessions.remove(node));
+    }
+
+    /// Receives a message. Its effects follow in the next [#decide] and [#nextMessages].
+    public void onMessage(AgentId from, String addr, AgentMessage.ToManager message, long now) {
+        liveness.tick(now);
+        if (message instanceof AgentMessage.Register register) {
+            if (registering.size() < REGISTERING_MAX) {
+                registering.put(from.node(), new PendingRegistration(from, addr, register));
+            }
+            return;
+        }
+        Optional<NodeSession> known = Optional.ofNullable(sessions.get(from.node()))
+                .filter(session -> session.id().equals(message.session()));
+        known.ifPresentOrElse(session -> {
+            session.spokeFrom(addr);
+            hear(from, session, message, now);
+            busy.put(from.node(), session);
+        }, () -> replies.add(new Outgoing(from,
+                new AgentMessage.SessionRefused(message.session(), "session invalid", true))));
+    }
+
+    /// The agent's link to this manager has closed. The session is kept for a new link. A
+    /// registration that waits is dropped: its session would count as connected, and keep the next
+    /// daemon of that node out.
+    public void onLinkClosed(AgentId from) {
+        registering.values().removeIf(waiting -> waiting.agent().equals(from));
+        Optional.ofNullable(sessions.get(from.node()))
+                .filter(session -> session.agent().equals(from)).ifPresent(NodeSession::linkClosed);
+    }
+
+    /// Receives an event of the committed view and records what agents have to be sent.
+    public void onCommitted(StoreEvent event) {
+        serving.onCommitted(event);
+        withdrawals.onCommitted(event);
+        peers.onCommitted(event);
+        backends.onCommitted(event);
+        endpoints.onCommitted(event);
+        switch (event.object()) {
+            case Task task -> task.nodeId().filter(_ -> tellsAgent(event, task))
+                    .ifPresent(node -> markBusy(node, session -> session.changed(task.id())));
+            case Node node -> onNode(event, node);
+            case Cluster _ -> {
+                certified = true;
+                wakeAll(_ -> { });
+            }
+            case Service _, Dependency _, Network _, DataLocation _ -> { }
+        }
+    }
+
+    private void onNode(StoreEvent event, Node node) {
+        certified = true;
+        switch (event) {
+            case StoreEvent.Created _ -> moved |= node.manager().isPresent();
+            case StoreEvent.Updated updated -> {
+                if (updated.before() instanceof Node before) {
+                    moved |= !node.manager().equals(before.manager());
+                    if (node.spec().role() != before.spec().role()) {
+                        markBusy(node.id(), NodeSession::membershipChanged);
+                    }
+                }
+            }
+            case StoreEvent.Deleted _ -> {
+                moved |= node.manager().isPresent();
+                endSession(node.id()).ifPresent(session ->
+                        replies.add(new Outgoing(session.agent(),
+                                new AgentMessage.SessionRefused(session.id(),
+                                        "the node was removed from the swarm", false))));
+            }
+        }
+    }
+
+    @Override public List<Transaction> decide(View latestView, Moment moment) {
+        liveness.tick(moment.nowMs());
+        for (NodeId node : fresh) {
+            liveness.unheard(node, moment.nowMs(), periodMs);
+        }
+        fresh.clear();
+        List<Change> changes = new ArrayList<>();
+        register(latestView, moment);
+        markSilentDown(latestView, moment, changes);
+        describe(latestView, changes);
+        statuses(latestView, moment, changes);
+        orphans(latestView, moment, changes);
+        return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
+    }
+
+    /// Returns the messages that may be sent to agents now.
+    public List<Outgoing> nextMessages(View committed, Moment moment) {
+        liveness.tick(moment.nowMs());
+        List<Outgoing> told = new ArrayList<>(replies);
+        replies.clear();
+        findManagers(committed);
+        if (certified) {
+            certified = false;
+            List<NodeId> due = RootRotation.due(committed);
+            if (!due.equals(renewing)) {
+                renewing = due;
+                wakeAll(_ -> { });
+            }
+        }
+        NodeSession.SharedState shared =
+                new NodeSession.SharedState(managers, periodMs, committed.cluster(),
+                        renewing, peers, backends, endpoints, withdrawals);
+        refreshRoutes(committed);
+        tell(committed, shared, moment, told);
+        if (withdrawals.anyHeld() && !liveness.anyUnheard()) {
+            withdrawals.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
+                    .min().orElse(Long.MAX_VALUE)).forEach(node -> markBusy(node, _ -> { }));
+            tell(committed, shared, moment, told);
+        }
+        return told;
+    }
+
+    /// Wakes the sessions whose published ports or networks have changed.
+    private void refreshRoutes(View committed) {
+        if (peers.refresh(committed)) {
+            wakeAll(_ -> { });
+        }
+        for (Task task : serving.refresh(committed)) {
+            backends.touch(task);
+            endpoints.touch(task);
+        }
+        List<TaskId> news = backends.refresh(committed).stream().map(TaskIndex.Changed::task)
+                .toList();
+        if (!news.isEmpty()) {
+            wakeAll(session -> session.backendsChanged(news));
+        }
+        SortedMap<String, TreeSet<TaskId>> attached = endpoints.refresh(committed);
+        if (!attached.isEmpty()) {
+            sessions.forEach((node, session) -> {
+                if (session.endpointsChanged(attached, endpoints, committed)) {
+                    busy.put(node, session);
+                }
+            });
+        }
+    }
+
+    private void tell(View committed, NodeSession.SharedState shared, Moment moment,
+            List<Outgoing> told) {
+        busy.values().removeIf(session -> {
+            for (AgentMessage.ToAgent message : session.tell(committed, shared, moment.nowMs())) {
+                told.add(new Outgoing(session.agent(), message));
+            }
+            return session.idle();
+        });
+    }
+
+    @Override public long deadline() {
+        boolean pending = !registering.isEmpty() || !fresh.isEmpty()
+                || busy.values().stream().anyMatch(NodeSession::pending);
+        return pending ? 0 : liveness.deadline();
+    }
+
+    /// Updates the managers' addresses. Checks the nodes once per change, not once per session.
+    private void findManagers(View committed) {
+        if (moved) {
+            moved = false;
+            managers = committed.nodes().stream().flatMap(node -> node.manager().stream())
+                    .sorted((a, b) -> Long.compareUnsigned(a.raftId(), b.raftId()))
+                    .map(Node.Manager::addr).toList();
+            wakeAll(NodeSession::membershipChanged);
+        }
+    }
+
+    /// Applies the heartbeat period. A longer one takes effect at once. For a shorter one the
+    /// deadlines stay until the agents know it.
+    private void follow(Cluster cluster) {
+        long before = periodMs;
+        periodMs = Math.max(PERIOD_MS_MIN,
+                cluster.spec().dispatcher().heartbeatPeriod() / NS_PER_MS);
+        liveness.extendAll(Math.max(0,
+                Liveness.silenceMs(periodMs) - Liveness.silenceMs(before)));
+    }
+
+    private void hear(AgentId from, NodeSession session, AgentMessage.ToManager message, long now) {
+        switch (message) {
+            case AgentMessage.Register _, AgentMessage.NoImage _ -> { }
+            case AgentMessage.Heartbeat _ -> {
+                liveness.heard(from.node(), now, periodMs);
+                awaitIfStopping(from.node(), session.description(), now);
+                session.suppress(damping.suppressed(from.node(), now));
+                replies.add(new Outgoing(from,
+                        new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
+            }
+            case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
+                if (description.stopping() != session.description().stopping()) {
+                    liveness.heard(from.node(), now, periodMs);
+                    awaitIfStopping(from.node(), description, now);
+                }
+                session.describes(description);
+            }
+            case AgentMessage.UpdateTaskStatus updateTaskStatus ->
+                session.reports(updateTaskStatus);
+            case AgentMessage.AssignmentsAck assignmentsAck ->
+                session.acknowledges(assignmentsAck.number(), now);
+            case AgentMessage.RoutesApplied applied -> session.confirms(applied.round());
+        }
+    }
+
+    /// Returns whether the agent must be sent this event: its task was added, removed, or changed
+    /// in more than its status.
+    private static boolean tellsAgent(StoreEvent event, Task task) {
+        return switch (event) {
+            case StoreEvent.Created _, StoreEvent.Deleted _ -> NodeSession.assigned(task);
+            case StoreEvent.Updated updated -> NodeSession.assigned(task)
+                    && !(updated.before() instanceof Task before && NodeSession.assigned(before)
+                    && task.withStatus(before.status()).withMeta(before.version(),
+                            before.createdAt(), before.updatedAt()).equals(before));
+        };
+    }
+
+    private void register(View latestView, Moment moment) {
+        registering.forEach((node, waiting) -> refusal(latestView, node, waiting).ifPresentOrElse(
+                refused -> replies.add(new Outgoing(waiting.agent(), refused)), () -> {
+                    String id = Ids.random(moment.random());
+                    sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
+                            waiting.request()));
+                    liveness.heard(node, moment.nowMs(), periodMs);
+                    awaitIfStopping(node, waiting.request().description(), moment.nowMs());
+                    damping.heard(node, moment.nowMs());
+                    boolean suppressed = damping.suppressed(node, moment.nowMs());
+                    markBusy(node, session -> session.suppress(suppressed));
+                }));
+        registering.clear();
+    }
+
+    /// Returns why a registration is refused. The deletion of the node may not be committed and can
+    /// still be lost, so the agent may register again.
+    private Optional<AgentMessage.ToAgent> refusal(View latestView, NodeId node,
+            PendingRegistration waiting) {
+        if (latestView.node(node).isEmpty()) {
+            return Optional.of(new AgentMessage.SessionRefused("",
+                    "node " + node + " is not a member of this swarm", true));
+        }
+        if (latestView.node(node).filter(Node::left).isPresent()) {
+            return Optional.of(new AgentMessage.SessionRefused("", "node " + node
+                    + " has left this swarm; it must join again", false));
+        }
+        return Optional.ofNullable(sessions.get(node))
+                .filter(session -> session.isUsedByOtherThan(waiting.agent()))
+                .map(other -> new AgentMessage.SessionRefused("", "node " + node
+                        + " is in use by another machine, at " + other.addr() + ", and this one "
+                        + "has a copy of its state: stop the daemon here, empty its state "
+                        + "directory, and let it join as a new node", true));
+    }
+
+    private void describe(View latestView, List<Change> changes) {
+        Peers.Numbers numbers = new Peers.Numbers(latestView);
+        for (Map.Entry<NodeId, NodeSession> entry : busy.entrySet()) {
+            if (entry.getValue().pending() && changes.size() < BATCH_CHANGES) {
+                latestView.node(entry.getKey()).flatMap(entry.getValue()::takeRow)
+                        .ifPresent(row -> changes.add(new Change.Update(numbers.assign(row))));
+            }
+        }
+    }
+
+    private void markSilentDown(View latestView, Moment moment, List<Change> changes) {
+        for (NodeId id : liveness.silent(moment.nowMs() - slackMs)) {
+            if (changes.size() >= BATCH_CHANGES) {
+                return;
+            }
+            liveness.down(id, moment.nowMs());
+            damping.lost(id, moment.nowMs());
+            endSession(id);
+            latestView.node(id).ifPresent(node -> changes.add(new Change.Update(node.withStatus(
+                    new Node.Status(Node.State.DOWN, silence(node), node.status().addr())))));
+        }
+    }
+
+    private static String silence(Node node) {
+        if (node.description().stopping()) {
+            return "its daemon was stopped";
+        }
+        return node.status().state() == Node.State.UNKNOWN
+                ? "heartbeat failure for node in \"unknown\" state" : "heartbeat failure";
+    }
+
+    private void statuses(View latestView, Moment moment, List<Change> changes) {
+        busy.forEach((node, session) -> {
+            if (changes.size() < BATCH_CHANGES) {
+                session.takeStatuses().ifPresent(batch -> changes.addAll(
+                        StatusUpdates.changes(node, batch, latestView, moment.wallClock())));
+            }
+        });
+    }
+
+    private void orphans(View latestView, Moment moment, List<Change> changes) {
+        for (NodeId node : liveness.downForADay(moment.nowMs())) {
+            List<Task> left = latestView.tasksOn(node).stream().filter(task ->
+                    NodeSession.assigned(task) && !task.state().terminal()).toList();
+            for (Task task : left) {
+                if (changes.size() >= BATCH_CHANGES) {
+                    return;
+                }
+                changes.add(new Change.TaskUpdate(
+                        task.withStatus(task.status().withState(moment.wallClock(),
+                                TaskState.ORPHANED, "node has been down for 24 hours"))));
+            }
+            liveness.orphaned(node);
+        }
+    }
+}

@@ -1,0 +1,373 @@
+package swarm.core.dispatcher;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import swarm.core.model.Backend;
+import swarm.core.model.Cluster;
+import swarm.core.model.Dependency;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.View;
+
+/// The session of one agent: the node's description, the assignments sent, and the statuses that
+/// wait to be committed. The first assignments are complete, later ones are numbered differences.
+/// If the agent misses one, it requests all of them again.
+final class NodeSession {
+    /// Maximum number of unacknowledged assignment messages. Further changes wait and
+    /// are sent as one message.
+    private static final int WINDOW = 16;
+
+    /// If assignments are unacknowledged for this long, they are considered
+    /// lost, and all are sent again.
+    private static final long LOST_MS = 5_000;
+
+    private static final String FLAPS = "heartbeat failed repeatedly in the last minutes; the node "
+            + "gets no new tasks until it has been heard for up to 30 seconds";
+
+    private static final String STOPPING = "its daemon was stopped; the node keeps its tasks for "
+            + "30 seconds";
+
+    private final String id;
+    private final AgentId agent;
+    private final NodeId node;
+
+    /// The address of the agent's last message, and whether that link is still open.
+    private String addr;
+    private boolean linked = true;
+
+    /// The last description of the machine, and whether it has to be written to the store.
+    private Node.Description description;
+    private boolean untold = true;
+
+    /// Whether the node was lost repeatedly and must stay connected for longer. Until then it keeps
+    /// its tasks but gets no new ones.
+    private boolean suppressed;
+
+    /// Whether the session was granted. It is, once the committed node record matches it.
+    private boolean granted;
+
+    /// Whether the agent has to be sent its node's role and the managers' addresses.
+    private boolean membershipDue = true;
+
+    /// The root certificate and signer last sent to the agent.
+    private Optional<AgentMessage.RootCertificate> trust = Optional.empty();
+
+    /// Statuses received but not yet turned into changes. Only the newest batch counts.
+    private Optional<AgentMessage.UpdateTaskStatus> received = Optional.empty();
+
+    /// Statuses turned into changes but not yet committed.
+    private Optional<AgentMessage.UpdateTaskStatus> proposed = Optional.empty();
+
+    /// The number of the last assignments sent, the number last acknowledged, and when the agent
+    /// last made progress, in monotonic ms.
+    private long sent;
+    private long acknowledged;
+    private long movedAt;
+
+    /// Whether all assignments have to be sent. Otherwise, the tasks that
+    /// changed since the last message.
+    private boolean fullDue = true;
+    private final SortedSet<TaskId> changed = new TreeSet<>();
+
+    /// Tasks on any node whose published ports changed since the last message.
+    private final SortedSet<TaskId> backendsChanged = new TreeSet<>();
+
+    /// The version of the [Peers] that the agent was sent last; -1 if none.
+    private long peersVersion = -1;
+
+    private final SessionNetworks networks = new SessionNetworks();
+    private final SessionRounds rounds;
+
+    /// The ids of secrets and configs that the agent has, and of those that it still needs.
+    private final SortedSet<String> given = new TreeSet<>();
+    private final SortedSet<String> needed = new TreeSet<>();
+
+    NodeSession(String id, AgentId agent, String addr, AgentMessage.Register register) {
+        this.id = id;
+        this.agent = agent;
+        this.node = agent.node();
+        this.addr = addr;
+        this.description = register.description();
+        this.rounds = new SessionRounds(!register.version().isEmpty());
+    }
+
+    String id() {
+        return id;
+    }
+
+    AgentId agent() {
+        return agent;
+    }
+
+    String addr() {
+        return addr;
+    }
+
+    Node.Description description() {
+        return description;
+    }
+
+    /// Returns whether an agent other than `other` is connected as this node. If so, `other` is
+    /// refused.
+    boolean isUsedByOtherThan(AgentId other) {
+        return linked && !agent.equals(other);
+    }
+
+    void linkClosed() {
+        linked = false;
+    }
+
+    void spokeFrom(String from) {
+        linked = true;
+        untold |= !addr.equals(from);
+        addr = from;
+    }
+
+    /// Stores a new description. If the node reports another root certificate than the one last
+    /// sent, it is sent again: the node may have read an outdated root from its own store.
+    void describes(Node.Description now) {
+        description = now;
+        untold = true;
+        trust = trust.filter(told -> told.root().equals(now.tlsInfo().trustRoot()));
+    }
+
+    void suppress(boolean now) {
+        untold |= suppressed != now;
+        suppressed = now;
+    }
+
+    void reports(AgentMessage.UpdateTaskStatus updateTaskStatus) {
+        received = Optional.of(updateTaskStatus);
+    }
+
+    void acknowledges(long number, long now) {
+        if (number == 0) {
+            fullDue = true;
+            membershipDue = true;
+            trust = Optional.empty();
+        } else if (number > acknowledged) {
+            acknowledged = number;
+            movedAt = now;
+        }
+    }
+
+    void confirms(long round) {
+        rounds.onConfirmed(round);
+    }
+
+    /// Returns the last round of [Withdrawals] that does not wait for this node.
+    long settledRound() {
+        return granted ? rounds.settled() : 0;
+    }
+
+    void changed(TaskId task) {
+        changed.add(task);
+    }
+
+    /// The published ports of these tasks have changed.
+    void backendsChanged(List<TaskId> tasks) {
+        backendsChanged.addAll(tasks);
+    }
+
+    /// These tasks on networks have changed. Returns whether the agent must be told.
+    boolean endpointsChanged(SortedMap<String, TreeSet<TaskId>> tasks, NetworkEndpoints endpoints,
+            View committed) {
+        return networks.changed(tasks, endpoints.networksOf(node, committed));
+    }
+
+    /// The node's role or the managers' addresses have changed.
+    void membershipChanged() {
+        membershipDue = true;
+    }
+
+    boolean pending() {
+        return untold || received.isPresent();
+    }
+
+    /// Returns whether there is nothing to send or to wait for until the next event.
+    boolean idle() {
+        return granted && !pending() && proposed.isEmpty() && sent == acknowledged && !fullDue
+                && !membershipDue && changed.isEmpty() && backendsChanged.isEmpty()
+                && needed.isEmpty() && !networks.pending();
+    }
+
+    /// Returns the node record with this session's data, if that changes
+    /// it. Called once per change.
+    Optional<Node> takeRow(Node row) {
+        untold = false;
+        Node wanted = row.withDescription(description)
+                .withStatus(new Node.Status(state(), Stream.of(
+                        description.stopping() ? STOPPING : suppressed ? FLAPS : "",
+                        description.engine().error(), description.unavailablePorts())
+                        .filter(problem -> !problem.isEmpty()).collect(Collectors.joining("; ")),
+                        addr));
+        return wanted.equals(row) ? Optional.empty() : Optional.of(wanted);
+    }
+
+    private Node.State state() {
+        return suppressed || description.stopping() ? Node.State.UNKNOWN : Node.State.READY;
+    }
+
+    /// Returns the statuses that have to be turned into changes now.
+    Optional<AgentMessage.UpdateTaskStatus> takeStatuses() {
+        Optional<AgentMessage.UpdateTaskStatus> taken = received;
+        received = Optional.empty();
+        proposed = taken.or(() -> proposed);
+        return taken;
+    }
+
+    /// Returns the messages that this committed view allows.
+    List<AgentMessage.ToAgent> tell(View committed, SharedState shared, long now) {
+        List<AgentMessage.ToAgent> told = new ArrayList<>();
+        if (!granted) {
+            granted = committed.node(node).filter(this::matches).isPresent();
+            if (!granted) {
+                return told;
+            }
+            told.add(new AgentMessage.Session(id, node, shared.heartbeatMs()));
+        }
+        membership(committed, shared.managers()).ifPresent(told::add);
+        Optional<AgentMessage.RootCertificate> due = shared.trust(node);
+        due.filter(_ -> !trust.equals(due)).ifPresent(told::add);
+        trust = due;
+        proposed.filter(updateTaskStatus -> stored(updateTaskStatus, committed))
+                .ifPresent(updateTaskStatus -> {
+            told.add(new AgentMessage.TaskStatusAck(id, updateTaskStatus.number()));
+            proposed = Optional.empty();
+        });
+        fullDue |= sent > acknowledged && now - movedAt >= LOST_MS;
+        routes(committed, shared, told);
+        assignments(committed, now).ifPresent(message -> {
+            told.add(message);
+            need(committed);
+        });
+        files(committed, now, told);
+        return told;
+    }
+
+    private void routes(View committed, SharedState shared, List<AgentMessage.ToAgent> told) {
+        if (description.dataPath().isPresent()) {
+            shared.peers().since(fullDue ? -1 : peersVersion).ifPresent(told::add);
+            peersVersion = shared.peers().version();
+        }
+        int before = told.size();
+        published(shared.backends()).ifPresent(told::add);
+        networks.message(committed, shared.endpoints(),
+                shared.endpoints().networksOf(node, committed), fullDue).ifPresent(told::add);
+        if (told.size() > before) {
+            rounds.ask(id, shared.withdrawals(), fullDue).ifPresent(told::add);
+        }
+        rounds.held(id, shared.withdrawals().heldOn(node), fullDue).ifPresent(told::add);
+    }
+
+    /// The data that is the same for all agents: the managers' addresses, the heartbeat period, the
+    /// root certificate, the nodes that should renew their certificates, the key that signs them,
+    /// the backends of published ports, the tasks on networks, and the tasks being withdrawn.
+    record SharedState(List<String> managers, long heartbeatMs, Optional<Cluster> cluster,
+            List<NodeId> renewing, Peers peers, TaskIndex<Backend> backends,
+            NetworkEndpoints endpoints, Withdrawals withdrawals) {
+        Optional<AgentMessage.RootCertificate> trust(NodeId node) {
+            return cluster.map(at -> new AgentMessage.RootCertificate(at.tlsInfo().trustRoot(),
+                    at.signer().next().filter(_ -> renewing.contains(node))
+                    .map(next -> next.tlsInfo().certIssuerPublicKey()).orElse("")));
+        }
+    }
+
+    /// Returns whether the scheduler has assigned the task to a node.
+    static boolean assigned(Task task) {
+        return task.nodeId().isPresent() && !task.state().before(TaskState.ASSIGNED);
+    }
+
+    private boolean matches(Node row) {
+        return row.status().state() == state() && row.status().addr().equals(addr)
+                && row.description().equals(description);
+    }
+
+    private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {
+        return updateTaskStatus.reports().stream().noneMatch(report -> committed.task(report.task())
+                .filter(task -> StatusUpdates.isNewer(node, task, report)).isPresent());
+    }
+
+    private Optional<AgentMessage.ToAgent> membership(View committed, List<String> managers) {
+        if (!membershipDue) {
+            return Optional.empty();
+        }
+        membershipDue = false;
+        return committed.node(node).map(row ->
+                new AgentMessage.RoleAndManagers(id, row.spec().role(), managers));
+    }
+
+    /// Finds the secrets and configs that the node's tasks need and the agent lacks. The agent uses
+    /// the same rule and deletes those that no task needs.
+    private void need(View committed) {
+        needed.clear();
+        committed.tasksOn(node).stream().filter(NodeSession::assigned)
+                .forEach(task -> task.files().forEach(file -> needed.add(file.id())));
+        given.retainAll(needed);
+        needed.removeAll(given);
+    }
+
+    /// Sends each file in its own message, because it may be large.
+    private void files(View committed, long now, List<AgentMessage.ToAgent> told) {
+        while (!needed.isEmpty() && sent - acknowledged < WINDOW) {
+            String file = needed.removeFirst();
+            given.add(file);
+            told.add(new AgentMessage.AssignDependency(id, next(now), committed.dependency(file)
+                    .orElseGet(() -> Dependency.removed(file))));
+        }
+    }
+
+    /// Returns the number of the next message.
+    private long next(long now) {
+        movedAt = sent == acknowledged ? now : movedAt;
+        return ++sent;
+    }
+
+    private Optional<AgentMessage.ToAgent> published(TaskIndex<Backend> backends) {
+        if (!fullDue && backendsChanged.isEmpty()) {
+            return Optional.empty();
+        }
+        List<TaskId> gone = backendsChanged.stream().filter(task -> backends.find(task).isEmpty())
+                .toList();
+        List<Backend> news = backendsChanged.stream().flatMap(task -> backends.find(task).stream())
+                .toList();
+        backendsChanged.clear();
+        return Optional.of(fullDue
+                ? new AgentMessage.PortBackends(true, backends.all(), List.of())
+                : new AgentMessage.PortBackends(false, news, gone));
+    }
+
+    private Optional<AgentMessage.ToAgent> assignments(View committed, long now) {
+        if (fullDue) {
+            fullDue = false;
+            changed.clear();
+            given.clear();
+            acknowledged = sent++;
+            movedAt = now;
+            List<Task> tasks = committed.tasksOn(node).stream()
+                    .filter(NodeSession::assigned).toList();
+            return Optional.of(new AgentMessage.AssignAll(id, sent, tasks));
+        }
+        if (changed.isEmpty() || sent - acknowledged >= WINDOW) {
+            return Optional.empty();
+        }
+        List<Task> tasks = new ArrayList<>();
+        List<TaskId> gone = new ArrayList<>();
+        for (TaskId task : changed) {
+            committed.task(task).filter(NodeSession::assigned)
+                    .ifPresentOrElse(tasks::add, () -> gone.add(task));
+        }
+        changed.clear();
+        return Optional.of(new AgentMessage.AssignChanges(id, next(now), tasks, gone));
+    }
+}

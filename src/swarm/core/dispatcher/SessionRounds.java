@@ -1,0 +1,52 @@
+package swarm.core.dispatcher;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+
+/// One agent's part in the rounds of [Withdrawals]: the rounds that it has confirmed, and which of
+/// its tasks it was told to keep running.
+final class SessionRounds {
+    /// Whether the agent confirms rounds. Agents of earlier releases do not, and are not awaited.
+    private boolean confirms;
+    /// The last round that the agent was asked to confirm, and the last that it has; 0 for none.
+    private long asked;
+    private long confirmed;
+    /// The tasks that the agent was last told to keep running; empty before the first message.
+    private Optional<List<TaskId>> told = Optional.empty();
+
+    SessionRounds(boolean confirms) {
+        this.confirms = confirms;
+    }
+
+    void onConfirmed(long round) {
+        confirms = true;
+        confirmed = Math.max(confirmed, round);
+    }
+
+    /// Returns the last round that does not wait for this agent.
+    long settled() {
+        return confirms && confirmed < asked ? confirmed : Long.MAX_VALUE;
+    }
+
+    /// Returns the request to confirm the tables that were just sent, if a task waits for that.
+    /// After `all` tables an earlier request is repeated, because it may have been lost.
+    Optional<AgentMessage.ToAgent> ask(String session, Withdrawals withdrawals, boolean all) {
+        if (!withdrawals.anyHeld() || asked == withdrawals.round() && !all) {
+            return Optional.empty();
+        }
+        asked = withdrawals.round();
+        return Optional.of(new AgentMessage.ConfirmRoutes(session, asked));
+    }
+
+    /// Returns the message with the tasks that the node must keep running, if they have changed
+    /// or `all` is sent again.
+    Optional<AgentMessage.ToAgent> held(String session, List<TaskId> tasks, boolean all) {
+        if (tasks.equals(told.orElse(List.of())) && !(all && told.isPresent())) {
+            return Optional.empty();
+        }
+        told = Optional.of(tasks);
+        return Optional.of(new AgentMessage.StillRouted(session, tasks));
+    }
+}

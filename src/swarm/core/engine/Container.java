@@ -1,0 +1,48 @@
+package swarm.core.engine;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
+
+/// A container as reported by its engine. `exitCode` is only valid once the container has stopped.
+/// `health` is absent without a health check. `error` says why it could not be started.
+/// `addresses` are present if it has an address of its own and ports for other nodes.
+public record Container(String id, String name, SortedMap<String, String> labels, State state,
+        long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
+        Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports,
+        Optional<PortAddresses> addresses) {
+
+    /// A container without addresses.
+    public Container(String id, String name, SortedMap<String, String> labels, State state,
+            long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
+            Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports) {
+        this(id, name, labels, state, pid, exitCode, oomKilled, error, startedAt, finishedAt,
+                health, ports, Optional.empty());
+    }
+
+    /// Docker's labels with the id of the task, and with the name of its container.
+    public static final String TASK = "com.docker.swarm.task.id";
+    public static final String TASK_NAME = "com.docker.swarm.task.name";
+    /// The label of a user's container on a network of the swarm, with the id that managers know.
+    public static final String ATTACHMENT = "com.docker.swarm.attachment";
+
+    /// The container's status, as named by Docker.
+    public enum State { CREATED, RUNNING, PAUSED, RESTARTING, REMOVING, EXITED, DEAD }
+
+    /// The result of the health check.
+    public enum Health { STARTING, HEALTHY, UNHEALTHY }
+
+    /// Returns whether the container was created for a task. The name shows that its labels were
+    /// not copied by hand or by a tool, and [IdLabels] that they are not those of its image.
+    public boolean isTask() {
+        return labels.containsKey(TASK) && name.equals(labels.get(TASK_NAME));
+    }
+
+    /// Returns whether the container's process exists, even if it is paused.
+    public boolean alive() {
+        return state == State.RUNNING || state == State.PAUSED || state == State.RESTARTING;
+    }
+}

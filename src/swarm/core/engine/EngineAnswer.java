@@ -1,0 +1,49 @@
+package swarm.core.engine;
+
+import java.util.List;
+import swarm.core.model.Node;
+import swarm.core.model.Placement;
+import swarm.core.model.Resources;
+
+/// The result of a call to an engine.
+public sealed interface EngineAnswer {
+    /// The call succeeded.
+    record Done() implements EngineAnswer { }
+
+    /// The engine and its machine.
+    record Described(Placement.Platform platform, Resources resources, Node.Engine engine)
+            implements EngineAnswer { }
+
+    /// The swarm's containers.
+    record Listed(List<Container> containers) implements EngineAnswer { }
+
+    /// The containers that are known not to run.
+    record Ended(List<String> containerIds) implements EngineAnswer { }
+
+    /// One container.
+    record Inspected(Container container) implements EngineAnswer { }
+
+    /// The id of the new container.
+    record Created(String containerId) implements EngineAnswer { }
+
+    /// The call takes long. The engine continues; repeating the call waits for it.
+    record InProgress(String message) implements EngineAnswer { }
+
+    /// The call failed. `message` is the engine's own, in one line.
+    record Failed(Cause cause, String message) implements EngineAnswer { }
+
+    /// The kind of failure, which determines the next step.
+    enum Cause {
+        /// The container or image does not exist.
+        NOT_FOUND,
+        /// The name is in use, or the container's state does not allow the call.
+        CONFLICT,
+        /// The engine refuses the request: an invalid mount, an unknown signal, a port in use.
+        REFUSED,
+        /// The engine does not see the files of the task's secrets and configs.
+        FILES_UNSEEN,
+        /// The engine was not reached, did not respond in time or has a problem of its own. The
+        /// same call may succeed later, and may have succeeded already.
+        UNAVAILABLE
+    }
+}

@@ -1,0 +1,68 @@
+package swarm.core.engine;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.HostSettings;
+import swarm.core.model.Network;
+import swarm.core.model.PortConfig;
+import swarm.core.model.ResourceRequirements;
+import swarm.core.model.TaskSpec;
+
+/// The calls to an engine. Containers are named after their task, so if the result of a call is
+/// lost, inspecting the name shows whether it succeeded.
+public sealed interface EngineCall {
+    /// Describes the engine and the machine's resources. Returns `Described`.
+    record Describe() implements EngineCall { }
+
+    /// Lists all containers, running or not, that have this label with this
+    /// value. Returns `Listed`.
+    record ListContainers(String label, String value) implements EngineCall { }
+
+    /// Finds out which of these containers do not run, without asking the engine. Returns `Ended`.
+    record FindEnded(List<String> containerIds) implements EngineCall { }
+
+    /// Inspects a container by name or id. Returns `Inspected`, or fails with NOT_FOUND.
+    record Inspect(String container) implements EngineCall { }
+
+    /// Makes sure that the node has the image: pulls it if it is missing or has no digest.
+    /// `registryAuth` is Docker's X-Registry-Auth, or empty. `version` is the same for all tasks of
+    /// one version of a service. Returns `Done`, or `InProgress` every half minute.
+    record EnsureImage(String image, String registryAuth, String version) implements EngineCall { }
+
+    /// Creates a container without starting it. Returns `Created`, or fails with
+    /// CONFLICT if the name is in use.
+    record Create(ContainerRequest request) implements EngineCall { }
+
+    /// Starts a container, unless it is running already. Returns `Done`.
+    record Start(String container) implements EngineCall { }
+
+    /// Stops a container with its stop signal, and kills it after the grace period. Returns `Done`,
+    /// also if it has stopped already.
+    record Stop(String container, long graceNs) implements EngineCall { }
+
+    /// Removes a container, running or not, with its anonymous volumes. Returns `Done`,
+    /// also if it does not exist.
+    record Remove(String container) implements EngineCall { }
+
+    /// Everything needed to create a container: the task's spec with expanded templates, the
+    /// labels, the ports to bind on the host (those of mode ingress only at `address`), the node's
+    /// own network by its name in the engine, those of the swarm, the secrets and configs, and
+    /// what the container gets of the host.
+    record ContainerRequest(String name, ContainerSpec spec, SortedMap<String, String> labels,
+            Optional<ResourceRequirements> resources, Optional<TaskSpec.LogDriver> logDriver,
+            List<PortConfig> hostPorts, String address, String network, List<Endpoint> networks,
+            List<ContainerFile> files, HostSettings host) {
+        /// The network of a container that asks for none.
+        public static final String DEFAULT_NETWORK = "default";
+    }
+
+    /// A container's place on a network of the swarm: its address, the further names by which the
+    /// other containers find it, and the engine's options for its interface.
+    record Endpoint(Network network, String address, List<String> aliases,
+            SortedMap<String, String> driverOpts) { }
+
+    /// A secret or config as a file in the container, with its owner there.
+    record ContainerFile(String path, String uid, String gid, long mode, byte[] data) { }
+}

@@ -1,0 +1,6 @@
+/// What an agent and its container engine exchange: calls, their answers, and events. They are
+/// only data. `io.engine` performs the calls.
+///
+/// Start with [swarm.core.engine.EngineCall].
+/// Next: `io.engine`.
+package swarm.core.engine;

@@ -1,0 +1,167 @@
+package swarm.core.manager;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import swarm.core.api.ApiResponse;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftOutput;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+
+/// The clients' requests that this manager has not answered yet: reads, writes and transfers of the
+/// leadership. Reads and writes wait for a leader. If another manager leads, they are redirected to
+/// it. If there is no quorum, or their time is over, they fail.
+final class ClientRequests {
+    private final Raft raft;
+    private final QuorumMonitor quorum;
+    private final Releases releases;
+    private final Consumer<ManagerOutput> outputs;
+    private final PendingWrites writes = new PendingWrites();
+    private final PendingReads reads = new PendingReads();
+    /// The tokens of leadership transfers, by the number of the request to raft.
+    private final TreeMap<Long, Long> transfers = new TreeMap<>();
+    /// The last number given to a request. Numbers begin at 1.
+    private long lastNumber;
+
+    ClientRequests(Raft raft, QuorumMonitor quorum, Releases releases,
+            Consumer<ManagerOutput> outputs) {
+        this.raft = raft;
+        this.quorum = quorum;
+        this.releases = releases;
+        this.outputs = outputs;
+    }
+
+    void add(ManagerInput.Write write, long now) {
+        writes.park(new PendingWrites.PendingWrite(nextNumber(), write,
+                Math.min(now + Manager.LEADER_MS, write.deadline())));
+    }
+
+    void add(ManagerInput.Read read, long now) {
+        reads.add(new PendingReads.PendingRead(nextNumber(), read.token(),
+                Math.min(now + Manager.LEADER_MS, read.deadline())));
+    }
+
+    /// Adds a leadership transfer. Returns the number of its request to raft.
+    long add(ManagerInput.TransferLeadership transfer) {
+        transfers.put(nextNumber(), transfer.token());
+        return lastNumber;
+    }
+
+    private long nextNumber() {
+        lastNumber++;
+        return lastNumber;
+    }
+
+    /// Returns the writes, for a leader to decide.
+    PendingWrites writes() {
+        return writes;
+    }
+
+    /// Returns the numbers of the reads for which a leader must request a read index now.
+    List<Long> readsToAsk() {
+        return reads.ask().stream().map(PendingReads.PendingRead::number).toList();
+    }
+
+    /// Answers a read from the committed view, because raft has confirmed its read index.
+    void onReadReady(long number, View committed, Moment moment) {
+        reads.ready(number).ifPresent(read -> outputs.accept(new ManagerOutput.ReadView(
+                read.token(), committed,
+                releases.withVersions(quorum.facts(committed, moment), committed))));
+    }
+
+    void onTransferred(RaftOutput.Transferred done) {
+        transferred(done.token(), ApiResponse.empty(200));
+    }
+
+    /// Takes a refusal of raft. A read is requested again; a transfer fails.
+    void onRefused(RaftOutput.Refused refused) {
+        reads.refused(refused.token());
+        transferred(refused.token(), WriteAnswers.notHandedOver(refused.reason()));
+    }
+
+    private void transferred(long number, ApiResponse answer) {
+        Optional.ofNullable(transfers.remove(number)).ifPresent(token -> answer(token, answer));
+    }
+
+    /// Answers the decided writes that are settled, because the log is committed up to this view.
+    /// `term` is the term of the last entry. A write whose entry was lost waits for a leader again.
+    void onCommitted(View committed, long term) {
+        Optional<PendingWrites.DecidedWrite> next = writes.takeSettled(committed.index(), term);
+        while (next.isPresent()) {
+            PendingWrites.DecidedWrite settled = next.get();
+            ManagerInput.Write write = settled.writer().write();
+            Optional<ApiResponse> answer = settled.term() == term ? Optional.of(settled.answer())
+                    : answer(committed, write);
+            answer.ifPresentOrElse(done -> answer(write.token(), done),
+                    () -> writes.park(settled.writer()));
+            next = writes.takeSettled(committed.index(), term);
+        }
+    }
+
+    /// Returns the answer to a write that is in the log already.
+    private static Optional<ApiResponse> answer(View committed, ManagerInput.Write write) {
+        return committed.answer(write.requestId()).map(WriteAnswers::of);
+    }
+
+    /// Answers the reads and writes that wait for a leader, if another manager leads or the quorum
+    /// is lost. A write that may still be committed does not wait for a leader.
+    void afterStep(View committed, Moment moment) {
+        quorum.leader(committed).filter(_ -> !raft.isLeader()).ifPresent(leader -> {
+            String addr = quorum.leaderAddr(committed);
+            answerWaiting(committed, write ->
+                    releases.refusal(leader, committed, write.operation(), moment),
+                    token -> new ManagerOutput.NotLeader(token, addr));
+        });
+        if (anyWaiting() && quorum.quorumLost(moment.nowMs())) {
+            answerWaiting(committed, _ -> Optional.empty(),
+                    token -> noLeader(token, committed, moment.nowMs()));
+        }
+    }
+
+    private boolean anyWaiting() {
+        return writes.anyParked() || reads.anyUnasked();
+    }
+
+    /// Answers a write from the log if it is done, otherwise by its refusal if there is one. All
+    /// other requests get `otherwise`.
+    private void answerWaiting(View committed,
+            Function<ManagerInput.Write, Optional<ApiResponse>> refusal,
+            LongFunction<ManagerOutput> otherwise) {
+        for (ManagerInput.Write write : writes.takeAllParked()) {
+            answer(committed, write).or(() -> refusal.apply(write)).ifPresentOrElse(
+                    answer -> answer(write.token(), answer),
+                    () -> outputs.accept(otherwise.apply(write.token())));
+        }
+        reads.takeUnasked().forEach(read -> outputs.accept(otherwise.apply(read.token())));
+    }
+
+    /// Answers the requests whose time is over. `leading` tells whether this manager leads.
+    void expire(boolean leading, View committed, long now) {
+        String problem = quorum.quorumLost(now) ? quorum.noLeader(committed, now) : "";
+        writes.expiredWaiting(now).forEach(write ->
+                answer(write.token(), WriteAnswers.outcomeUnknown(problem)));
+        writes.expiredParked(leading, now).forEach(write ->
+                outputs.accept(noLeader(write.token(), committed, now)));
+        reads.expired(now).forEach(read ->
+                outputs.accept(noLeader(read.token(), committed, now)));
+    }
+
+    private ManagerOutput noLeader(long token, View committed, long now) {
+        return new ManagerOutput.NoLeader(token,
+                ApiResponse.error(503, quorum.noLeader(committed, now)));
+    }
+
+    private void answer(long token, ApiResponse answer) {
+        outputs.accept(new ManagerOutput.Answer(token, answer));
+    }
+
+    /// Returns when a request must be requested from raft, redirected or failed.
+    long deadline(boolean leading, long now) {
+        return Math.min(anyWaiting() ? quorum.deadline() : Long.MAX_VALUE,
+                Math.min(writes.deadline(leading), reads.deadline(leading, now)));
+    }
+}

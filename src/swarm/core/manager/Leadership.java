@@ -1,0 +1,305 @@
+package swarm.core.manager;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.WriteResult;
+import swarm.core.dispatcher.Dispatcher;
+import swarm.core.dispatcher.RootRotation;
+import swarm.core.model.Node;
+import swarm.core.model.Task;
+import swarm.core.orchestrator.ConstraintEnforcer;
+import swarm.core.orchestrator.GlobalLoop;
+import swarm.core.orchestrator.JobLoop;
+import swarm.core.orchestrator.ReplicatedLoop;
+import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.TaskReaper;
+import swarm.core.orchestrator.Updater;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RaftOutput;
+import swarm.core.scheduler.Scheduler;
+import swarm.core.store.Command;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
+import swarm.core.store.Store;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+
+/// The work of a manager that leads: it decides the clients' writes, runs the control loops and
+/// proposes what they want, changes raft's members and serves the agents. It is created after each
+/// election and dropped when the leadership is lost.
+///
+/// The latest view contains every entry of the leader's log, also those not committed yet. As long
+/// as the manager leads, exactly these entries will be committed, in this order. Decisions on the
+/// latest view therefore need no locks and cause no conflicts.
+final class Leadership {
+    /// How long nothing is proposed after raft was busy.
+    private static final long BUSY_MS = 50;
+    /// How long nothing is proposed after a change that is too large for an entry.
+    private static final long TOO_LARGE_MS = 1_000;
+    /// The maximum of commands that the loops may propose in one step, so that steps stay short.
+    private static final int PROPOSALS_PER_STEP = 2;
+    /// The number of tasks that starting loops read in one step, for the same reason.
+    private static final int STARTED_PER_STEP = 5_000;
+
+    private final Raft raft;
+    private final Releases releases;
+    private final Consumer<ManagerOutput> outputs;
+    /// The started loops, in the order in which they are asked.
+    private final List<ControlLoop> loops;
+    /// The loops that have not started yet.
+    private final Deque<ControlLoop> unbegun;
+    /// The tasks that the first of them has still to read, once it has begun.
+    private Optional<Iterator<Task>> unread = Optional.empty();
+    private final Dispatcher dispatcher = new Dispatcher();
+    private final Scheduler scheduler = new Scheduler();
+    private final MemberReconciler members = new MemberReconciler();
+    /// The view with every proposed entry applied; replaced by each proposal.
+    private View latestView;
+    /// The results of the proposed entries that are not committed yet, oldest first.
+    private final Deque<Proposed> proposed = new ArrayDeque<>();
+    /// Whether something has changed since the loops were last asked.
+    private boolean unasked = true;
+    /// The loops' decisions that raft has not accepted yet, in order. Nothing else may be proposed
+    /// before them, because they were decided on the current latest view.
+    private final Deque<EncodedCommand> held = new ArrayDeque<>();
+    /// Nothing is proposed before this time; monotonic ms.
+    private long pausedUntil = Long.MIN_VALUE;
+
+    /// A proposed entry: its position in the log and the result of applying it to the latest view.
+    private record Proposed(long index, long term, Store.Applied applied) { }
+
+    /// Starts a leadership on the committed state. The control loops are asked in this order: first
+    /// those that decide what should run, then the scheduler, and clean-up last.
+    Leadership(View committed, Raft raft, Releases releases, Consumer<ManagerOutput> outputs,
+            Moment moment) {
+        this.latestView = committed;
+        this.raft = raft;
+        this.releases = releases;
+        this.outputs = outputs;
+        Restarter restarter = new Restarter();
+        this.unbegun = new ArrayDeque<>(List.of(new ConstraintEnforcer(),
+                new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
+                new Updater(restarter), scheduler, new TaskReaper(), new RootRotation()));
+        this.loops = new ArrayList<>(List.of(dispatcher, members));
+        releases.onLeading();
+        dispatcher.onStart(committed, moment);
+    }
+
+    /// Takes a message of a node's agent.
+    void onAgent(ManagerInput.FromAgent said, long now) {
+        releases.onAgent(said);
+        if (said.message() instanceof AgentMessage.Register register) {
+            // Agents report their version since the release that added settings of the host.
+            scheduler.onRegistered(said.agent().node(), !register.version().isEmpty());
+        }
+        releases.readable(latestView, said.message()).ifPresent(message ->
+                dispatcher.onMessage(said.agent(), said.addr(), message, now));
+        unasked = true;
+    }
+
+    void onAgentDisconnected(ManagerInput.AgentDisconnected gone) {
+        dispatcher.onLinkClosed(gone.agent());
+    }
+
+    /// Has the loops asked again, because a member of another release may be linked now.
+    void onLink() {
+        unasked = true;
+    }
+
+    /// Proposes changes while raft accepts them: first the loops' decisions that it has refused so
+    /// far, then the clients' writes, then new decisions of the loops.
+    void propose(PendingWrites writes, Moment moment) {
+        if (!started(moment)) {
+            return;
+        }
+        dispatcher.setSlack(raft.slackMs());
+        while (!held.isEmpty() && !paused(moment)) {
+            proposeHeld(moment);
+        }
+        while (held.isEmpty() && !paused(moment) && writes.anyToDecide()) {
+            PendingWrites.PendingWrite pending = writes.takeParked();
+            answer(pending.write(), moment).ifPresentOrElse(answer -> writes.await(
+                    new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
+                            answer)), () -> writes.park(pending));
+        }
+        for (int i = 0; i < PROPOSALS_PER_STEP && !paused(moment) && anyWanted(moment); i++) {
+            proposeHeld(moment);
+        }
+    }
+
+    private boolean paused(Moment moment) {
+        return moment.nowMs() < pausedUntil;
+    }
+
+    /// Returns the answer to a client's write, which is valid once the latest view is committed.
+    /// Empty if the write must be decided again, because raft is busy.
+    private Optional<ApiResponse> answer(ManagerInput.Write write, Moment moment) {
+        return latestView.answer(write.requestId()).map(WriteAnswers::of).or(() ->
+                switch (write.operation().decide(latestView, moment)) {
+                    case WriteResult.Refuse refuse -> Optional.of(refuse.answer());
+                    case WriteResult.Propose decided ->
+                        propose(write.requestId(), decided, moment);
+                });
+    }
+
+    private Optional<ApiResponse> propose(String requestId, WriteResult.Propose decided,
+            Moment moment) {
+        Transaction transaction = new Transaction(requestId, decided.changes(),
+                WriteAnswers.text(decided.answer()));
+        EncodedCommand encoded =
+                EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
+        return WriteAnswers.tooLarge(encoded).or(() -> releases.refusal(latestView, transaction))
+                .or(() -> Optional.of(decided.answer())
+                        .filter(_ -> propose(encoded, moment) == ProposalResult.TAKEN));
+    }
+
+    /// Whether a loop wants a change. Its decisions are in `held` then.
+    private boolean anyWanted(Moment moment) {
+        if (held.isEmpty()) {
+            ask(moment);
+        }
+        return !held.isEmpty();
+    }
+
+    private void ask(Moment moment) {
+        for (ControlLoop loop : loops) {
+            List<Transaction> wanted =
+                    releases.readable(latestView, loop.decide(latestView, moment));
+            if (!wanted.isEmpty()) {
+                held.addAll(EncodedCommand.split(moment.wallClock(), wanted));
+                return;
+            }
+        }
+        unasked = false;
+    }
+
+    /// Starts the loops, in several steps if there are many tasks. Returns whether all have
+    /// started. Nothing is proposed before, so they read one view. They are asked before the
+    /// dispatcher and the member reconciler, which are always last.
+    private boolean started(Moment moment) {
+        int left = STARTED_PER_STEP;
+        while (!unbegun.isEmpty()) {
+            ControlLoop loop = unbegun.getFirst();
+            if (unread.isEmpty()) {
+                loop.onStart(latestView, moment);
+                unread = Optional.of(latestView.tasks().iterator());
+            }
+            for (Iterator<Task> tasks = unread.get(); tasks.hasNext(); left--) {
+                if (left == 0) {
+                    return false;
+                }
+                loop.onStart(tasks.next(), latestView, moment);
+            }
+            unread = Optional.empty();
+            loops.add(loops.size() - 2, unbegun.removeFirst());
+        }
+        return true;
+    }
+
+    /// Proposes the first decision of the loops that raft has not accepted yet. Drops one that no
+    /// entry can hold.
+    private void proposeHeld(Moment moment) {
+        EncodedCommand first = held.getFirst();
+        ProposalResult result = propose(first, moment);
+        if (result != ProposalResult.NOT_NOW) {
+            held.removeFirst();
+        }
+        if (result == ProposalResult.NEVER) {
+            pausedUntil = moment.nowMs() + TOO_LARGE_MS;
+            outputs.accept(new ManagerOutput.Event(new ManagerEvent.Refused(latestView.index(),
+                    "a change of " + first.bytes().length + " bytes is more than the log can "
+                    + "carry")));
+        }
+    }
+
+    /// The result of a proposal: it is in the log, raft is busy, or it can never be accepted.
+    private enum ProposalResult { TAKEN, NOT_NOW, NEVER }
+
+    /// Proposes a command. Raft answers at once, so the request needs no token.
+    private ProposalResult propose(EncodedCommand encoded, Moment moment) {
+        ProposalResult result = ProposalResult.NOT_NOW;
+        for (RaftOutput output : raft.step(moment.nowMs(),
+                new RaftInput.Propose(0, encoded.bytes()))) {
+            switch (output) {
+                case RaftOutput.Accepted accepted -> {
+                    onAccepted(accepted, encoded.command());
+                    result = ProposalResult.TAKEN;
+                }
+                case RaftOutput.Refused(long _, RaftOutput.Invalid _) ->
+                    result = ProposalResult.NEVER;
+                case RaftOutput.Refused _ -> pausedUntil = moment.nowMs() + BUSY_MS;
+                case RaftOutput other -> outputs.accept(new ManagerOutput.FromRaft(other));
+            }
+        }
+        return result;
+    }
+
+    /// Applies a command that raft has appended to the log.
+    private void onAccepted(RaftOutput.Accepted accepted, Command command) {
+        Store.Applied applied = Store.apply(latestView, accepted.index(), command);
+        latestView = applied.view();
+        proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
+        for (StoreEvent event : applied.events()) {
+            for (ControlLoop loop : loops) {
+                loop.onEvent(event, latestView);
+            }
+        }
+        unasked = true;
+    }
+
+    /// Returns the result of the entry if this leadership proposed it, and forgets it.
+    Optional<Store.Applied> committed(long index, long term) {
+        Proposed first = proposed.peekFirst();
+        boolean own = first != null && first.index() == index && first.term() == term;
+        return own ? Optional.of(proposed.removeFirst().applied()) : Optional.empty();
+    }
+
+    /// Takes the events of a committed entry, also of one that another leader wrote.
+    void onCommitted(List<StoreEvent> events) {
+        for (StoreEvent event : events) {
+            dispatcher.onCommitted(event);
+            if (event.object() instanceof Node) {
+                members.touch();
+            }
+        }
+        unasked = true;
+    }
+
+    /// Takes a committed change of raft's members.
+    void onMembersChanged() {
+        members.touch();
+    }
+
+    /// Returns the change of raft's members to request now, if one is due.
+    Optional<Configuration.Change> memberChange(MemberId self, View committed, long now) {
+        return members.next(committed, new MemberReconciler.RaftMembers(self, raft.configuration(),
+                raft.peers(), raft.commitIndex(), now));
+    }
+
+    /// Sends the agents what the committed view has for them.
+    void sendToAgents(View committed, Moment moment) {
+        dispatcher.nextMessages(committed, moment).forEach(outgoing -> outputs.accept(
+                new ManagerOutput.SendToAgent(outgoing.to(), outgoing.message())));
+    }
+
+    /// Returns when there is something to propose or to send, in monotonic ms. `writes` tells
+    /// whether there are clients' writes to decide.
+    long deadline(boolean writes, long now) {
+        long earliest = writes || unasked || !held.isEmpty() ? now : Long.MAX_VALUE;
+        for (ControlLoop loop : loops) {
+            earliest = Math.min(earliest, loop.deadline());
+        }
+        return Math.max(Math.max(now, earliest), pausedUntil);
+    }
+}

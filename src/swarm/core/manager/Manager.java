@@ -1,0 +1,302 @@
+package swarm.core.manager;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import swarm.core.api.ApiResponse;
+import swarm.core.dispatcher.Dispatcher;
+import swarm.core.model.ClusterSpec;
+import swarm.core.model.NodeId;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.Entry;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftConfig;
+import swarm.core.raft.RaftInput;
+import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RecoveredState;
+import swarm.core.store.Moment;
+import swarm.core.store.Outcome;
+import swarm.core.store.Store;
+import swarm.core.store.View;
+import swarm.json.RecordCodec;
+import swarm.runtime.Invariant;
+
+/// A manager as a state machine: `step` takes one input and returns the outputs that follow from
+/// it. It combines raft, which orders the commands, the store, which applies them, the clients'
+/// requests and, while this manager leads, a leader's work.
+///
+/// A client's write is decided on the latest view, proposed, and answered when its entry is
+/// committed. A refusal is returned only when the view that it was decided on is committed, because
+/// an uncommitted entry can still be lost. If another leader's entry replaces that of a write, the
+/// write is decided again under the same request id, until it succeeds or its time is over.
+///
+/// Invariant: `committed` has all entries committed by raft, except those in `applyQueue`.
+public final class Manager {
+    /// How long after its arrival a client's request is tried. This sets its deadline.
+    public static final long REQUEST_MS = 10_000;
+    /// How long a request waits for a leader, if its deadline is not earlier.
+    public static final long LEADER_MS = 5_000;
+    /// The interval of checks while raft leads and the leader's work has not begun yet.
+    private static final long LEADING_CHECK_MS = 50;
+    /// The token of requests to raft that no client waits for. The clients' begin at 1.
+    private static final long NO_CLIENT = 0;
+
+    /// The ids of this manager: its node and its raft member.
+    public record Self(NodeId node, MemberId member) { }
+
+    private final Self self;
+    private final Raft raft;
+    private final RandomGenerator random;
+    private final QuorumMonitor quorum;
+    private final Releases releases;
+    private final ClientRequests clients;
+    private final ApplyQueue applyQueue = new ApplyQueue();
+    /// The state after every committed and applied entry.
+    private View committed;
+    /// Present while raft leads and has committed an entry in its own term.
+    private Optional<Leadership> leading = Optional.empty();
+    /// The last index of the newest snapshot, whether it is finished, in progress or failed. The
+    /// next snapshot is taken a whole interval later.
+    private long snapshotIndex;
+    /// Collects the outputs of the current step.
+    private List<ManagerOutput> outputs = new ArrayList<>();
+
+    /// Creates a manager from its recovered state. `snapshot` is the view of the snapshot in it.
+    public Manager(Self self, RecoveredState recoveredState, View snapshot, RandomGenerator random,
+            long now) {
+        this.self = self;
+        this.raft = new Raft(RaftConfig.STANDARD, self.member(), recoveredState, random, now);
+        this.quorum = new QuorumMonitor(self, raft, snapshot, now);
+        this.releases = new Releases(self, raft, RecordCodec::release);
+        this.clients = new ClientRequests(raft, quorum, releases, this::output);
+        this.random = random;
+        this.committed = snapshot;
+        this.snapshotIndex = recoveredState.snapshot().index();
+    }
+
+    /// Processes one input. `now` is in monotonic milliseconds, `wallClock` is the time of day.
+    public List<ManagerOutput> step(long now, Instant wallClock, ManagerInput input) {
+        outputs = new ArrayList<>();
+        Moment moment = new Moment(now, wallClock, random);
+        quorum.onStep(now);
+        applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
+        switch (input) {
+            case ManagerInput.Tick _ -> onTick(moment);
+            case ManagerInput.ToRaft in -> toRaft(moment, in.input());
+            case ManagerInput.Linked linked -> {
+                releases.onLink(linked);
+                leading.ifPresent(Leadership::onLink);
+            }
+            case ManagerInput.Write write -> clients.add(write, now);
+            case ManagerInput.Read read -> clients.add(read, now);
+            case ManagerInput.StaleRead read -> output(new ManagerOutput.ReadView(read.token(),
+                    quorum.known(committed),
+                    releases.withVersions(quorum.facts(committed, moment), committed)));
+            case ManagerInput.TransferLeadership transfer -> transferLeadership(moment, transfer);
+            case ManagerInput.Installed in -> onInstalled(moment, in);
+            case ManagerInput.FromAgent said -> leading.ifPresentOrElse(
+                    leadership -> leadership.onAgent(said, now),
+                    () -> output(new ManagerOutput.SendToAgent(said.agent(), Dispatcher.notLeading(
+                            said.message(), quorum.leaderAddr(committed)))));
+            case ManagerInput.AgentDisconnected gone ->
+                leading.ifPresent(leadership -> leadership.onAgentDisconnected(gone));
+        }
+        clients.afterStep(committed, moment);
+        takeSnapshot();
+        return outputs;
+    }
+
+    /// Returns when the next Tick is due, in monotonic milliseconds.
+    public long deadline(long now) {
+        long work = !applyQueue.isEmpty() ? now : leading.map(leadership ->
+                leadership.deadline(clients.writes().anyToDecide(), now))
+                .orElse(raft.isLeader() ? now + LEADING_CHECK_MS : Long.MAX_VALUE);
+        return Math.min(Math.min(work, raft.deadline()), clients.deadline(isLeading(), now));
+    }
+
+    /// Returns the state after every committed and applied entry.
+    public View committed() {
+        return committed;
+    }
+
+    /// Returns the state after the whole log as it is now, committed or not. The work is done by
+    /// the thread that asks the supplier.
+    public Supplier<View> wholeLog() {
+        View before = committed;
+        List<Entry> rest = raft.after(before.index());
+        return () -> LastKnownView.replayed(before, rest);
+    }
+
+    /// Whether raft has stopped, because a leader lacks entries that are committed here.
+    public boolean hasDiverged() {
+        return raft.hasDiverged();
+    }
+
+    /// Returns the index of the log's last entry, committed or not.
+    public long lastIndex() {
+        return raft.lastIndex();
+    }
+
+    /// Returns the input that announces a sync. Its outputs precede the sync.
+    public ManagerInput replicate() {
+        return new ManagerInput.ToRaft(new RaftInput.Replicate());
+    }
+
+    /// Returns the input that reports a finished sync of everything written so far.
+    public ManagerInput persisted() {
+        return new ManagerInput.ToRaft(new RaftInput.Persisted(raft.lastIndex(), raft.lastTerm()));
+    }
+
+    /// Whether this manager leads and its control loops run.
+    public boolean isLeading() {
+        return leading.isPresent();
+    }
+
+    /// Whether this manager leads or knows the leader. Otherwise its view may be long out of date.
+    public boolean hearsLeader() {
+        return raft.leader().isPresent();
+    }
+
+    /// Returns raft's members as this manager knows them: the voters and the learners.
+    public Configuration configuration() {
+        return raft.configuration();
+    }
+
+    private void onTick(Moment moment) {
+        if (raft.deadline() <= moment.nowMs()) {
+            toRaft(moment, new RaftInput.Tick());
+        }
+        applyCommitted(moment);
+        leading.ifPresent(leadership -> lead(leadership, moment));
+        clients.expire(isLeading(), committed, moment.nowMs());
+    }
+
+    /// Applies committed entries and answers reads, then starts or ends the leadership if needed.
+    private void applyCommitted(Moment moment) {
+        Optional<RaftOutput> next = applyQueue.next();
+        while (next.isPresent()) {
+            if (next.get() instanceof RaftOutput.Committed(List<Entry> entries)) {
+                entries.forEach(this::onCommitted);
+            } else if (next.get() instanceof RaftOutput.ReadReady(long number, long _)) {
+                clients.onReadReady(number, committed, moment);
+            }
+            next = applyQueue.next();
+        }
+        if (leading.isPresent() && !raft.isLeader()) {
+            leading = Optional.empty();
+            happened(new ManagerEvent.Following(raft.term()));
+        }
+        boolean settled = raft.hasCommittedInTerm() && raft.commitIndex() == raft.lastIndex();
+        if (leading.isEmpty() && settled && committed.index() == raft.commitIndex()) {
+            leading = Optional.of(
+                    new Leadership(committed, raft, releases, this::output, moment));
+            happened(new ManagerEvent.Leading(raft.term(), committed.index()));
+        }
+    }
+
+    private void lead(Leadership leadership, Moment moment) {
+        clients.readsToAsk().forEach(number -> toRaft(moment, new RaftInput.ReadIndex(number)));
+        leadership.propose(clients.writes(), moment);
+        clients.onCommitted(committed, raft.term());
+        leadership.memberChange(self.member(), committed, moment.nowMs()).ifPresent(change ->
+                toRaft(moment, new RaftInput.ChangeConfiguration(NO_CLIENT, change)));
+        leadership.sendToAgents(committed, moment);
+    }
+
+    /// Transfers the leadership to the other voter with the most complete log. Raft ends the
+    /// attempt itself if that voter does not catch up in time.
+    private void transferLeadership(Moment moment, ManagerInput.TransferLeadership transfer) {
+        boolean alone = raft.configuration().voters().equals(List.of(self.member()));
+        if (!raft.isLeader() || alone) {
+            output(new ManagerOutput.Answer(transfer.token(), ApiResponse.empty(200)));
+        } else {
+            toRaft(moment, new RaftInput.Transfer(clients.add(transfer), Optional.empty()));
+        }
+    }
+
+    private void onInstalled(Moment moment, ManagerInput.Installed in) {
+        in.view().ifPresent(view -> {
+            Invariant.check(view.index() == in.meta().index(), "the view is the snapshot's");
+            Invariant.check(view.index() > committed.index(), "what is committed stays so");
+            applyQueue.clear();
+            committed = view;
+            snapshotIndex = view.index();
+        });
+        toRaft(moment, new RaftInput.SnapshotInstalled(in.meta(), in.view().isPresent()));
+        if (in.view().isPresent()) {
+            clients.onCommitted(committed, in.meta().term());
+        }
+    }
+
+    private void toRaft(Moment moment, RaftInput input) {
+        if (input instanceof RaftInput.Received received) {
+            quorum.heard(received.from(), moment);
+        }
+        raft.step(moment.nowMs(), input).forEach(output -> onRaft(moment, output));
+        quorum.afterStep(moment);
+        applyCommitted(moment);
+    }
+
+    private void onRaft(Moment moment, RaftOutput output) {
+        switch (output) {
+            case RaftOutput.Committed committed -> applyQueue.add(committed);
+            case RaftOutput.ReadReady ready -> applyQueue.add(ready);
+            case RaftOutput.Refused refused -> clients.onRefused(refused);
+            case RaftOutput.Transferred done -> clients.onTransferred(done);
+            case RaftOutput.Accepted _ -> { }
+            case RaftOutput.Event event -> {
+                quorum.onEvent(event.event(), moment);
+                output(new ManagerOutput.FromRaft(output));
+            }
+            case RaftOutput.Write _, RaftOutput.Send _, RaftOutput.SendSnapshotChunk _,
+                    RaftOutput.StoreSnapshotChunk _, RaftOutput.InstallSnapshot _,
+                    RaftOutput.ProbeConnection _ ->
+                output(new ManagerOutput.FromRaft(output));
+        }
+    }
+
+    private void onCommitted(Entry entry) {
+        Invariant.check(entry.index() == committed.index() + 1,
+                "entries are committed in order, without a gap");
+        if (entry.kind() != Entry.Kind.COMMAND) {
+            committed = Store.skip(committed, entry.index());
+            leading.ifPresent(Leadership::onMembersChanged);
+        } else {
+            Store.Applied applied = leading
+                    .flatMap(l -> l.committed(entry.index(), entry.term()))
+                    .orElseGet(() -> Store.replay(committed, entry.index(), entry.data()));
+            committed = applied.view();
+            leading.ifPresent(leadership -> leadership.onCommitted(applied.events()));
+            output(new ManagerOutput.Applied(applied));
+            applied.outcomes().forEach(outcome -> reportRefusal(entry.index(), outcome));
+        }
+        clients.onCommitted(committed, entry.term());
+    }
+
+    private void reportRefusal(long index, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused) {
+            happened(new ManagerEvent.Refused(index, refused.reason() + " " + refused.what()));
+        }
+    }
+
+    private void takeSnapshot() {
+        ClusterSpec.Raft wanted = committed.settings().raft();
+        if (committed.index() - snapshotIndex >= Math.max(1, wanted.snapshotInterval())) {
+            snapshotIndex = committed.index();
+            output(new ManagerOutput.TakeSnapshot(raft.snapshotMetaAt(snapshotIndex),
+                    committed, wanted.logEntriesForSlowFollowers()));
+        }
+    }
+
+    private void happened(ManagerEvent event) {
+        output(new ManagerOutput.Event(event));
+    }
+
+    private void output(ManagerOutput output) {
+        outputs.add(output);
+    }
+}

@@ -1,0 +1,241 @@
+package swarm.core.manager;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.api.Messages;
+import swarm.core.api.QuorumStatus;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
+import swarm.core.raft.RaftConfig;
+import swarm.core.raft.RaftEvent;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+
+/// Tracks which managers answer, beyond what raft itself needs. With this a manager can tell an
+/// election, which is worth waiting for, from a lost quorum, which is not.
+///
+/// A follower receives messages only from its leader, so silence counts only for members that
+/// were asked. A leader asks all members all the time. A candidate asks all members and
+/// repeats this until there is a leader. The quorum is lost when no leader is known and a
+/// majority does not answer. This is reported within two seconds of the loss, but not before
+/// the members had time to answer.
+final class QuorumMonitor {
+    /// How long a silent member still counts as reachable. Longer than a candidate's
+    /// interval between two requests.
+    private static final long REACHABLE_MS = 2_000;
+    /// How long after the last contact the quorum does not count as lost: two seconds after the
+    /// loss, minus a heartbeat or two.
+    private static final long WAIT_FOR_LEADER_MS = 1_800;
+    /// How long members have to answer: the handshake of a new link on a busy machine.
+    private static final long ANSWER_MS = 500;
+    /// The delay of a step that is normal on a busy machine.
+    private static final long LATE_MS = 300;
+    /// How long a leader keeps leading when a majority does not answer.
+    private static final long LEADING_MS = RaftConfig.STANDARD.timing().quorumCheckMs();
+
+    /// The last contact with a member. `ms` is the monotonic time of its last message. `since` is
+    /// the wall clock time since when the member is silent: that of its last message, or of the
+    /// first request without an answer.
+    private record LastContact(long ms, Instant since) {
+        static final LastContact NEVER = new LastContact(Long.MIN_VALUE, Instant.EPOCH);
+    }
+
+    private final Manager.Self self;
+    private final Raft raft;
+    private final TreeMap<MemberId, LastContact> heard = new TreeMap<>();
+    /// The last contact with a leader or, while this manager leads, with a majority.
+    private LastContact led;
+    /// Since when all members have been asked and no leader was known, in monotonic ms; empty
+    /// while a leader is known.
+    private Optional<Long> asking = Optional.empty();
+
+    /// The node found as leader by the last search. It saves searches: each new agent asks for the
+    /// leader, and there may be thousands.
+    private Optional<NodeId> leading = Optional.empty();
+
+    private final LastKnownView lastKnown;
+
+    /// The time of this manager's last step, in monotonic ms.
+    private long wokeAt;
+
+    /// Creates a monitor. `now` is the start time of the daemon. The quorum does not count as lost
+    /// until the waiting time of a request has passed since then: after a power cut all managers
+    /// start at about the same time.
+    QuorumMonitor(Manager.Self self, Raft raft, View start, long now) {
+        this.self = self;
+        this.raft = raft;
+        this.lastKnown = new LastKnownView(start);
+        this.led = new LastContact(now + Manager.LEADER_MS - WAIT_FOR_LEADER_MS, Instant.EPOCH);
+        this.wokeAt = now;
+    }
+
+    /// Starts a step. If the step is late, the process was suspended or blocked on its disk. That
+    /// gap does not count as silence of the other managers.
+    void onStep(long now) {
+        long late = now - Math.max(raft.deadline(), wokeAt);
+        if (late > LATE_MS) {
+            led = new LastContact(led.ms() + late, led.since());
+            asking = asking.map(since -> since + late);
+        }
+        wokeAt = now;
+    }
+
+    /// Records a message of this member.
+    void heard(MemberId from, Moment moment) {
+        heard.put(from, new LastContact(moment.nowMs(), moment.wallClock()));
+    }
+
+    /// Takes an event of raft.
+    void onEvent(RaftEvent event, Moment moment) {
+        switch (event) {
+            case RaftEvent.AskedPreVotes _ when asking.isEmpty() -> ask(moment);
+            case RaftEvent.LostLeadership _ -> {
+                long since = moment.nowMs() - LEADING_MS;
+                asking = Optional.of(since);
+                led = new LastContact(since, moment.wallClock().minusMillis(LEADING_MS));
+            }
+            case RaftEvent.AskedPreVotes _, RaftEvent.StoodForElection _, RaftEvent.Voted _,
+                    RaftEvent.BecameLeader _, RaftEvent.FollowsLeader _, RaftEvent.Truncated _,
+                    RaftEvent.ConfigurationChanged _, RaftEvent.SendsSnapshot _,
+                    RaftEvent.InstalledSnapshot _, RaftEvent.LeaderGone _,
+                    RaftEvent.LostEntries _, RaftEvent.Diverged _, RaftEvent.WasRemoved _ -> { }
+        }
+    }
+
+    /// Updates the last contact after a step of raft.
+    void afterStep(Moment moment) {
+        raft.leader().ifPresent(leader -> {
+            asking = Optional.empty();
+            led = raft.isLeader() ? new LastContact(moment.nowMs(), moment.wallClock())
+                    : heard.getOrDefault(leader, led);
+        });
+    }
+
+    private void ask(Moment moment) {
+        asking = Optional.of(moment.nowMs());
+        for (MemberId member : raft.configuration().voters()) {
+            LastContact last = heard.getOrDefault(member, LastContact.NEVER);
+            if (last.ms() < moment.nowMs() - REACHABLE_MS) {
+                heard.put(member, new LastContact(last.ms(), moment.wallClock()));
+            }
+        }
+    }
+
+    /// Whether too few managers answer to elect a leader.
+    boolean quorumLost(long now) {
+        List<MemberId> voters = raft.configuration().voters();
+        return knownAt() <= now && voters.contains(self.member())
+                && voters.size() / 2 >= voters.size() - missing(now).size();
+    }
+
+    /// Returns when a step is needed to evaluate [#quorumLost].
+    long deadline() {
+        return knownAt() > wokeAt ? knownAt() : Long.MAX_VALUE;
+    }
+
+    /// Returns when it can be decided whether the quorum is lost; never while a leader is known.
+    private long knownAt() {
+        return asking.map(since -> Math.max(since + ANSWER_MS, led.ms() + WAIT_FOR_LEADER_MS)
+                + raft.slackMs()).orElse(Long.MAX_VALUE);
+    }
+
+    /// Returns the voters that do not answer.
+    private List<MemberId> missing(long now) {
+        long since = Math.max(asking.orElse(now), now - REACHABLE_MS);
+        return raft.configuration().voters().stream().filter(voter ->
+                !voter.equals(self.member()) && heardAt(voter) < since).toList();
+    }
+
+    private long heardAt(MemberId member) {
+        return heard.getOrDefault(member, LastContact.NEVER).ms();
+    }
+
+    /// Returns the best view that this manager can show without asking another one.
+    View known(View committed) {
+        return lastKnown.or(committed, raft);
+    }
+
+    /// Returns why there is no leader: Docker's message or, if the quorum is lost, the missing
+    /// managers and the remedy.
+    String noLeader(View committed, long now) {
+        if (!quorumLost(now)) {
+            return Messages.NO_LEADER;
+        }
+        List<MemberId> missing = missing(now);
+        List<String> named = new ArrayList<>();
+        for (MemberId member : missing) {
+            Instant since = heard.getOrDefault(member, led).since();
+            named.add(name(known(committed), member) + (since.equals(Instant.EPOCH) ? ""
+                    : " since " + since.truncatedTo(ChronoUnit.SECONDS)));
+        }
+        int voters = raft.configuration().voters().size();
+        return Messages.noQuorum(named, voters);
+    }
+
+    private static String name(View view, MemberId member) {
+        return node(view, member).map(node -> (node.description().hostname() + " (" + node.id()
+                + ", " + node.manager().map(Node.Manager::addr).orElse("") + ")").strip())
+                .orElse("raft member " + member);
+    }
+
+    private static Optional<Node> node(View view, MemberId member) {
+        return view.nodes().stream().filter(node -> isMember(node, member)).findFirst();
+    }
+
+    private static boolean isMember(Node node, MemberId member) {
+        return node.manager().filter(raftMember -> raftMember.raftId() == member.number())
+                .isPresent();
+    }
+
+    /// Returns the node record of the leader, as far as this manager knows it.
+    Optional<Node> leader(View view) {
+        Optional<Node> row = raft.leader().flatMap(leader -> leading.flatMap(view::node)
+                .filter(node -> isMember(node, leader)).or(() -> node(view, leader)));
+        leading = row.map(Node::id);
+        return row;
+    }
+
+    /// Returns the address where agents reach the leader; empty if it is not known.
+    String leaderAddr(View view) {
+        return leader(view).flatMap(Node::manager).map(Node.Manager::addr).orElse("");
+    }
+
+    /// Returns the status of the quorum, which accompanies every read of this manager's own view.
+    QuorumStatus facts(View committed, Moment moment) {
+        View view = known(committed);
+        TreeMap<NodeId, Boolean> reachable = new TreeMap<>();
+        for (Node node : view.nodes()) {
+            node.manager().map(raftMember -> new MemberId(raftMember.raftId())).filter(this::asked)
+                    .ifPresent(member -> reachable.put(node.id(), reached(member, moment.nowMs())));
+        }
+        String problem = raft.leader().isPresent() ? "" : noLeader(committed, moment.nowMs());
+        return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
+                raft.isLeader() ? moment.wallClock() : asOf(view));
+    }
+
+    /// Returns up to when the view is current: the last contact with a leader, or the last change
+    /// of a node record if that is later.
+    private Instant asOf(View view) {
+        return view.nodes().stream().map(Node::updatedAt)
+                .reduce(led.since(), (a, b) -> a.isAfter(b) ? a : b);
+    }
+
+    /// Whether the member would be sending messages to this manager if it could.
+    private boolean asked(MemberId member) {
+        return raft.isLeader() || asking.isPresent() || member.equals(self.member())
+                || raft.leader().equals(Optional.of(member));
+    }
+
+    /// Whether the member is reachable. A learner is not: its node counts as a
+    /// manager only once it votes.
+    private boolean reached(MemberId member, long now) {
+        return raft.configuration().isVoter(member)
+                && (member.equals(self.member()) || heardAt(member) > now - REACHABLE_MS);
+    }
+}

@@ -1,0 +1,46 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import swarm.json.Since;
+
+/// A running task behind published ports: its name, the address at which its engine has bound them,
+/// and its ports. In each port `publishedPort` is the swarm's port, and `targetPort` is the port at
+/// `address` that leads to the task. `node` is empty if the leader is of an earlier release.
+///
+/// Ports that are open only at some addresses are in `limited` instead of `ports`, so that a node
+/// of an earlier release does not open them at all.
+public record Backend(TaskId task, String name, String address, List<PortConfig> ports,
+        @Since(3) Optional<NodeId> node, @Since(3) Optional<Limited> limited) {
+    /// Ports that nodes open only at their addresses in a subnet.
+    public record Limited(Subnet subnet, List<PortConfig> ports) { }
+
+    /// A backend as earlier releases send it.
+    public Backend(TaskId task, String name, String address, List<PortConfig> ports) {
+        this(task, name, address, ports, Optional.empty(), Optional.empty());
+    }
+
+    /// Returns all ports.
+    public List<PortConfig> published() {
+        return limited.map(Limited::ports).orElse(ports);
+    }
+
+    /// Returns the subnet of the addresses at which the ports are open; empty for all.
+    public Optional<Subnet> subnet() {
+        return limited.map(Limited::subnet);
+    }
+
+    /// Returns a copy on a node, whose ports are open in a subnet or everywhere.
+    public Backend on(Optional<NodeId> its, Optional<Subnet> subnet) {
+        return new Backend(task, name, address, subnet.isPresent() ? List.of() : published(), its,
+                subnet.map(only -> new Limited(only, published())));
+    }
+
+    /// Returns a copy that is reached at another address, and at the port that `target` gives.
+    public Backend at(String other, ToLongFunction<PortConfig> target) {
+        return new Backend(task, name, other, published().stream().map(port -> new PortConfig(
+                port.name(), port.protocol(), target.applyAsLong(port), port.publishedPort(),
+                port.publishMode())).toList()).on(node, subnet());
+    }
+}

@@ -1,0 +1,88 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import swarm.json.Since;
+
+/// The node that has the data of one numbered slot. Volumes outlive tasks and services, and so
+/// does this record: its key is the service's name and the slot.
+///
+/// `sources` are the volumes and paths, with templates expanded. `hostname` names the node in
+/// messages, also after its removal. `move` is set if the slot has left data on another node.
+@Since(3)
+public record DataLocation(String key, Version version, Instant createdAt, ServiceId service,
+        NodeId node, String hostname, List<String> sources, Optional<Move> move)
+        implements StoredObject {
+
+    /// The node that a slot has left, its data there, and the spec version of the task that moved.
+    public record Move(String hostname, List<String> sources, Version specVersion) { }
+
+    @Override public Kind kind() {
+        return Kind.DATA_LOCATION;
+    }
+
+    @Override public DataLocation withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        return new DataLocation(key, version, createdAt, service, node, hostname, sources, move);
+    }
+
+    /// Returns the key of the location of a task's slot.
+    public static String key(Task task) {
+        return keyPrefix(task.serviceName()) + task.slot();
+    }
+
+    /// Returns the beginning of the keys of all slots of a service.
+    public static String keyPrefix(String serviceName) {
+        return serviceName + "/";
+    }
+
+    /// Returns whether the task's slot has a location once it has run. The slots of a global
+    /// service need none, because they never change their node.
+    public static boolean isKeptFor(Task task) {
+        return task.slot() > 0 && task.spec().hasData();
+    }
+
+    /// Returns the location of the data of a task that has run on this node.
+    public static DataLocation of(Task task, Node node, Optional<Move> move) {
+        String hostname = node.description().hostname();
+        return new DataLocation(key(task), Version.NONE, Instant.EPOCH, task.serviceId(), node.id(),
+                hostname, sources(task, node.id(), hostname), move);
+    }
+
+    /// Returns whether this is the data of a task in the slot. A later service with the same name
+    /// inherits it if it mounts one of the sources.
+    public boolean belongsTo(Task task) {
+        return service.equals(task.serviceId())
+                || sources(task, node, hostname).stream().anyMatch(sources::contains);
+    }
+
+    /// Returns the node and its data for messages: `node2 (volume rows, path /srv)`.
+    public String describe() {
+        return describe(hostname, sources);
+    }
+
+    /// Returns the note for a task that was placed away from its slot's data. Once the slot has
+    /// settled on the new node, its tasks have the note until the next update replaces them.
+    public Optional<String> noteFor(Task task) {
+        return task.nodeId().filter(_ -> belongsTo(task)).flatMap(its -> !its.equals(node)
+                ? Optional.of(describe())
+                : move.filter(left -> left.specVersion().equals(task.specVersion()))
+                        .map(left -> describe(left.hostname(), left.sources())))
+                .map(place -> "old data is on " + place);
+    }
+
+    private static String describe(String hostname, List<String> sources) {
+        return sources.stream()
+                .map(source -> (source.startsWith("/") ? "path " : "volume ") + source)
+                .collect(Collectors.joining(", ", hostname + " (", ")"));
+    }
+
+    private static List<String> sources(Task task, NodeId node, String hostname) {
+        return switch (TemplateExpansion.of(task, node, hostname, new Placement.Platform("", ""))) {
+            case TemplateExpansion.Expanded(ContainerSpec expanded) ->
+                    task.spec().withContainer(expanded).dataSources();
+            case TemplateExpansion.Invalid _ -> task.spec().dataSources();
+        };
+    }
+}

@@ -1,0 +1,26 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/// How clients reach a service: the kind of name resolution and the published ports.
+public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
+    /// The spec of a service that sets nothing.
+    public static final EndpointSpec DEFAULTS = new EndpointSpec(Optional.empty(), List.of());
+
+    /// One virtual address, or the addresses of the tasks by DNS round robin.
+    public enum Mode { VIP, DNSRR }
+
+    /// Returns the ports to bind on a task's node. Ports of mode host stay as they are. For each
+    /// port that the whole swarm publishes, the engine chooses a port through which the other nodes
+    /// reach the task.
+    public List<PortConfig> bound() {
+        return ports.stream().map(port -> port.onHost() ? port : new PortConfig("",
+                port.protocol(), port.targetPort(), 0, port.publishMode())).distinct().toList();
+    }
+
+    /// Returns the ports that are published only on the task's node.
+    public List<PortConfig> hostPorts() {
+        return ports.stream().filter(PortConfig::onHost).toList();
+    }
+}

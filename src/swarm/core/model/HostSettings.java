@@ -1,0 +1,96 @@
+package swarm.core.model;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What a service's tasks get of their host: devices, privileges, shared memory, and the subnet of
+/// the addresses that publish its ports. `shmBytes` is 0 for the engine's default. Docker's API has
+/// no fields for these, so users set them with labels of the service.
+///
+/// The labels are parsed when a spec is written, and the result is stored in its [TaskSpec]. A
+/// change therefore replaces the tasks, and a manager of an earlier release blocks the write.
+public record HostSettings(List<Device> devices, boolean privileged, long shmBytes,
+        Optional<Subnet> publishSubnet) {
+    public static final String DEVICES = "swarm.devices";
+    public static final String PRIVILEGED = "swarm.privileged";
+    public static final String SHM_SIZE = "swarm.shm-size";
+    public static final String PUBLISH_ADDR = "swarm.publish-addr";
+    /// The settings of a service without these labels.
+    public static final HostSettings NONE = new HostSettings(List.of(), false, 0, Optional.empty());
+
+    private static final Pattern DEVICE =
+            Pattern.compile("(/[^:\\s]+)(?::(/[^:\\s]+))?(?::(?!.*(.).*\\3)([rwm]{1,3}))?");
+    /// The form of `docker run --shm-size`. Each unit is 1024 times the one before.
+    private static final Pattern SIZE =
+            Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?) ?(?:([kmgt])i?)?b?");
+    private static final String UNITS = "kmgt";
+    private static final String LOOPBACK = "127.0.0.0/8";
+
+    /// A device of the host in a container. (Docker's `DeviceMapping`)
+    public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) { }
+
+    /// Returns the settings in a service's labels. An invalid value, which only an earlier release
+    /// can have stored, is ignored.
+    public static HostSettings of(SortedMap<String, String> labels) {
+        return new HostSettings(devices(labels.getOrDefault(DEVICES, "")).orElse(List.of()),
+                flag(labels.getOrDefault(PRIVILEGED, "")).orElse(false),
+                size(labels.getOrDefault(SHM_SIZE, "")).orElse(0L),
+                subnet(labels.getOrDefault(PUBLISH_ADDR, "")));
+    }
+
+    /// Returns the form that a label's value must have, if this value is invalid.
+    public static Optional<String> expected(String label, String value) {
+        return Optional.of(switch (label) {
+            case DEVICES -> devices(value).isPresent() ? "" : "HOST-PATH[:CONTAINER-PATH][:rwm], "
+                    + "separated by commas, such as /dev/dri,/dev/ttyUSB0:/dev/modem:rw";
+            case PRIVILEGED -> flag(value).isPresent() ? "" : "true or false";
+            case SHM_SIZE -> size(value).isPresent() ? "" : "a size above 0, such as 256m or 1g";
+            case PUBLISH_ADDR -> subnet(value).isPresent() ? ""
+                    : "an IPv4 subnet such as 10.0.0.0/24, an address, or \"loopback\"";
+            case String _ -> "";
+        }).filter(form -> !form.isEmpty());
+    }
+
+    private static Optional<List<Device>> devices(String text) {
+        List<Device> devices = new ArrayList<>();
+        for (String each : text.split(",", -1)) {
+            Matcher parts = DEVICE.matcher(each.strip());
+            if (!parts.matches()) {
+                return Optional.empty();
+            }
+            devices.add(new Device(parts.group(1),
+                    Optional.ofNullable(parts.group(2)).orElse(parts.group(1)),
+                    Optional.ofNullable(parts.group(4)).orElse("rwm")));
+        }
+        return Optional.of(List.copyOf(devices));
+    }
+
+    private static Optional<Boolean> flag(String text) {
+        return Optional.of(text.strip()).filter(word -> word.matches("(?i)true|false"))
+                .map(Boolean::parseBoolean);
+    }
+
+    private static Optional<Long> size(String text) {
+        Matcher parts = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        int power = Optional.ofNullable(parts.group(2)).map(UNITS::indexOf).orElse(-1) + 1;
+        return Optional.of(new BigDecimal(parts.group(1))
+                        .multiply(BigDecimal.valueOf(1L << 10 * power)).toBigInteger())
+                .filter(bytes -> bytes.signum() > 0 && bytes.bitLength() < Long.SIZE)
+                .map(Number::longValue);
+    }
+
+    private static Optional<Subnet> subnet(String text) {
+        String plain = text.strip();
+        return Subnet.parse(plain.equals("loopback") ? LOOPBACK
+                : plain.contains("/") ? plain : plain + "/32");
+    }
+}

@@ -1,0 +1,198 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.json.Internal;
+import swarm.json.JsonName;
+import swarm.json.Since;
+import swarm.json.WriteEmpty;
+
+/// A machine in the swarm: the settings that the operator wants, the description that the machine
+/// reports, and whether it is reachable.
+///
+/// `manager` is set for members of raft. Whether a manager leads or is reachable is not stored: the
+/// leader adds it to what the API shows.
+///
+/// `joinedMs` is the time of the machine's request to join, by its own clock. Requests that the
+/// machine made before that time are void, however late they arrive.
+///
+/// `number` names the node in the data path, see [Peer]. It is 0 until the node reports one.
+public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt, Instant updatedAt,
+        Spec spec, Description description, Status status, @Internal Optional<Manager> manager,
+        @Internal long joinedMs, @Since(3) @Internal long number) implements StoredObject {
+    /// The status message of a node that has left. It stays down until it joins again.
+    public static final String LEFT = "node left the swarm";
+
+    /// The settings of a node that an operator can change.
+    public record Spec(String name, @WriteEmpty SortedMap<String, String> labels, Role role,
+            Availability availability) { }
+
+    /// Worker or manager.
+    public enum Role { WORKER, MANAGER }
+
+    /// ACTIVE accepts new tasks, PAUSE only keeps the present ones, and DRAIN keeps none.
+    public enum Availability { ACTIVE, PAUSE, DRAIN }
+
+    /// The machine's report about itself. `unavailablePorts` lists the published ports that the
+    /// machine cannot bind, and why, or says why it cannot become a manager. It is empty if nothing
+    /// is wrong. `stopping` announces that the daemon stops in order while its containers go on.
+    public record Description(String hostname, Placement.Platform platform, Resources resources,
+            Engine engine, @JsonName("TLSInfo") TlsInfo tlsInfo,
+            @JsonName("ShutPorts") @Internal String unavailablePorts,
+            @Since(3) @Internal boolean stopping, @Since(3) @Internal Optional<DataPath> dataPath) {
+        /// The description of a machine that has not reported yet.
+        public static final Description EMPTY = new Description("",
+                new Placement.Platform("", ""), Resources.NONE,
+                new Engine("", new TreeMap<>(), List.of()), TlsInfo.NONE);
+
+        /// A description with all published ports available.
+        public Description(String hostname, Placement.Platform platform, Resources resources,
+                Engine engine, TlsInfo tlsInfo) {
+            this(hostname, platform, resources, engine, tlsInfo, "", false, Optional.empty());
+        }
+    }
+
+    /// The container engine of a node. `error` is the reason why it cannot be used, and is empty if
+    /// it can. `subnets` are those of the machine's interfaces, without the swarm's own networks.
+    public record Engine(String engineVersion, SortedMap<String, String> labels,
+            List<Plugin> plugins, @JsonName("Trouble") @Internal String error,
+            @Since(2) @Internal List<String> subnets) {
+        /// An engine that can be used.
+        public Engine(String engineVersion, SortedMap<String, String> labels,
+                List<Plugin> plugins) {
+            this(engineVersion, labels, plugins, "", List.of());
+        }
+
+        /// Returns an engine that cannot be used, with the reason.
+        public static Engine in(String problem) {
+            return new Engine("", new TreeMap<>(), List.of(), problem, List.of());
+        }
+    }
+
+    /// One capability of the engine: a log driver, a network driver or a volume driver.
+    public record Plugin(String type, String name) { }
+
+    /// Whether the node is reachable, the reason if it is not, and its address.
+    public record Status(State state, String message, String addr) { }
+
+    /// READY is reachable, and DOWN is not. UNKNOWN means no contact since the node joined or the
+    /// leader changed, an unstable contact, or a daemon that restarts. DISCONNECTED is only part of
+    /// Docker's API.
+    public enum State { UNKNOWN, DOWN, READY, DISCONNECTED }
+
+    /// The node's raft membership: its member number and the address that the other members dial.
+    public record Manager(long raftId, String addr) { }
+
+    /// A new node, whose `joinedMs` and `number` are 0.
+    public Node(NodeId id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
+            Description description, Status status, Optional<Manager> manager) {
+        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0);
+    }
+
+    @Override public String key() {
+        return id.text();
+    }
+
+    @Override public Kind kind() {
+        return Kind.NODE;
+    }
+
+    @Override public Node withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with other settings.
+    public Node withSpec(Spec spec) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with another description.
+    public Node withDescription(Description description) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with another status.
+    public Node withStatus(Status status) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with another raft membership, or without one.
+    public Node withManager(Optional<Manager> manager) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with another time of the request to join.
+    public Node withJoinedMs(long joinedMs) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns a copy with another number.
+    public Node withNumber(long number) {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number);
+    }
+
+    /// Returns the address at which other nodes reach this node's containers, unless it is relayed.
+    /// Managers are known to be reached at what they report. A node that has reported nothing is
+    /// taken to be where its connection comes from.
+    public String dataAddress() {
+        return description.dataPath().map(path -> manager.isPresent() ? path.address()
+                : path.reachedAt(status.addr())).orElse(status.addr());
+    }
+
+    /// True if the node is behind a NAT, so that packets to and from its containers pass a manager.
+    public boolean relayed() {
+        return number > 0 && manager.isEmpty() && description.dataPath()
+                .filter(path -> path.isTranslated(status.addr())).isPresent();
+    }
+
+    /// Returns the address to which tunnels send the packets for this node.
+    public String host() {
+        return relayed() ? Peer.RELAY.address(number) : dataAddress();
+    }
+
+    /// True if the node sends nothing of an encrypted network in clear. Earlier releases would, and
+    /// report no data path. Nodes on a loopback address have no other host to send to.
+    public boolean encrypts() {
+        return description.dataPath().isPresent() || IpAddress.isLoopback(status.addr());
+    }
+
+    public boolean down() {
+        return status.state() == State.DOWN;
+    }
+
+    public boolean drained() {
+        return spec.availability() == Availability.DRAIN;
+    }
+
+    /// True if the node's tasks must run elsewhere, because it is down or drained. A paused or
+    /// unknown node keeps its tasks.
+    public boolean invalid() {
+        return down() || drained();
+    }
+
+    /// True if the node has left the swarm.
+    public boolean left() {
+        return down() && status.message().equals(LEFT);
+    }
+
+    /// True if the node's state and availability allow new tasks.
+    public boolean schedulable() {
+        return status.state() == State.READY && spec.availability() == Availability.ACTIVE;
+    }
+
+    /// Returns the reason why the engine cannot be used. Empty if it can, or if nothing was
+    /// reported yet.
+    public String engineError() {
+        return description.engine().error();
+    }
+}

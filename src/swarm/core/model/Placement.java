@@ -1,0 +1,23 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.json.JsonName;
+import swarm.json.Unsigned;
+
+/// The nodes on which a task may run, and those that are preferred. (Docker's `Placement`)
+public record Placement(List<String> constraints, List<Preference> preferences,
+        @Unsigned long maxReplicas, List<Platform> platforms) {
+
+    /// No constraints and no preferences.
+    public static final Placement ANYWHERE = new Placement(List.of(), List.of(), 0, List.of());
+
+    /// One preference. Spreading is the only kind.
+    public record Preference(Optional<Spread> spread) { }
+
+    /// Spreads tasks evenly over the values of a label, such as `node.labels.zone`.
+    public record Spread(String spreadDescriptor) { }
+
+    /// A kind of machine.
+    public record Platform(String architecture, @JsonName("OS") String os) { }
+}

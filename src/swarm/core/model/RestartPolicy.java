@@ -1,0 +1,44 @@
+package swarm.core.model;
+
+import java.util.Optional;
+import swarm.json.JsonName;
+import swarm.json.Unsigned;
+
+/// Whether a stopped task is replaced, after which delay, and how often. Times are in nanoseconds.
+/// Attempts are counted within `window`, or over all time if the window is 0. (Docker's
+/// `RestartPolicy`)
+public record RestartPolicy(Optional<Condition> condition, Optional<Long> delay,
+        @Unsigned Optional<Long> maxAttempts, Optional<Long> window) {
+
+    /// The policy of a service that sets none: every task that stops is replaced after five
+    /// seconds, without a limit.
+    public static final RestartPolicy DEFAULTS = new RestartPolicy(Optional.empty(),
+            Optional.empty(), Optional.empty(), Optional.empty());
+
+    private static final long DELAY_NS = 5_000_000_000L;
+
+    /// The outcomes after which a task is replaced.
+    public enum Condition {
+        NONE, @JsonName("on-failure") ON_FAILURE, ANY
+    }
+
+    /// Returns the condition in force.
+    public Condition conditionOrAny() {
+        return condition.orElse(Condition.ANY);
+    }
+
+    /// Returns the delay in force, in nanoseconds.
+    public long delayNs() {
+        return delay.orElse(DELAY_NS);
+    }
+
+    /// Returns the number of restarts allowed within the window; 0 means no limit.
+    public long attempts() {
+        return maxAttempts.orElse(0L);
+    }
+
+    /// Returns the window in nanoseconds; 0 means all time.
+    public long windowNs() {
+        return window.orElse(0L);
+    }
+}

@@ -1,0 +1,119 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.json.Internal;
+import swarm.json.JsonName;
+import swarm.json.Since;
+import swarm.json.WriteEmpty;
+
+/// A service: its spec, its previous spec, and the status of the update between them. `specVersion`
+/// is the version at which the task template or the ports last changed. Tasks with the same spec
+/// version are up to date without a comparison.
+public record Service(@JsonName("ID") ServiceId id, Version version, Instant createdAt,
+        Instant updatedAt, ServiceSpec spec, Optional<ServiceSpec> previousSpec,
+        Endpoint endpoint, Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
+        @Internal Version specVersion) implements StoredObject {
+
+    /// The published ports in force, the spec that asked for them, and an address on each of the
+    /// service's networks, which leads to its running tasks.
+    public record Endpoint(EndpointSpec spec, List<PortConfig> ports,
+            @Since(2) @JsonName("VirtualIPs") List<VirtualIp> virtualIps) {
+        /// The endpoint of a service without ports and networks.
+        public static final Endpoint NONE = new Endpoint(EndpointSpec.DEFAULTS, List.of(),
+                List.of());
+
+        /// Returns the endpoint for a service with this spec.
+        public static Endpoint of(ServiceSpec spec) {
+            return spec.endpoint().ports().isEmpty() ? NONE
+                    : new Endpoint(spec.endpoint(), spec.endpoint().ports(), List.of());
+        }
+    }
+
+    /// The current iteration of a job, and when it was started.
+    public record JobStatus(Version jobIteration, @WriteEmpty Instant lastExecution) { }
+
+    @Override public String key() {
+        return id.text();
+    }
+
+    @Override public Kind kind() {
+        return Kind.SERVICE;
+    }
+
+    /// Also sets the spec version if it is [Version#NONE], which means "as of this change".
+    @Override public Service withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        Version made = specVersion.equals(Version.NONE) ? version : specVersion;
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
+                updateStatus, jobStatus, made);
+    }
+
+    /// Returns the service's virtual address on a network, without the prefix length.
+    public Optional<String> virtualIp(String network) {
+        return endpoint.virtualIps().stream().filter(its -> its.networkId().equals(network))
+                .findFirst().map(its -> its.addr().replaceFirst("/.*", ""));
+    }
+
+    /// Returns the settings by which tasks are replaced now: those for rollbacks during a rollback.
+    public UpdateConfig updateConfig() {
+        return rollingBack() ? spec.rollback() : spec.update();
+    }
+
+    public boolean rollingBack() {
+        return updateIs(UpdateStatus.State.ROLLBACK_STARTED);
+    }
+
+    /// Returns whether the service has an update status, and in this state.
+    public boolean updateIs(UpdateStatus.State state) {
+        return updateStatus.filter(its -> its.state() == state).isPresent();
+    }
+
+    /// Returns whether a failure has paused the service's update or rollback.
+    public boolean updatePaused() {
+        return updateIs(UpdateStatus.State.PAUSED) || updateIs(UpdateStatus.State.ROLLBACK_PAUSED);
+    }
+
+    /// Returns a copy with another update status.
+    public Service withUpdateStatus(UpdateStatus status) {
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
+                Optional.of(status), jobStatus, specVersion);
+    }
+
+    /// Returns a copy that runs once more if it is a job.
+    public Service nextJobIteration(Instant now) {
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
+                updateStatus, jobStatus.map(job -> new JobStatus(
+                        new Version(job.jobIteration().index() + 1), now)), specVersion);
+    }
+
+    /// Returns a copy with these numbers for the ports that its spec asks for.
+    public Service withPorts(List<PortConfig> ports) {
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec,
+                ports.isEmpty() ? Endpoint.NONE : new Endpoint(spec.endpoint(), ports, List.of()),
+                updateStatus, jobStatus, specVersion);
+    }
+
+    /// The same with these addresses on its networks.
+    public Service withVirtualIps(List<VirtualIp> addresses) {
+        return addresses.isEmpty() ? this : new Service(id, version, createdAt, updatedAt, spec,
+                previousSpec, new Endpoint(spec.endpoint(), endpoint.ports(), addresses),
+                updateStatus, jobStatus, specVersion);
+    }
+
+    /// Returns a copy with a new spec; the current spec becomes the previous one. If neither the
+    /// task template nor the ports have changed, the spec version stays, and with it the tasks are
+    /// up to date. The tasks of a job are always outdated, because the job runs once more.
+    public Service withSpec(ServiceSpec spec, Optional<UpdateStatus> status) {
+        boolean same = jobStatus.isEmpty() && spec.taskTemplate().equals(this.spec.taskTemplate())
+                && spec.endpoint().equals(this.spec.endpoint());
+        return new Service(id, version, createdAt, updatedAt, spec, Optional.of(this.spec),
+                Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE);
+    }
+
+    /// Returns a copy with a former spec and no previous spec.
+    public Service rolledBack(ServiceSpec former, UpdateStatus status) {
+        return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),
+                Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE);
+    }
+}

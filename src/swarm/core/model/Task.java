@@ -1,0 +1,131 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.json.Internal;
+import swarm.json.JsonName;
+import swarm.json.Since;
+import swarm.json.WriteEmpty;
+
+/// One container that is run once: a copy of its service's template, its node, its desired state
+/// and its observed status. Replicated tasks have a slot from 1 on. A replacement is a new task in
+/// the same slot.
+///
+/// `serviceName`, `serviceLabels` and `endpoint` are copied from the service, so that the node can
+/// name the container, expand templates and bind ports. `specVersion` is the version of the spec
+/// from which the task was created. `firstVersion` is the version at which the task was created. It
+/// shows which of two tasks is older, because the clocks of leaders differ. `genericResources` are
+/// the names or numbers that the scheduler has chosen on the node for the task's reservations.
+public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt, Instant updatedAt,
+        @WriteEmpty SortedMap<String, String> labels, TaskSpec spec,
+        @JsonName("ServiceID") ServiceId serviceId, long slot,
+        @JsonName("NodeID") Optional<NodeId> nodeId, TaskStatus status, TaskState desiredState,
+        @Since(2) @JsonName("NetworksAttachments") List<TaskNetwork> networks,
+        @Since(2) List<GenericResource> genericResources,
+        Optional<Version> jobIteration, @Internal String serviceName,
+        @Internal SortedMap<String, String> serviceLabels,
+        @Internal Optional<EndpointSpec> endpoint, @Internal Version specVersion,
+        @Internal Version firstVersion)
+        implements StoredObject {
+
+    /// A task that has no node yet, and therefore no addresses and no generic resources.
+    public Task(TaskId id, Version version, Instant createdAt, Instant updatedAt,
+            SortedMap<String, String> labels, TaskSpec spec, ServiceId serviceId, long slot,
+            Optional<NodeId> nodeId, TaskStatus status, TaskState desiredState,
+            Optional<Version> jobIteration, String serviceName,
+            SortedMap<String, String> serviceLabels, Optional<EndpointSpec> endpoint,
+            Version specVersion, Version firstVersion) {
+        this(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId, status,
+                desiredState, List.of(), List.of(), jobIteration, serviceName, serviceLabels,
+                endpoint, specVersion, firstVersion);
+    }
+
+    @Override public String key() {
+        return id.text();
+    }
+
+    @Override public Kind kind() {
+        return Kind.TASK;
+    }
+
+    @Override public Task withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion,
+                this.version.equals(Version.NONE) ? version : firstVersion);
+    }
+
+    /// Returns a copy with another observed status.
+    public Task withStatus(TaskStatus status) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns a copy with another desired state.
+    public Task withDesired(TaskState desired) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desired, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns a copy that is assigned to a node.
+    public Task withNode(NodeId node) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot,
+                Optional.of(node), status, desiredState, networks, genericResources, jobIteration,
+                serviceName, serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns a copy with addresses on these networks.
+    public Task withNetworks(List<TaskNetwork> networks) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns a copy that has these generic resources of its node.
+    public Task withGenericResources(List<GenericResource> genericResources) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns the secrets and configs that the node must have for this task. Empty if the task is
+    /// to stop.
+    public List<FileReference> files() {
+        return shouldStop() ? List.of()
+                : spec.containerSpec().map(ContainerSpec::files).orElse(List.of());
+    }
+
+    /// Returns a copy in another slot.
+    public Task withSlot(long slot) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
+    /// Returns the observed state.
+    public TaskState state() {
+        return status.state();
+    }
+
+    /// Returns whether the task should no longer run or complete.
+    public boolean shouldStop() {
+        return desiredState.after(TaskState.COMPLETE);
+    }
+
+    /// Returns Docker's name of the task and its container: `web.1.<task id>`, or `web.<node
+    /// id>.<task id>` for a task without a slot.
+    public String containerName() {
+        return slotPrefix() + id.text();
+    }
+
+    /// Returns the beginning of the names of all tasks in this task's slot: `web.1.`. No other name
+    /// begins with it, because the name of a service has no dot.
+    public String slotPrefix() {
+        String place = slot > 0 ? Long.toString(slot) : nodeId.map(NodeId::text).orElse("0");
+        return serviceName + "." + place + ".";
+    }
+}

@@ -1,0 +1,96 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.json.Internal;
+import swarm.json.Since;
+import swarm.json.Unsigned;
+import swarm.json.Unsupported;
+import swarm.json.WriteEmpty;
+
+/// The template for a service's tasks: the container and the conditions under which it runs.
+/// (Docker's `TaskSpec`) `forceUpdate` is a counter; raising it makes every task outdated. `host`
+/// has what the service's labels ask of the host, and is empty if that is nothing.
+@Unsupported({"PluginSpec", "NetworkAttachmentSpec"})
+public record TaskSpec(Optional<ContainerSpec> containerSpec,
+        Optional<ResourceRequirements> resources, Optional<RestartPolicy> restartPolicy,
+        Optional<Placement> placement, Optional<LogDriver> logDriver,
+        @WriteEmpty @Unsigned long forceUpdate, String runtime,
+        List<NetworkAttachment> networks, @Since(3) @Internal Optional<HostSettings> host) {
+
+    /// The destination of the container's output. If absent, the engine chooses it.
+    public record LogDriver(String name, SortedMap<String, String> options) { }
+
+    /// Returns the container. Every task that passed validation has one.
+    public ContainerSpec container() {
+        return containerSpec.orElseThrow();
+    }
+
+    /// Returns whether the task has data on its node: a writable named volume or bind mount.
+    public boolean hasData() {
+        return containerSpec.isPresent()
+                && container().mounts().stream().anyMatch(Mount::keepsData);
+    }
+
+    /// Returns the names of the volumes and the paths on the node that hold the task's data.
+    public List<String> dataSources() {
+        return container().mounts().stream().filter(Mount::keepsData).map(Mount::source).toList();
+    }
+
+    /// Returns the restart policy, with Docker's defaults if none is set.
+    public RestartPolicy restart() {
+        return restartPolicy.orElse(RestartPolicy.DEFAULTS);
+    }
+
+    /// Returns the placement; all nodes are allowed if none is set.
+    public Placement placementOrAnywhere() {
+        return placement.orElse(Placement.ANYWHERE);
+    }
+
+    /// Returns the resources that are reserved for the task on its node.
+    public Resources reservations() {
+        return resources.flatMap(ResourceRequirements::reservations).orElse(Resources.NONE);
+    }
+
+    /// Returns the constraints on the task's node, as written.
+    public List<String> constraints() {
+        return placementOrAnywhere().constraints();
+    }
+
+    /// Returns whether the node satisfies the constraints.
+    public boolean allows(Node node) {
+        return Constraint.allMatch(constraints(), node);
+    }
+
+    /// Returns a copy with other settings of the host.
+    public TaskSpec withHost(HostSettings settings) {
+        return new TaskSpec(containerSpec, resources, restartPolicy, placement, logDriver,
+                forceUpdate, runtime, networks,
+                Optional.of(settings).filter(some -> !some.equals(HostSettings.NONE)));
+    }
+
+    /// Returns a copy with another log driver.
+    public TaskSpec withLogDriver(LogDriver driver) {
+        return new TaskSpec(containerSpec, resources, restartPolicy, placement,
+                Optional.of(driver), forceUpdate, runtime, networks, host);
+    }
+
+    /// Returns a copy with another placement.
+    public TaskSpec withPlacement(Optional<Placement> placement) {
+        return new TaskSpec(containerSpec, resources, restartPolicy, placement, logDriver,
+                forceUpdate, runtime, networks, host);
+    }
+
+    /// Returns a copy on other networks.
+    public TaskSpec withNetworks(List<NetworkAttachment> networks) {
+        return new TaskSpec(containerSpec, resources, restartPolicy, placement, logDriver,
+                forceUpdate, runtime, networks, host);
+    }
+
+    /// Returns a copy with another container.
+    public TaskSpec withContainer(ContainerSpec container) {
+        return new TaskSpec(Optional.of(container), resources, restartPolicy, placement,
+                logDriver, forceUpdate, runtime, networks, host);
+    }
+}

@@ -1,0 +1,99 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.json.Internal;
+import swarm.json.JsonName;
+import swarm.json.WriteEmpty;
+
+/// The observed status of a task: its state, a description, its container and its ports.
+/// `timestamp` is when the task entered the state, by the observer's clock. `run` counts the
+/// containers that an agent has started for this task after the first one while no manager was
+/// reachable. The pair (run, state) only increases. `appliedAt` is the leader's time when it stored
+/// the status.
+public record TaskStatus(Instant timestamp, TaskState state, String message, String err,
+        Optional<ContainerStatus> containerStatus, PortStatus portStatus,
+        @Internal long run, @Internal Optional<Instant> appliedAt) {
+
+    /// The container of a task.
+    public record ContainerStatus(@WriteEmpty @JsonName("ContainerID") String containerId,
+            @WriteEmpty @JsonName("PID") long pid, @WriteEmpty long exitCode) {
+        private static final int SHORT_ID_LENGTH = 12;
+
+        /// Returns the beginning of a container's id, which is its default host name.
+        public static String shortId(String id) {
+            return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
+        }
+    }
+
+    /// The host ports of a container. `ports` are those that it asked for. Through the ports in
+    /// `inner`, at the node's `address`, the other nodes reach the ports that the whole swarm
+    /// publishes.
+    public record PortStatus(List<PortConfig> ports, @Internal List<PortConfig> inner,
+            @Internal String address) {
+        /// No ports.
+        public static final PortStatus NONE = new PortStatus(List.of(), List.of(), "");
+
+        /// Returns the ports of a container on a node with this address.
+        public static PortStatus of(List<PortConfig> all, String address) {
+            return new PortStatus(all.stream().filter(PortConfig::onHost).toList(),
+                    all.stream().filter(port -> !port.onHost()).toList(), address);
+        }
+    }
+
+    /// Returns a status with only a state and a message.
+    public static TaskStatus of(Instant timestamp, TaskState state, String message) {
+        return new TaskStatus(timestamp, state, message, "", Optional.empty(), PortStatus.NONE,
+                0, Optional.empty());
+    }
+
+    /// Returns a copy with another state, for the same container and run.
+    public TaskStatus withState(Instant timestamp, TaskState state, String message) {
+        return new TaskStatus(timestamp, state, message, "", containerStatus, portStatus, run,
+                appliedAt);
+    }
+
+    /// Returns a copy with an error, as `service ps` shows it.
+    public TaskStatus withErr(String err) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
+                appliedAt);
+    }
+
+    /// Returns a copy with another container.
+    public TaskStatus withContainer(ContainerStatus container) {
+        return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus,
+                run, appliedAt);
+    }
+
+    /// Returns a copy with the ports that the engine has bound.
+    public TaskStatus withPorts(PortStatus ports) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, ports, run,
+                appliedAt);
+    }
+
+    /// Returns a copy that belongs to another run.
+    public TaskStatus withRun(long run) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
+                appliedAt);
+    }
+
+    /// Returns a copy with the time at which the leader stored it.
+    public TaskStatus withAppliedAt(Instant at) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
+                Optional.of(at));
+    }
+
+    /// True if this status is newer than the other: from a later run, or a later state of the same
+    /// run.
+    public boolean newerThan(TaskStatus other) {
+        return run > other.run || run == other.run && state.after(other.state);
+    }
+
+    /// Whether this says something else than the other of what a task waits for that is being
+    /// prepared.
+    public boolean explains(TaskStatus other) {
+        return run == other.run && state == TaskState.PREPARING && other.state == state
+                && !err.equals(other.err);
+    }
+}

@@ -1,0 +1,68 @@
+package swarm.core.orchestrator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import swarm.core.model.ServiceId;
+
+/// The slots of one service, divided into those that count as replicas (live) and the others.
+final class ReplicaSlots extends SlotIndex {
+    private final ServiceId service;
+    /// Slots that count as replicas, as of their last check.
+    private final TreeSet<Slot> live = new TreeSet<>();
+    /// Slots that have tasks but do not count as replicas, as of their last check.
+    private final TreeSet<Slot> dead = new TreeSet<>();
+    /// Lower bound of the free slot numbers: every slot below it is live.
+    private long free = 1;
+
+    ReplicaSlots(ServiceId service) {
+        this.service = service;
+    }
+
+    /// Stores the result of checking a slot.
+    void settle(Slot slot, boolean counts, boolean empty) {
+        live.remove(slot);
+        dead.remove(slot);
+        if (counts) {
+            live.add(slot);
+            return;
+        }
+        free = Math.min(free, Math.max(slot.slot(), 1));
+        if (!empty) {
+            dead.add(slot);
+        }
+    }
+
+    int liveCount() {
+        return live.size();
+    }
+
+    boolean isLive(Slot slot) {
+        return live.contains(slot);
+    }
+
+    /// Returns the live slots, lowest first.
+    List<Slot> live() {
+        return List.copyOf(live);
+    }
+
+    /// Returns at most `most` slots that have tasks but do not count as replicas.
+    List<Slot> dead(int most) {
+        return dead.stream().limit(most).toList();
+    }
+
+    /// Returns the `count` lowest slots that are not live.
+    List<Slot> free(long count) {
+        while (isLive(Slot.numbered(service, free))) {
+            free++;
+        }
+        List<Slot> found = new ArrayList<>();
+        for (long number = free; found.size() < count; number++) {
+            Slot slot = Slot.numbered(service, number);
+            if (!isLive(slot)) {
+                found.add(slot);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,158 @@
+package swarm.core.orchestrator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.store.Change;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+
+/// Deletes tasks from the store. Tasks with desired state REMOVE are deleted once they have
+/// stopped. Of the others, the oldest dead tasks of a slot beyond the history limit are
+/// deleted. If the restart policy has a limit, the history is one longer than it, so that
+/// restarts can be counted from the store.
+///
+/// Departs: Docker keeps a task that was shut down on a node that is down, until the node is back
+/// or removed. Here it counts as dead; otherwise tasks would pile up while nodes disconnect and
+/// return. A node that returns removes each container without a task.
+/// (swarmkit manager/orchestrator/taskreaper)
+public final class TaskReaper implements ControlLoop {
+    /// Time to wait for more tasks before a batch is deleted.
+    private static final long BATCH_MS = 250;
+
+    private final TreeSet<Slot> dirty = new TreeSet<>();
+    private final TreeSet<TaskId> leaving = new TreeSet<>();
+    /// Services with a dead task. Only in these can a new task make a slot's history too long.
+    private final TreeSet<ServiceId> withDead = new TreeSet<>();
+    /// The time at which the dirty slots are checked. NEVER if there are none.
+    private long tickAt = NEVER;
+    /// Whether something became dirty since the last decision set `tickAt`.
+    private boolean fresh;
+
+    @Override public void onStart(View view, Moment moment) {
+        fresh = true;
+    }
+
+    @Override public void onStart(Task task, View view, Moment moment) {
+        check(task, view);
+    }
+
+    @Override public void onEvent(StoreEvent event, View view) {
+        switch (event) {
+            case StoreEvent.Created(Task task) -> {
+                if (withDead.contains(task.serviceId())) {
+                    fresh |= dirty.add(Slot.of(task));
+                }
+                check(task, view);
+            }
+            case StoreEvent.Updated(Task _, Task task) -> check(task, view);
+            case StoreEvent.Deleted(Service service) -> withDead.remove(service.id());
+            case StoreEvent.Deleted(Node node) ->
+                view.tasksOn(node.id()).forEach(task -> check(task, view));
+            case StoreEvent.Updated(Node _, Node node) when node.down() ->
+                view.tasksOn(node.id()).forEach(task -> check(task, view));
+            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
+        }
+    }
+
+    private void check(Task task, View view) {
+        if (task.desiredState() == TaskState.REMOVE) {
+            fresh |= leaving.add(task.id());
+        } else if (dead(task, view)) {
+            withDead.add(task.serviceId());
+            fresh |= dirty.add(Slot.of(task));
+        }
+    }
+
+    @Override public List<Transaction> decide(View view, Moment moment) {
+        if (fresh) {
+            fresh = false;
+            tickAt = Math.min(tickAt, moment.nowMs() + BATCH_MS);
+        }
+        if (moment.nowMs() < tickAt) {
+            return List.of();
+        }
+        List<Task> gone = new ArrayList<>();
+        while (!leaving.isEmpty() && gone.size() < BATCH_CHANGES) {
+            view.task(leaving.pollFirst()).filter(task ->
+                    task.desiredState() == TaskState.REMOVE && dead(task, view))
+                    .ifPresent(gone::add);
+        }
+        while (!dirty.isEmpty() && gone.size() < BATCH_CHANGES) {
+            gone.addAll(excess(dirty.first().service(), view, BATCH_CHANGES - gone.size()));
+        }
+        tickAt = leaving.isEmpty() && dirty.isEmpty() ? NEVER : moment.nowMs();
+        return gone.isEmpty() ? List.of() : List.of(Transaction.of(
+                gone.stream().<Change>map(Change.Delete::of).toList()));
+    }
+
+    @Override public long deadline() {
+        return tickAt;
+    }
+
+    /// Returns whether the task has ended, or was told to end and will not report it soon because
+    /// it has no node or its node is down or removed.
+    private static boolean dead(Task task, View view) {
+        boolean lost = view.nodeOf(task).map(Node::down).orElse(true);
+        return task.state().terminal() || task.shouldStop()
+                && (lost || task.state().before(TaskState.ASSIGNED));
+    }
+
+    /// Returns the oldest dead tasks beyond the limit in the dirty slots of one service, all
+    /// found in one pass. Slots with more than `most` allows stay dirty. Tasks with desired
+    /// state REMOVE are not part of the history: they are deleted separately, and never
+    /// twice in one transaction.
+    private List<Task> excess(ServiceId id, View view, int most) {
+        TreeMap<Slot, List<Task>> places = new TreeMap<>();
+        while (!dirty.isEmpty() && dirty.first().service().equals(id)) {
+            places.put(dirty.pollFirst(), new ArrayList<>());
+        }
+        long limit = limit(id, view);
+        if (limit < 0) {
+            return List.of();
+        }
+        for (Task task : view.tasksOf(id)) {
+            Optional.ofNullable(places.get(Slot.of(task)))
+                    .filter(_ -> task.desiredState() != TaskState.REMOVE)
+                    .ifPresent(all -> all.add(task));
+        }
+        List<Task> found = new ArrayList<>();
+        places.forEach((slot, all) -> {
+            List<Task> over = excess(all, limit, view).toList();
+            found.addAll(over.subList(0, Math.min(over.size(), most - found.size())));
+            if (found.size() == most && !over.isEmpty()) {
+                dirty.add(slot);
+            }
+        });
+        return found;
+    }
+
+    private static Stream<Task> excess(List<Task> all, long limit, View view) {
+        return all.stream().sorted(SlotOrder.BY_AGE).filter(task -> dead(task, view))
+                .filter(task -> task.desiredState().after(TaskState.RUNNING))
+                .limit(Math.max(0, all.size() - limit));
+    }
+
+    /// Returns how many tasks of a slot are kept, including the present one. A negative value keeps
+    /// all. A job keeps at least one, because only the last task shows that the slot has completed.
+    private static long limit(ServiceId id, View view) {
+        long attempts = view.service(id).map(service ->
+                service.spec().taskTemplate().restart().attempts()).orElse(0L);
+        long history = view.settings().taskHistory();
+        boolean gone = view.service(id).isEmpty();
+        boolean job = view.service(id).flatMap(Service::jobStatus).isPresent();
+        return gone ? -1 : attempts > 0 ? attempts + 1 : history == 0 && job ? 1 : history;
+    }
+}

@@ -1,0 +1,201 @@
+package swarm.core.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.Program;
+import swarm.core.model.Backend;
+import swarm.core.model.Dependency;
+import swarm.core.model.LogOptions;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskStatus;
+import swarm.json.JsonException;
+import swarm.json.JsonName;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// The messages between a manager's dispatcher and a node's agent. They do not contain the node's
+/// id, which comes from the certificate of the link. Each message is one frame in JSON with all
+/// fields present: `{"Heartbeat":{"Session":"4x..."}}`. (swarmkit design: api/dispatcher.proto)
+public sealed interface AgentMessage {
+    /// From an agent to the manager.
+    sealed interface ToManager extends AgentMessage {
+        /// The session of the message. Empty in a request for a session.
+        String session();
+
+        /// Returns the frame for a node of that release. Empty if that release lacks the message.
+        default byte[] toBytes(int release) {
+            return RecordCodec.toBytes(ToManager.class, this, JsonView.node(release));
+        }
+
+        /// Returns the message in a frame.
+        ///
+        /// @throws JsonException if the bytes are not a message
+        static ToManager fromBytes(byte[] frame) throws JsonException {
+            return RecordCodec.fromBytes(ToManager.class, frame);
+        }
+    }
+
+    /// From the manager to an agent.
+    sealed interface ToAgent extends AgentMessage {
+        /// Returns the frame for a node of that release. Empty if that release lacks the message.
+        default byte[] toBytes(int release) {
+            return RecordCodec.toBytes(ToAgent.class, this, JsonView.node(release));
+        }
+
+        /// Returns the message in a frame.
+        ///
+        /// @throws JsonException if the bytes are not a message
+        static ToAgent fromBytes(byte[] frame) throws JsonException {
+            return RecordCodec.fromBytes(ToAgent.class, frame);
+        }
+    }
+
+    /// Requests a session. `version` is that of the agent's program.
+    record Register(Node.Description description, @Since(3) String version) implements ToManager {
+        /// The request of this program.
+        public Register(Node.Description description) {
+            this(description, Program.VERSION);
+        }
+
+        @Override public String session() {
+            return "";
+        }
+    }
+
+    /// Reports that the agent is alive.
+    record Heartbeat(String session) implements ToManager { }
+
+    /// Reports a change of the node's engine or machine.
+    @JsonName("Described") record UpdateDescription(String session, Node.Description description)
+            implements ToManager { }
+
+    /// Reports the observed states of the node's tasks. Repeated until `number` is acknowledged.
+    @JsonName("Statuses") record UpdateTaskStatus(String session, long number,
+            List<StatusReport> reports) implements ToManager { }
+
+    /// Acknowledges the assignments up to this number. 0 requests all of them again.
+    @JsonName("Assigned") record AssignmentsAck(String session, long number)
+            implements ToManager { }
+
+    /// Answers [ConfirmRoutes], once the node has applied the tables that it received before.
+    @Since(3) record RoutesApplied(String session, long round) implements ToManager { }
+
+    /// Reports that the node cannot send the image that was requested as `stream`.
+    @Since(2) record NoImage(String stream) implements ToManager {
+        @Override public String session() {
+            return "";
+        }
+    }
+
+    /// The observed status of one task.
+    record StatusReport(TaskId task, TaskStatus status) { }
+
+    /// Grants the session. The manager expects a heartbeat at least once per `heartbeatMs`.
+    record Session(String session, NodeId node, long heartbeatMs) implements ToAgent { }
+
+    /// Acknowledges a heartbeat. The period applies from now on. A leader that is short of
+    /// processor time waits `slackMs` longer before it marks a node down.
+    @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs,
+            @Since(3) long slackMs) implements ToAgent { }
+
+    /// Acknowledges statuses after the manager has stored them.
+    @JsonName("StatusesStored") record TaskStatusAck(String session, long number)
+            implements ToAgent { }
+
+    /// Refuses or ends a session. `again` means that the agent may register again.
+    @JsonName("Refused") record SessionRefused(String session, String reason, boolean again)
+            implements ToAgent { }
+
+    /// This manager is not the leader, so it neither grants nor ends sessions. `leader` is the
+    /// address of the leader, or empty if it is unknown.
+    @JsonName("NotLeading") record NotLeader(String session, String leader) implements ToAgent { }
+
+    /// The role that the node should have, and the sorted addresses of all managers.
+    @JsonName("Membership") record RoleAndManagers(String session, Node.Role role,
+            List<String> managers)
+            implements ToAgent { }
+
+    /// The root certificate (PEM) that the node should trust, and the public key (base 64) that
+    /// should sign the node's certificate. The key is empty if any may sign it.
+    @JsonName("Trust") record RootCertificate(String root, String signer) implements ToAgent { }
+
+    /// Assigns all tasks of the node. Everything else on the node must be
+    /// removed. Numbering continues.
+    @JsonName("AllTasks") record AssignAll(String session, long number, List<Task> tasks)
+            implements ToAgent { }
+
+    /// The tasks behind the swarm's published ports, for every node: all of them, or the changes.
+    /// Sent before the task changes that belong to it, so that no task is stopped while it still
+    /// gets connections. Sent completely whenever all tasks are.
+    @JsonName("Published") record PortBackends(boolean all, List<Backend> backends,
+            List<TaskId> gone) implements ToAgent { }
+
+    /// The swarm's networks on this node's host, and the tasks on them: all of them, or the
+    /// changes. Sent before the task changes that need it, and completely whenever all tasks are.
+    /// The tunnels between the nodes use this UDP port.
+    @Since(2) record Networks(boolean all, long port, List<NetworkUpdate> networks)
+            implements ToAgent { }
+
+    /// Requests [RoutesApplied], because a task waits until no node leads clients to it.
+    @Since(3) record ConfirmRoutes(String session, long round) implements ToAgent { }
+
+    /// All tasks of the node that should stop, but to which some node may still lead clients. Sent
+    /// before the task changes that stop them.
+    @Since(3) record StillRouted(String session, List<TaskId> tasks) implements ToAgent { }
+
+    /// The nodes of the swarm, for nodes with a data path: all of them, or the changes. Sent before
+    /// the ports and networks that need them. With `forwarding` the kernels forward the published
+    /// ports, of which there is at least one.
+    @Since(3) record Peers(boolean all, List<Peer> peers, List<NodeId> gone, boolean forwarding)
+            implements ToAgent { }
+
+    /// One network with all of its tasks or, if `network` is empty, the tasks that have changed.
+    record NetworkUpdate(String id, Optional<Network> network, List<NetworkEndpoint> endpoints,
+            List<TaskId> gone) {
+        /// Returns the update for a network that the host's tasks have left.
+        public static NetworkUpdate left(String id) {
+            return new NetworkUpdate(id, Optional.empty(), List.of(), List.of());
+        }
+
+        /// Whether the host has no task on this network any more.
+        public boolean left() {
+            return network.isEmpty() && endpoints.isEmpty() && gone.isEmpty();
+        }
+    }
+
+    /// Requests the output of tasks on this node. The node, not its agent, connects to the manager
+    /// at `addr`, names the stream and sends the output there.
+    @JsonName("Logs") record SubscribeLogs(String stream, String addr, List<LogSource> tasks,
+            LogOptions options)
+            implements ToAgent { }
+
+    /// A task whose output is wanted, and its container.
+    record LogSource(TaskId task, ServiceId service, String containerId) { }
+
+    /// Requests an image. If the node has it, it connects to the manager at `addr`, names the
+    /// stream and sends the image there. Otherwise it replies `NoImage`.
+    @Since(2) record SendImage(String stream, String addr, String image) implements ToAgent { }
+
+    /// Requests a connection to the containers of the node's tasks for the manager with this name.
+    /// The node connects to the leader at `addr`, names the stream and serves one HTTP request.
+    @Since(3) record ServeContainer(String stream, String addr, String manager)
+            implements ToAgent { }
+
+    /// The changes since the assignments before this number: new, changed and removed tasks.
+    @JsonName("TaskChanges") record AssignChanges(String session, long number, List<Task> changed,
+            List<TaskId> gone)
+            implements ToAgent { }
+
+    /// A secret or config that the node's tasks need and the agent lacks. Numbered together with
+    /// the tasks. It has no data if it was deleted.
+    @JsonName("Needed") record AssignDependency(String session, long number, Dependency file)
+            implements ToAgent { }
+}

@@ -1,0 +1,104 @@
+package swarm.core.protocol;
+
+import java.time.Instant;
+import java.util.List;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.Route;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.json.JsonException;
+import swarm.json.JsonName;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// A request from a node to a manager, in one frame; the next frame is the [RpcReply]. `Join`
+/// and `IssueCertificate` come over a connection without a client certificate, all others
+/// over one that proves the sender's id. The table in [swarm.io.wire.AccessRules] defines which
+/// node may send which request.
+public sealed interface RpcRequest {
+    /// Join the swarm with the key of this node. The token determines the role.
+    ///
+    /// @param token   as it was typed, including the secret
+    /// @param request a signing request (PEM) of the node's key
+    /// @param askedMs the node's clock; its earlier requests are void
+    record Join(String token, String request, Node.Availability availability, long askedMs)
+            implements RpcRequest { }
+
+    /// Make this node a manager with this raft id and address. The token authorizes it or, if the
+    /// token is empty, the role in the node record. A repeated request has no further effect.
+    @JsonName("Seat")
+    record JoinRaft(String token, String request, @JsonName("Seat") Node.Manager member,
+            Node.Availability availability, long joinedMs) implements RpcRequest { }
+
+    /// Return the node's record, and sign a new certificate with the node's current role. The
+    /// request proves who has the key, so that a node with an expired certificate can send it.
+    @JsonName("Row")
+    record IssueCertificate(String request) implements RpcRequest { }
+
+    /// Check whether this node is reachable at this address.
+    record DialBack(String addr, NodeId node) implements RpcRequest { }
+
+    /// From a node of release 2 that has met a newer epoch: whether the manager had a leader at
+    /// that time. The reply is yes if it has one now, and never no, which could end the epoch.
+    @Since(2)
+    record HadLeader(Instant at) implements RpcRequest { }
+
+    /// This node leaves the swarm; `joinedMs` says which membership is meant. A manager repeats the
+    /// request until it has been removed from raft.
+    record Leave(long joinedMs) implements RpcRequest { }
+
+    /// A client's request, forwarded by a manager that does not lead. The request id stays the same
+    /// in every retry, so that the request is performed only once.
+    @JsonName("Handle")
+    record Forward(String requestId, ApiRequest request)
+            implements RpcRequest { }
+
+    /// A client's request for output of tasks, forwarded by a manager that does not lead. After a
+    /// reply of 200 the link carries the bytes for the client as they arrive, until the goodbye.
+    @JsonName("Logs")
+    record SubscribeLogs(Route.LogTarget target) implements RpcRequest { }
+
+    /// Delivers what a manager has requested as `stream`. After a reply of 200 each frame is one
+    /// complete log frame of Docker, until the goodbye. If an image was requested, the frames are
+    /// those of `PullImage`.
+    @JsonName("Output")
+    record DeliverStream(String stream) implements RpcRequest { }
+
+    /// Assigns an address on a network of the swarm to a container that a user creates on this
+    /// node. The result is a [swarm.core.model.TaskNetwork].
+    @Since(2)
+    record AttachContainer(String network, Network.Attachment container) implements RpcRequest { }
+
+    /// Releases the addresses of such containers on a network, by id, from which they were
+    /// disconnected. Without one, the containers were removed.
+    @Since(2)
+    record DetachContainers(List<String> ids, String network) implements RpcRequest { }
+
+    /// Reports the names and states of such containers.
+    @Since(3)
+    record UpdateContainers(List<Network.AttachmentStatus> statuses) implements RpcRequest { }
+
+    /// Gets the image of a task of this node from another node that has it. After a reply of 200
+    /// the first frame has the image's id, a blank, and the name of that node. The others are the
+    /// parts of a tar file as `docker save` writes it, until the goodbye.
+    @Since(2)
+    record PullImage(String image) implements RpcRequest { }
+
+    /// Connects a manager to the containers of a node's tasks. After a reply of 200 the link
+    /// carries one HTTP request to that node, and its response ([LinkStream]).
+    @Since(3)
+    record ReachContainer(NodeId node) implements RpcRequest { }
+
+    /// Returns the frame of this request for a node of that release; empty if the
+    /// release does not have it.
+    default byte[] frame(int release) {
+        return RecordCodec.toBytes(RpcRequest.class, this, JsonView.node(release));
+    }
+
+    /// Parses a frame.
+    static RpcRequest of(byte[] frame) throws JsonException {
+        return RecordCodec.fromBytes(RpcRequest.class, frame);
+    }
+}

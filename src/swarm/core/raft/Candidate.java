@@ -1,0 +1,108 @@
+package swarm.core.raft;
+
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// Candidate: first asks the voters whether it could win (pre-vote, Ongaro §9.6), then starts an
+/// election in a new term (Raft §5.2). The pre-vote keeps a server that returns from a partition
+/// from deposing a working leader. An election timeout without a result starts the next pre-vote.
+///
+/// The candidate's own vote counts only once it is on its disk, as for every voter.
+final class Candidate implements Role {
+    private enum Phase { PRE_VOTE, VOTE }
+
+    private final RaftState state;
+    private final Phase phase;
+
+    /// Time of the next pre-vote, in ms.
+    private final long electionDeadlineMs;
+
+    /// Voters that granted the request of this phase.
+    private final TreeSet<MemberId> granted = new TreeSet<>();
+
+    private Candidate(RaftState state, Phase phase) {
+        this.state = state;
+        this.phase = phase;
+        this.electionDeadlineMs = state.electionDeadline();
+    }
+
+    /// Starts a pre-vote. Changes neither term nor vote.
+    static void startPreVote(RaftState state) {
+        Candidate candidate = new Candidate(state, Phase.PRE_VOTE);
+        state.become(candidate, "asks for pre-votes");
+        state.tell(new RaftEvent.AskedPreVotes(state.term() + 1));
+        candidate.ask(new Message.PreVoteRequest(state.term(), state.log.last()));
+        candidate.count(state.self);
+    }
+
+    /// "Increment currentTerm, vote for self, reset election timer, send RequestVote RPCs".
+    /// `transfer`: the last leader asked for this election.
+    static void startElection(RaftState state, boolean transfer) {
+        state.startElection();
+        Candidate candidate = new Candidate(state, Phase.VOTE);
+        state.become(candidate, "stands for election");
+        state.tell(new RaftEvent.StoodForElection(state.term()));
+        candidate.ask(new Message.VoteRequest(state.term(), state.log.last(), transfer));
+    }
+
+    private void ask(Message request) {
+        for (MemberId voter : state.configuration().voters()) {
+            if (!voter.equals(state.self)) {
+                state.send(voter, request);
+            }
+        }
+    }
+
+    @Override public long deadline() {
+        return electionDeadlineMs;
+    }
+
+    @Override public void onTick() {
+        if (state.now() >= electionDeadlineMs) {
+            startPreVote(state);
+        }
+    }
+
+    @Override public void onPersisted() {
+        if (phase == Phase.VOTE) {
+            count(state.self);
+        }
+    }
+
+    @Override public void onReply(MemberId from, Message.Reply reply) {
+        switch (reply) {
+            case Message.PreVoteReply r when phase == Phase.PRE_VOTE && r.granted()
+                    && r.asked() == state.term() -> count(from);
+            case Message.VoteReply r when phase == Phase.VOTE && r.granted() -> count(from);
+            case Message.PreVoteReply _, Message.VoteReply _, Message.AppendAccepted _,
+                    Message.AppendRefused _, Message.HeartbeatReply _,
+                    Message.SnapshotAccepted _ -> {
+                // Refused, or a reply to an earlier request.
+            }
+        }
+    }
+
+    /// "If votes received from majority of servers: become leader".
+    private void count(MemberId voter) {
+        granted.add(voter);
+        if (!Quorum.hasMajority(state.configuration().voters(), granted::contains)) {
+            return;
+        }
+        switch (phase) {
+            case PRE_VOTE -> startElection(state, false);
+            case VOTE -> Leader.begin(state);
+        }
+    }
+
+    @Override public void onRequest(RaftInput.Request request) {
+        state.refuse(request, new RaftOutput.NotLeader(Optional.empty()));
+    }
+
+    @Override public Optional<MemberId> leader() {
+        return Optional.empty();
+    }
+
+    @Override public boolean hasRecentLeader() {
+        return false;
+    }
+}

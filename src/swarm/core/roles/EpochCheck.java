@@ -1,0 +1,147 @@
+package swarm.core.roles;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import swarm.core.model.Epoch;
+import swarm.core.protocol.Greeting;
+
+/// Decides whether this node follows a rival: a manager of another epoch. It works in surveys. Each
+/// one greets the rivals, the managers that a forced manager has left behind and, while a decision
+/// is open, the managers of the node's own epoch. No wall clock takes part.
+///
+/// A node follows only a higher epoch, found at the address of one of its own managers. A copy or a
+/// backup on a spare machine therefore ends nothing. In addition:
+/// - A manager follows if no manager of its epoch has a leader, and the rival has every write of a
+///   user in their logs. An acknowledged write is in the logs of a majority, so that majority never
+///   follows a rival without the write. A write that is not known to be committed counts too.
+/// - A worker follows if no manager of its epoch answers.
+///
+/// A node that finds its own epoch going on refuses the rival for good. Only a user ends it then.
+///
+/// A rival has a prefix of the writes in a log or lacks the last ones, so the last ones are
+/// compared, by request id. The store keeps these ids in snapshots and backups, and across epochs.
+///
+/// A part of [RoleMachine]. Source: swarm-wire(7), EPOCHS.
+final class EpochCheck {
+    /// The interval of surveys while a decision is open, and while there are only rivals to watch.
+    private static final long OPEN_MS = 500;
+    private static final long WATCH_MS = 3_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /// The addresses that are greeted, and the writes that they are asked about. `writes` is empty
+    /// unless this node's manager is paused.
+    private record Survey(List<String> addrs, Optional<List<String>> writes) { }
+
+    private enum Verdict { FOLLOW, REFUSE, WAIT }
+
+    /// The survey in progress, and when the next one is due, in monotonic ms.
+    private Optional<Survey> running = Optional.empty();
+    private long surveyAt;
+    /// The last writes of the other managers of this epoch, from the previous survey.
+    private final TreeSet<String> othersWrites = new TreeSet<>();
+
+    long deadline() {
+        return running.isPresent() ? NEVER : surveyAt;
+    }
+
+    void onRival(long now) {
+        surveyAt = now;
+    }
+
+    /// Begins a survey if one is due and there is something to find out.
+    Optional<RoleOutput> onTick(long now, RoleMachine.Self self) {
+        if (now < deadline()) {
+            return Optional.empty();
+        }
+        surveyAt = NEVER;
+        EpochStatus epochs = self.epochs();
+        TreeSet<String> addrs = new TreeSet<>(epochs.rivals().keySet());
+        addrs.addAll(epochs.saved().former());
+        if (epochs.isOpen()) {
+            addrs.addAll(self.others());
+        }
+        if (!addrs.isEmpty()) {
+            running = Optional.of(new Survey(List.copyOf(addrs), epochs.paused().map(own ->
+                    Stream.concat(own.lastWrites().get().stream(), othersWrites.stream())
+                            .distinct().toList())));
+        }
+        return running.map(survey ->
+                new RoleOutput.Greet(survey.addrs(), survey.writes().orElse(List.of())));
+    }
+
+    /// Ends the survey, and follows or refuses each rival if that can be decided.
+    List<RoleOutput> onReplies(long now, RoleMachine.Self self, TreeMap<String, Greeting> replies) {
+        Survey survey = running.orElseThrow();
+        running = Optional.empty();
+        EpochStatus epochs = self.epochs();
+        surveyAt = Math.min(surveyAt, now + (epochs.isOpen() ? OPEN_MS : WATCH_MS));
+        List<Greeting> others = replies.values().stream()
+                .filter(reply -> reply.epoch().equals(epochs.saved().epoch())).toList();
+        othersWrites.clear();
+        others.forEach(other -> other.writes().ifPresent(othersWrites::addAll));
+        List<Epoch> atManagers = self.others().stream().filter(replies::containsKey)
+                .map(addr -> replies.get(addr).epoch()).toList();
+        List<RoleOutput> out = new ArrayList<>();
+        for (Greeting rival : replies.values().stream().filter(reply -> !others.contains(reply)
+                && !reply.epoch().equals(Epoch.NONE)).toList()) {
+            Verdict verdict = !epochs.saved().mayFollow(rival.epoch()) ? asWitness(rival)
+                    : !survey.addrs().containsAll(self.others()) ? Verdict.WAIT
+                    : !atManagers.contains(rival.epoch()) || goesOn(epochs, rival, others)
+                    ? Verdict.REFUSE
+                    : self.member().raftId() == 0 || self.superseded() ? asWorker(self, others)
+                    : epochs.paused().isEmpty() ? Verdict.WAIT : asManager(survey, rival, others);
+            switch (verdict) {
+                case FOLLOW -> {
+                    return List.of(new RoleOutput.Follow(rival.epoch()));
+                }
+                case REFUSE -> out.add(new RoleOutput.Refuse(rival.epoch()));
+                case WAIT -> { }
+            }
+        }
+        return out;
+    }
+
+    /// Records that a rival which this node cannot follow has led beside it. Nodes of the rival's
+    /// epoch learn that from this node's greeting, also while their own managers restart.
+    private static Verdict asWitness(Greeting rival) {
+        return leads(rival) ? Verdict.REFUSE : Verdict.WAIT;
+    }
+
+    /// Whether this node's epoch goes on beside the rival's. A follower's leader is no proof: a
+    /// follower still has one for a second after it was lost.
+    private static boolean goesOn(EpochStatus epochs, Greeting rival,
+            List<Greeting> others) {
+        return epochs.leader() == Greeting.Leader.SELF || hasRefused(rival, epochs.saved().epoch())
+                || others.stream().anyMatch(its -> leads(its) || hasRefused(its, rival.epoch()));
+    }
+
+    private static boolean leads(Greeting greeting) {
+        return greeting.manager().filter(its -> its.leader() == Greeting.Leader.SELF).isPresent();
+    }
+
+    private static boolean hasRefused(Greeting greeting, Epoch epoch) {
+        return greeting.manager().filter(its -> its.refused().contains(epoch.lineage()))
+                .isPresent();
+    }
+
+    private static Verdict asWorker(RoleMachine.Self self, List<Greeting> others) {
+        return others.isEmpty() && !self.served() ? Verdict.FOLLOW : Verdict.WAIT;
+    }
+
+    private Verdict asManager(Survey survey, Greeting rival, List<Greeting> others) {
+        if (survey.writes().isEmpty() || others.stream().flatMap(other -> other.manager().stream())
+                .anyMatch(other -> other.leader() != Greeting.Leader.NONE)) {
+            return Verdict.WAIT;
+        }
+        // A manager of an earlier release does not tell its writes.
+        if (!rival.writes().equals(survey.writes())
+                || others.stream().anyMatch(other -> other.writes().isEmpty())) {
+            return Verdict.REFUSE;
+        }
+        return survey.writes().get().containsAll(othersWrites) ? Verdict.FOLLOW : Verdict.WAIT;
+    }
+}

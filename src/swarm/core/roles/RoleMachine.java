@@ -1,0 +1,198 @@
+package swarm.core.roles;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import swarm.core.model.Node;
+import swarm.core.protocol.RpcReply;
+
+/// Gives a node the role in its node record and a current certificate, in the epoch that goes on.
+/// A promoted worker joins raft and starts its manager. A demoted manager stops once raft has
+/// removed it. Messages of the agent's session are only hints: before any change, the leader is
+/// asked for the record. A change that fails half way is repeated.
+///
+/// A state machine. [RoleAction] chooses the next change, and [EpochCheck] the epoch.
+/// [RoleReconciler] performs the outputs in the daemon. Invariant: at most one request to the
+/// leader and one survey are in progress.
+public final class RoleMachine {
+    /// Delay until the record is read again after an action or a failure, if no hint comes before.
+    private static final long RETRY_MS = 2_000;
+    /// A node without a session waits this long, plus a random delay of up to the same length,
+    /// before it asks whether it is still a member.
+    private static final long ALONE_MS = 10_000;
+    /// How often the age of the certificate is checked.
+    private static final long CERTIFICATE_MS = 60_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /// The node at the time of a step.
+    ///
+    /// @param member its advertised address and its raft id, which is 0 for a worker
+    /// @param runs   whether its manager runs
+    /// @param served whether its agent has a session
+    /// @param others the addresses of the other managers
+    public record Self(Node.Manager member, boolean runs, boolean served, List<String> others,
+            Certificate certificate, EpochStatus epochs) {
+        /// Whether the node is a manager whose swarm continues without it in another epoch.
+        boolean superseded() {
+            return member.raftId() != 0 && epochs.saved().before().isPresent();
+        }
+    }
+
+    /// The node's certificate: whether it is a manager's, its issuer's public key, and its age.
+    public record Certificate(boolean manager, String issuer, boolean due, boolean expired) { }
+
+    private final RandomGenerator random;
+    private final EpochCheck epochCheck = new EpochCheck();
+    /// When to ask the leader for the record, and when to check the certificate; monotonic ms.
+    private long askAt;
+    private long certificateAt;
+    /// Whether a request to the leader is in progress.
+    private boolean asking;
+    /// The action that the last record has led to; empty while the record is being read.
+    private Optional<RoleAction> action = Optional.empty();
+    /// The public key that must have signed the certificate; empty if any key may have.
+    private String signer = "";
+    /// The raft id to request. It stays the same until the node has joined raft and been removed.
+    private long nextRaftId;
+    /// The last failure that was logged; empty after a success.
+    private String lastFailure = "";
+
+    public RoleMachine(RandomGenerator random, long now) {
+        this.random = random;
+        this.nextRaftId = newRaftId(random);
+        this.askAt = now + aloneMs();
+        this.certificateAt = now;
+    }
+
+    /// Returns a random raft id that no member has ever had.
+    public static long newRaftId(RandomGenerator random) {
+        return random.nextLong(1, Long.MAX_VALUE);
+    }
+
+    private long aloneMs() {
+        return ALONE_MS + random.nextLong(ALONE_MS);
+    }
+
+    /// Returns when the next Tick is due, in monotonic ms.
+    public long deadline() {
+        return Math.min(epochCheck.deadline(), asking ? NEVER : Math.min(askAt, certificateAt));
+    }
+
+    /// Processes one input.
+    public List<RoleOutput> step(long now, Self self, RoleInput input) {
+        List<RoleOutput> out = new ArrayList<>();
+        if (self.superseded() && self.runs()) {
+            out.add(new RoleOutput.StopManager());
+        }
+        switch (input) {
+            case RoleInput.Tick _ -> onTick(now, self, out);
+            case RoleInput.Hint _ -> askAt = now;
+            case RoleInput.FromSession(var message) -> askAt =
+                    RoleAction.isNeeded(message, self.member().addr(), self.runs()) ? now : askAt;
+            case RoleInput.Signer(String publicKey) -> {
+                signer = publicKey;
+                certificateAt = now;
+            }
+            case RoleInput.Rival _ -> epochCheck.onRival(now);
+            case RoleInput.Greeted(var replies) ->
+                out.addAll(epochCheck.onReplies(now, self, replies));
+            case RoleInput.NodeRecord(var reply) -> onRecord(now, self, reply, out);
+            case RoleInput.JoinedRaft(var reply) -> onJoinedRaft(now, reply, out);
+            case RoleInput.Failed(String why) -> onFailed(now, self, why, out);
+        }
+        return out;
+    }
+
+    private void onTick(long now, Self self, List<RoleOutput> out) {
+        epochCheck.onTick(now, self).ifPresent(out::add);
+        if (asking || now < Math.min(askAt, certificateAt)) {
+            return;
+        }
+        boolean wanted = now >= askAt && !self.superseded() || certificateOutdated(self);
+        askAt = now >= askAt ? NEVER : askAt;
+        certificateAt = now + CERTIFICATE_MS;
+        if (wanted) {
+            asking = true;
+            action = Optional.empty();
+            out.add(new RoleOutput.AskForRecord(managersToAsk(self)));
+        }
+    }
+
+    /// Whether the certificate is old, was signed by a root that is being replaced, or has a role
+    /// that the node has lost.
+    private boolean certificateOutdated(Self self) {
+        Certificate certificate = self.certificate();
+        return certificate.due() || certificate.manager() && self.member().raftId() == 0
+                || !signer.isEmpty() && !signer.equals(certificate.issuer());
+    }
+
+    /// Returns the managers to ask. This node's own manager is last, because it may be cut off.
+    private static List<String> managersToAsk(Self self) {
+        List<String> all = new ArrayList<>(self.others());
+        if (self.runs()) {
+            all.add(self.member().addr());
+        }
+        return all;
+    }
+
+    /// Takes one action towards the record.
+    private void onRecord(long now, Self self, RpcReply.IssuedCertificate record,
+            List<RoleOutput> out) {
+        if (certificateOutdated(self) && record.role().isPresent()) {
+            out.add(new RoleOutput.SaveCertificate(record.certificate()));
+        }
+        RoleAction next = self.superseded() ? RoleAction.REST
+                : RoleAction.next(self.member(), self.runs(), record);
+        action = Optional.of(next);
+        boolean joins = next == RoleAction.BEGIN && self.member().raftId() == 0;
+        if (joins || next == RoleAction.MOVE) {
+            out.add(new RoleOutput.AskToJoinRaft(managersToAsk(self),
+                    joins ? new Node.Manager(nextRaftId, self.member().addr()) : self.member()));
+            return;
+        }
+        switch (next) {
+            case LEAVE -> out.add(new RoleOutput.Leave());
+            case RESIGN -> {
+                out.add(new RoleOutput.Resign());
+                nextRaftId = newRaftId(random);
+            }
+            case BEGIN -> out.add(new RoleOutput.StartManager());
+            case MOVE, STAY, REST -> { }
+        }
+        out.add(new RoleOutput.Report(""));
+        lastFailure = next == RoleAction.REST ? "" : lastFailure;
+        finish(next != RoleAction.REST ? now + RETRY_MS : self.served() ? NEVER : now + aloneMs());
+    }
+
+    private void onJoinedRaft(long now, RpcReply.JoinedRaft joined, List<RoleOutput> out) {
+        if (action.equals(Optional.of(RoleAction.BEGIN))) {
+            out.add(new RoleOutput.CreateLog(nextRaftId, joined));
+            out.add(new RoleOutput.StartManager());
+        } else {
+            out.add(new RoleOutput.SaveManagers(joined.managers()));
+        }
+        out.add(new RoleOutput.Report(""));
+        finish(now + RETRY_MS);
+    }
+
+    /// Logs a failure once, and tries again: soon if a leader is there or the node needs one.
+    private void onFailed(long now, Self self, String why, List<RoleOutput> out) {
+        boolean soon = self.served() || self.certificate().expired();
+        if (action.equals(Optional.of(RoleAction.BEGIN))) {
+            out.add(new RoleOutput.Report("this node cannot become a manager: " + why));
+        }
+        if (soon && !why.equals(lastFailure)) {
+            lastFailure = why;
+            out.add(new RoleOutput.Log("could not change the role or certificate of this node, "
+                    + "retrying: " + why));
+        }
+        finish(now + (soon ? RETRY_MS : aloneMs()));
+    }
+
+    /// Ends the request. A hint that has come during it may be newer than its reply, and counts.
+    private void finish(long againAt) {
+        asking = false;
+        askAt = Math.min(askAt, againAt);
+    }
+}

@@ -1,0 +1,27 @@
+package swarm.core.roles;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Epoch;
+import swarm.json.Since;
+
+/// The content of `epoch.json`.
+///
+/// @param epoch   the followed epoch
+/// @param before  the epoch of the node's own log, if that is a different one
+/// @param former  the addresses of the managers that this one has left behind when forced
+/// @param refused the lineages of the epochs that this node has decided not to follow
+public record SavedEpoch(Epoch epoch, Optional<Epoch> before, @Since(3) List<String> former,
+        @Since(3) List<String> refused) {
+    /// The value for a machine that is not in a swarm.
+    public static final SavedEpoch NONE = new SavedEpoch(Epoch.NONE, Optional.empty());
+
+    public SavedEpoch(Epoch epoch, Optional<Epoch> before) {
+        this(epoch, before, List.of(), List.of());
+    }
+
+    /// Whether the node may still follow that epoch by itself.
+    public boolean mayFollow(Epoch other) {
+        return other.number() > epoch.number() && !refused.contains(other.lineage());
+    }
+}

@@ -1,0 +1,8 @@
+/// The state machine that keeps a node in its role, as a manager or a worker of the epoch that goes
+/// on.
+///
+/// It only decides. [swarm.node.RoleReconciler] performs its outputs.
+///
+/// Start with [swarm.core.roles.RoleMachine].
+/// Next: `node.recovery`.
+package swarm.core.roles;

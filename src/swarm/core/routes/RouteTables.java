@@ -1,0 +1,102 @@
+package swarm.core.routes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
+import swarm.core.model.Subnet;
+import swarm.core.model.TaskId;
+
+/// All that a node's kernel has to know, as the agent has decided it.
+///
+/// @param port       the UDP port of the tunnels
+/// @param owner      true if this daemon keeps the rules and devices that a machine has only once.
+///                   The daemons of a test lab do not.
+/// @param peers      all nodes, this one too; none if the leader is of an earlier release
+/// @param forwarding present if the node has the tunnel for published ports
+public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeId, Peer> peers,
+        Optional<Forwarding> forwarding, List<NetworkTable> networks) {
+    /// The device through which the kernel hands packets to the relay.
+    public static final String RELAY_DEVICE = "swarm1";
+
+    /// The ports that the kernel forwards, and the tasks on this node to which other nodes lead.
+    public record Forwarding(List<Port> ports, List<LocalTask> tasks) { }
+
+    /// A published port. With a subnet it is open only at the host's addresses in that.
+    public record Port(long number, String protocol, Optional<Subnet> subnet,
+            List<Destination> destinations) {
+        /// Returns number and protocol, `8080/tcp`.
+        public String name() {
+            return number + "/" + protocol;
+        }
+    }
+
+    /// A task, by its node and the port that the engine there has chosen for it.
+    public record Destination(NodeId node, long port) { }
+
+    /// A container on this node with ports for the other nodes. In each, `publishedPort` is the
+    /// engine's. They are `closed` if hosts outside the swarm may not use them.
+    public record LocalTask(TaskId task, PortAddresses addresses, List<PortConfig> ports,
+            boolean closed) { }
+
+    /// Returns the tables of a node that knows only networks.
+    public static RouteTables of(NodeId node, long port, boolean owner,
+            List<NetworkTable> networks) {
+        return new RouteTables(node, port, owner, new TreeMap<>(), Optional.empty(), networks);
+    }
+
+    /// Returns this node, once the managers have given it a number.
+    public Optional<Peer> self() {
+        return Optional.ofNullable(peers.get(node)).filter(self -> self.number() > 0);
+    }
+
+    /// Returns the other nodes that can have the tunnel for published ports.
+    public List<Peer> tunnelPeers() {
+        return peers.values().stream().filter(its -> its.tunnel() && !its.node().equals(node))
+                .toList();
+    }
+
+    /// Returns the UDP port of a network's tunnel. Encrypted networks have their own, which takes
+    /// only packets from the relay.
+    public long port(Network network) {
+        return network.encrypted() ? port + 1 : port;
+    }
+
+    /// Returns where the tunnel of a network sends the packets for a container on another node.
+    /// Empty if they would leave an encrypted network in clear.
+    public Optional<String> way(Network network, NetworkEndpoint to) {
+        Optional<String> relay = Optional.ofNullable(peers.get(to.node()))
+                .filter(peer -> peer.number() > 0).map(peer -> Peer.RELAY.address(peer.number()));
+        return network.encrypted() ? relay.filter(_ -> owner && self().isPresent())
+                : relay.filter(_ -> isRelayed()).or(() -> Optional.of(to.host()));
+    }
+
+    public boolean isRelayed() {
+        return self().filter(Peer::relayed).isPresent();
+    }
+
+    /// Whether some of this node's packets go through the relay.
+    public boolean needsRelay() {
+        return owner && self().isPresent() && (networks.stream()
+                .anyMatch(table -> table.network().encrypted())
+                || (forwarding.isPresent() || !networks.isEmpty())
+                        && peers.values().stream().anyMatch(Peer::relayed));
+    }
+
+    /// Returns the smallest MTU of the nodes; empty if none is known.
+    public OptionalLong mtu() {
+        return peers.values().stream().mapToLong(Peer::mtu).filter(mtu -> mtu > 0).min();
+    }
+
+    /// Returns the size of the largest packet on a network.
+    public long mtu(Network network) {
+        return Math.min(network.mtu(), mtu().orElse(Integer.MAX_VALUE) - Network.TUNNEL_BYTES);
+    }
+}

@@ -1,0 +1,153 @@
+package swarm.core.scheduler;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import swarm.core.model.Constraint;
+import swarm.core.model.GenericResource;
+import swarm.core.model.Mount;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.Placement;
+import swarm.core.model.Resources;
+import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
+import swarm.core.store.View;
+
+/// A condition that a node must meet to run a task, and the reason to show if it does not. In the
+/// reason, NODES stands for the rejected nodes. (swarmkit manager/scheduler/filter.go)
+record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
+    private static final Filter READY = new Filter("NODES not available for new tasks",
+            (node, _) -> node.node().schedulable());
+
+    /// Departs: in Docker a node without its engine is down.
+    private static final Filter ENGINE = new Filter("container engine not usable on NODES",
+            (node, _) -> node.node().engineError().isEmpty());
+
+    /// An earlier release would ignore the task's settings of the host.
+    private static final Filter RELEASE = new Filter(
+            "older version on NODES would ignore the swarm.* labels or OomScoreAdj",
+            (node, task) -> node.obeysHostSettings() || task.spec().host().isEmpty()
+                    && task.spec().containerSpec().filter(its -> its.oomScoreAdj() != 0).isEmpty());
+
+    private static final Filter MAX_TASKS = new Filter(
+            "limit of " + NodeInfo.TASKS_MAX + " tasks per node reached on NODES",
+            (node, _) -> node.active() < NodeInfo.TASKS_MAX);
+
+    private static final Filter RESOURCES =
+            new Filter("insufficient resources on NODES", Filter::hasResources);
+
+    private static final Filter HOST_PORTS = new Filter("host-mode port already in use on NODES",
+            (node, task) -> !node.portTaken(task));
+
+    /// Returns all filters for the spec of a task, in the order of their evaluation. Only the first
+    /// one that fails is reported for a node.
+    static List<Filter> of(Task task, View view) {
+        List<Filter> filters = new ArrayList<>(exceptMaxReplicas(task, view));
+        filters.add(maxReplicas(task.spec().placementOrAnywhere().maxReplicas()));
+        return filters;
+    }
+
+    /// The same without the limit of replicas per node.
+    static List<Filter> exceptMaxReplicas(Task task, View view) {
+        return List.of(READY, ENGINE, RELEASE, encryption(task, view), MAX_TASKS, RESOURCES,
+                plugins(task), constraints(task), platforms(task), HOST_PORTS);
+    }
+
+    /// Returns whether the task may run on the node.
+    boolean admits(NodeInfo node, Task task) {
+        return condition.test(node, task);
+    }
+
+    static boolean allAdmit(List<Filter> filters, NodeInfo node, Task task) {
+        return filters.stream().allMatch(filter -> filter.admits(node, task));
+    }
+
+    /// Returns why nodes were rejected. `nodes` names them: "3 nodes".
+    String explain(String nodes) {
+        return reason.replace("NODES", nodes);
+    }
+
+    /// The node can keep the task's networks encrypted.
+    private static Filter encryption(Task task, View view) {
+        boolean needed = task.spec().networks().stream()
+                .anyMatch(its -> view.network(its.target()).filter(Network::encrypted).isPresent());
+        return new Filter("older version on NODES cannot encrypt a network",
+                (node, _) -> !needed || node.node().encrypts());
+    }
+
+    private static boolean hasResources(NodeInfo node, Task task) {
+        Resources wanted = task.spec().reservations();
+        return node.free().holds(wanted)
+                && GenericResource.named(node.generic(task), wanted.genericResources());
+    }
+
+    /// The node's engine has the volume and log drivers that the task names. An engine that lists
+    /// no log drivers at all is assumed to have them.
+    private static Filter plugins(Task task) {
+        List<String> volumes = volumeDrivers(task);
+        Optional<String> log = task.spec().logDriver().map(TaskSpec.LogDriver::name)
+                .filter(name -> !name.isEmpty() && !name.equals("none"));
+        return new Filter("missing plugin on NODES", (node, _) -> {
+            boolean logs = log.isEmpty() || hasPlugin(node, "Log", log.get())
+                    || pluginNames(node, "Log").isEmpty();
+            return logs && volumes.stream().allMatch(name -> hasPlugin(node, "Volume", name));
+        });
+    }
+
+    private static List<String> volumeDrivers(Task task) {
+        return task.spec().containerSpec().stream()
+                .flatMap(container -> container.mounts().stream())
+                .filter(mount -> mount.type().equals(Optional.of(Mount.Type.VOLUME)))
+                .flatMap(mount -> mount.volumeOptions().stream())
+                .flatMap(options -> options.driverConfig().stream())
+                .map(Mount.DriverConfig::name)
+                .filter(name -> !name.isEmpty() && !name.equals("local")).toList();
+    }
+
+    private static boolean hasPlugin(NodeInfo node, String type, String name) {
+        List<String> names = pluginNames(node, type);
+        return names.contains(name) || names.contains(name + ":latest");
+    }
+
+    private static List<String> pluginNames(NodeInfo node, String type) {
+        return node.node().description().engine().plugins().stream()
+                .filter(plugin -> plugin.type().equals(type)).map(Node.Plugin::name).toList();
+    }
+
+    /// The node satisfies the task's constraints, which are parsed only once.
+    private static Filter constraints(Task task) {
+        List<Constraint> constraints = Constraint.parseAll(task.spec().constraints());
+        return new Filter("scheduling constraints not satisfied on NODES",
+                (node, _) -> constraints.stream().allMatch(its -> its.matches(node.node())));
+    }
+
+    /// The image supports the node's platform. x86_64 equals amd64, and aarch64 equals arm64.
+    static Filter platforms(Task task) {
+        List<Placement.Platform> platforms = task.spec().placementOrAnywhere().platforms();
+        return new Filter("unsupported platform on NODES", (node, _) -> platforms.isEmpty()
+                || platforms.stream().anyMatch(p -> fits(p, node.node().description().platform())));
+    }
+
+    private static boolean fits(Placement.Platform wanted, Placement.Platform own) {
+        boolean os = wanted.os().isEmpty() || wanted.os().equals(own.os());
+        return os && (wanted.architecture().isEmpty()
+                || common(wanted.architecture()).equals(common(own.architecture())));
+    }
+
+    private static String common(String architecture) {
+        return switch (architecture.toLowerCase(Locale.ROOT)) {
+            case "x86_64" -> "amd64";
+            case "aarch64" -> "arm64";
+            case String other -> other;
+        };
+    }
+
+    /// The service has not reached its maximum number of replicas per node. 0 means no limit.
+    private static Filter maxReplicas(long most) {
+        return new Filter("max replicas per node limit exceed",
+                (node, task) -> most == 0 || node.activeOf(task.serviceId()) < most);
+    }
+}

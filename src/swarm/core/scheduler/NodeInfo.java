@@ -1,0 +1,150 @@
+package swarm.core.scheduler;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import swarm.core.model.GenericResource;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.PortConfig;
+import swarm.core.model.Resources;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+
+/// A node and its tasks, updated with every change: reserved resources, tasks per service, used
+/// host ports, and recent failures per service.
+final class NodeInfo {
+    /// After this many recent failures on a node a service is placed on other nodes if possible.
+    static final int FAILURES_MAX = 5;
+    /// Maximum number of tasks on a node: more than a host can run, and too few to exhaust
+    /// the memory of its daemon.
+    static final int TASKS_MAX = 5_000;
+    /// Time after which a failure no longer counts.
+    static final long FAILURE_MS = 5 * 60_000;
+    /// Maximum number of failures kept per service. Above it, comparing nodes is pointless.
+    private static final int FAILURES_KEPT = 100;
+
+    /// The node as in the latest view.
+    private Node node;
+    /// The reservations of all tasks on the node that have not ended.
+    private Resources reserved = Resources.NONE;
+    /// The generic resources of these tasks.
+    private final List<GenericResource> taken = new ArrayList<>();
+    /// Number of tasks on the node that should run or complete.
+    private int active;
+    private final TreeMap<ServiceId, Integer> activeOf = new TreeMap<>();
+    private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
+    private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
+    /// The nodes that are known to obey settings of the host; kept by the scheduler.
+    private final SortedSet<NodeId> obeying;
+
+    NodeInfo(Node node, SortedSet<NodeId> obeying) {
+        this.node = node;
+        this.obeying = obeying;
+    }
+
+    boolean obeysHostSettings() {
+        return obeying.contains(node.id());
+    }
+
+    Node node() {
+        return node;
+    }
+
+    void update(Node changed) {
+        node = changed;
+    }
+
+    /// Adds a task to the node's counts.
+    void add(Task task) {
+        count(task, 1);
+    }
+
+    /// Subtracts a task, in the state in which it was added.
+    void remove(Task task) {
+        count(task, -1);
+    }
+
+    private void count(Task task, int by) {
+        if (task.state().terminal() || task.state().before(TaskState.ASSIGNED)) {
+            return;
+        }
+        Resources wanted = task.spec().reservations();
+        reserved = by > 0 ? reserved.plus(wanted) : reserved.minus(wanted);
+        if (by > 0) {
+            taken.addAll(task.genericResources());
+        } else {
+            task.genericResources().forEach(taken::remove);
+        }
+        if (!task.shouldStop()) {
+            active += by;
+            activeOf.merge(task.serviceId(), by, Integer::sum);
+        }
+        for (String port : hostPorts(task)) {
+            hostPorts.merge(port, by, Integer::sum);
+        }
+    }
+
+    /// Returns the number of the service's tasks on the node that should run or complete.
+    int activeOf(ServiceId service) {
+        return activeOf.getOrDefault(service, 0);
+    }
+
+    /// Returns the number of all tasks on the node that should run or complete.
+    int active() {
+        return active;
+    }
+
+    /// Returns the resources that are not reserved.
+    Resources free() {
+        return node.description().resources().minus(reserved);
+    }
+
+    /// Returns the generic resources that the task would get on this node.
+    List<GenericResource> generic(Task task) {
+        return GenericResource.assign(task.spec().reservations().genericResources(),
+                node.description().resources().genericResources(), taken);
+    }
+
+    /// Returns whether one of the task's host ports is in use.
+    boolean portTaken(Task task) {
+        return hostPorts(task).stream().anyMatch(port -> hostPorts.getOrDefault(port, 0) > 0);
+    }
+
+    /// Counts a failure of a task on this node. A rejection counts as [#FAILURES_MAX] failures:
+    /// this node cannot even start the task, for example because it lacks the image, but another
+    /// node may. Also drops failures older than [#FAILURE_MS].
+    ///
+    /// Departs: Docker counts a rejection as one failure, and tries the same node five times.
+    void failed(Task task, long now) {
+        failures.values().removeIf(times -> times.getLast() <= now - FAILURE_MS);
+        Deque<Long> times = failures.computeIfAbsent(failureKey(task), _ -> new ArrayDeque<>());
+        times.addAll(Collections.nCopies(
+                task.state() == TaskState.REJECTED ? FAILURES_MAX : 1, now));
+        while (times.size() > FAILURES_KEPT) {
+            times.removeFirst();
+        }
+    }
+
+    /// Returns the number of recent failures of this service and spec version on the node.
+    int failures(Task task, long now) {
+        return (int) failures.getOrDefault(failureKey(task), new ArrayDeque<>()).stream()
+                .filter(time -> time > now - FAILURE_MS).count();
+    }
+
+    private static String failureKey(Task task) {
+        return task.serviceId() + "/" + task.specVersion().index();
+    }
+
+    /// Returns the ports that the task binds on its node, as `number/protocol`.
+    private static List<String> hostPorts(Task task) {
+        return task.endpoint().stream().flatMap(endpoint -> endpoint.hostPorts().stream())
+                .filter(port -> port.publishedPort() != 0)
+                .map(PortConfig::publishedKey).toList();
+    }
+}

@@ -1,0 +1,101 @@
+package swarm.core.store;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import swarm.core.model.StoredObject;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// Converts a view to bytes and back, with one line for each object and each kept outcome. A view
+/// is immutable, so a worker thread takes the snapshot, never the manager's own thread.
+public final class Snapshot {
+    private Snapshot() { }
+
+    /// One line of a snapshot.
+    private sealed interface Part {
+        /// The log index of the view and, as format, the release that a manager must run to read
+        /// it. Always the first line.
+        record Head(long index, long format) implements Part {
+            public Head {
+                if (format < 1 || format > Since.RELEASE) {
+                    throw new IllegalArgumentException("snapshot format " + format
+                            + " found, expected at most " + Since.RELEASE
+                            + ": it was written by a newer version of swarm");
+                }
+            }
+        }
+
+        /// An object as stored.
+        record Stored(StoredObject object) implements Part { }
+
+        /// The outcome of a client's write.
+        record Answered(RequestResults.RequestResult answer) implements Part { }
+    }
+
+    private record Line(Part part) { }
+
+    /// Returns the lines of a view, in order. Each line is made when the stream reaches it, so a
+    /// reader that does not keep them needs little memory.
+    public static Stream<byte[]> lines(View view) {
+        List<Part> parts = new ArrayList<>();
+        parts.add(new Part.Head(view.index(), view.release()));
+        view.cluster().ifPresent(cluster -> parts.add(new Part.Stored(cluster)));
+        view.nodes().forEach(node -> parts.add(new Part.Stored(node)));
+        List.of(StoredObject.Kind.SECRET, StoredObject.Kind.CONFIG).forEach(kind ->
+                view.dependencies(kind).forEach(some -> parts.add(new Part.Stored(some))));
+        view.networks().forEach(network -> parts.add(new Part.Stored(network)));
+        view.dataLocations().forEach(location -> parts.add(new Part.Stored(location)));
+        view.services().forEach(service -> parts.add(new Part.Stored(service)));
+        view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
+        view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));
+        return parts.stream().map(Snapshot::line);
+    }
+
+    /// Returns all lines of a view.
+    public static List<byte[]> write(View view) {
+        return lines(view).toList();
+    }
+
+    /// Restores a view from its lines. The pieces may be cut anywhere.
+    ///
+    /// @throws JsonException if a line was not made by [#write]
+    public static View read(List<byte[]> pieces) throws JsonException {
+        View view = View.empty();
+        List<RequestResults.RequestResult> answers = new ArrayList<>();
+        for (byte[] line : lines(pieces)) {
+            switch (FirstRelease.read(Line.class, line).part()) {
+                case Part.Head head -> view = view.after(head.index(), (int) head.format());
+                case Part.Stored stored -> view = view.with(stored.object());
+                case Part.Answered answered -> answers.add(answered.answer());
+            }
+        }
+        return view.withAnswers(RequestResults.of(answers));
+    }
+
+    private static List<byte[]> lines(List<byte[]> pieces) {
+        List<byte[]> lines = new ArrayList<>();
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (byte[] piece : pieces) {
+            for (byte b : piece) {
+                line.write(b);
+                if (b == '\n') {
+                    lines.add(line.toByteArray());
+                    line.reset();
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static byte[] line(Part part) {
+        byte[] json = RecordCodec.toBytes(new Line(part), JsonView.LOG);
+        byte[] line = Arrays.copyOf(json, json.length + 1);
+        line[json.length] = '\n';
+        return line;
+    }
+}

@@ -1,7 +1,0 @@
-/// The daemon's process, from its flags to its exit status.
-///
-/// It opens the other parts in order, and must not know how they work.
-///
-/// Start with [swarm.daemon.Daemon].
-/// Next: `runtime`.
-package swarm.daemon;

@@ -1,0 +1,141 @@
+package swarm.io.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import swarm.core.raft.SnapshotMeta;
+
+/// The snapshots of one log. A file with a snapshot's name is always complete.
+///
+/// A snapshot is written to a temporary file, synced and renamed, and then the directory is
+/// synced. Only after that are older snapshots deleted, and only then may the log drop the
+/// entries that the snapshot covers. The name has the snapshot's index, so the newest is
+/// found without opening a file.
+///
+/// The file has a FileHeader, followed by records. Record 0 is META (1, index 8, term 8,
+/// configuration). Then come PARTs (2, content) and END (3).
+///
+/// The store defines the content; the manager decides when to take a snapshot.
+///
+/// Threads: any thread may use it, because it has no state except disk and key.
+/// Source: Raft §7; rename(2).
+public final class Snapshots {
+    private static final byte META = 1;
+    private static final byte PART = 2;
+    private static final byte END = 3;
+    /// The record after the last part.
+    static final byte[] LAST = {END};
+    private static final String PREFIX = "snapshot-";
+    private static final String ASIDE = ".tmp";
+    private static final int NAME_DIGITS = 16;
+
+    private final Disk disk;
+    private final Seal seal;
+
+    /// A snapshot that was read from the disk.
+    public record Loaded(SnapshotMeta meta, List<byte[]> parts) { }
+
+    public Snapshots(Disk disk, Seal seal) {
+        this.disk = disk;
+        this.seal = seal;
+    }
+
+    /// Returns the newest snapshot, or an empty one if there is none. Call it only at the start,
+    /// because it deletes unfinished snapshots.
+    ///
+    /// @throws CorruptLogException if the snapshot is damaged
+    public Loaded newest() throws IOException {
+        for (String name : disk.list()) {
+            if (name.startsWith(PREFIX) && name.endsWith(ASIDE)) {
+                disk.delete(name);
+            }
+        }
+        List<String> names = names();
+        return names.isEmpty() ? new Loaded(SnapshotMeta.NONE, List.of()) : read(names.getLast());
+    }
+
+    /// Returns the snapshot with this index and term, if it exists.
+    public Optional<Loaded> read(SnapshotMeta meta) throws IOException {
+        String name = name(meta.index());
+        return disk.list().contains(name)
+                ? Optional.of(read(name)).filter(found -> found.meta().term() == meta.term())
+                : Optional.empty();
+    }
+
+    /// Makes a snapshot durable, then visible, and deletes older ones.
+    public void write(SnapshotMeta meta, List<byte[]> parts) throws IOException {
+        Seal.FileKey key = seal.begin(FileHeader.Kind.SNAPSHOT, 0, meta.index());
+        String aside = name(meta.index()) + "." + Long.toHexString(key.header().tag()) + ASIDE;
+        byte[] first = ByteBuffer.allocate(17 + meta.configuration().length).put(META)
+                .putLong(meta.index()).putLong(meta.term()).put(meta.configuration()).array();
+        RecordWriter.replace(disk, aside, name(meta.index()), key, Stream.concat(Stream.of(first),
+                Stream.concat(parts.stream().map(Snapshots::part), Stream.of(LAST))).iterator());
+        List<String> names = names();
+        for (String old : names.subList(0, names.size() - 1)) {
+            disk.delete(old);
+        }
+    }
+
+    /// Returns the record with a part of the content.
+    static byte[] part(byte[] part) {
+        return ByteBuffer.allocate(1 + part.length).put(PART).put(part).array();
+    }
+
+    private List<String> names() throws IOException {
+        return disk.list().stream().filter(name -> name.startsWith(PREFIX)
+                && name.length() == PREFIX.length() + NAME_DIGITS).toList();
+    }
+
+    private static String name(long index) {
+        return PREFIX + HexFormat.of().toHexDigits(index);
+    }
+
+    /// Reads a snapshot. It is complete if its records are numbered without a gap
+    /// and the last one is END.
+    private Loaded read(String name) throws IOException {
+        String place = disk.pathOf(name);
+        byte[] bytes = disk.read(name);
+        Seal.FileKey key = seal.open(FileHeader.Kind.SNAPSHOT, place, bytes);
+        if (!name(key.header().number()).equals(name)) {
+            throw new CorruptLogException(place, "it was written as the snapshot of entry "
+                    + key.header().number());
+        }
+        List<byte[]> records = records(place, key, bytes);
+        ByteBuffer first = ByteBuffer.wrap(records.getFirst());
+        SnapshotMeta meta = new SnapshotMeta(first.getLong(), first.getLong(),
+                Arrays.copyOfRange(first.array(), first.position(), first.limit()));
+        return new Loaded(meta, records.subList(1, records.size()));
+    }
+
+    /// Returns the contents of the records before the last one, without their types.
+    static List<byte[]> records(String place, Seal.FileKey key, byte[] bytes)
+            throws CorruptLogException {
+        List<byte[]> records = new ArrayList<>();
+        byte last = 0;
+        for (int at = FileHeader.BYTES; at < bytes.length; ) {
+            byte[] record = record(place, key, bytes, at, records.size());
+            last = record[0];
+            records.add(Arrays.copyOfRange(record, 1, record.length));
+            at += RecordHeader.bytesOf(record.length);
+        }
+        if (last != END) {
+            throw new CorruptLogException(place, "its end is missing");
+        }
+        return records.subList(0, records.size() - 1);
+    }
+
+    private static byte[] record(String place, Seal.FileKey key, byte[] bytes, int at, int number)
+            throws CorruptLogException {
+        return RecordHeader.at(bytes, at)
+                .filter(found -> found.number() == number && found.intact(bytes, at))
+                .flatMap(found -> found.plain(key, bytes, at))
+                .orElseThrow(() ->
+                new CorruptLogException(place, at, "record " + number + " of the snapshot is"
+                        + " damaged or missing"));
+    }
+}

@@ -1,0 +1,135 @@
+package swarm.io.engine;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineCall.ContainerFile;
+
+/// Stores the secrets and configs of containers as files on a tmpfs, so that they are never written
+/// to a disk. Each container has its own directory, named after it. The directory is deleted once
+/// the container has ended, because containers are never started twice.
+public final class TmpfsFiles {
+    private static final Path MEMORY = Path.of("/dev/shm");
+    /// Prefix of the directories of all engines.
+    private static final String ALL = "swarm-";
+    /// Separates the container's name from the rest of the directory's name. Container
+    /// names cannot contain it.
+    private static final String MARK = "~";
+
+    /// Prefix of this engine's directories.
+    private final String ours;
+    /// The directories of containers that are being created.
+    private final Set<Path> making = new ConcurrentSkipListSet<>();
+
+    /// Creates the store of the engine whose other files are in `home`.
+    public TmpfsFiles(Path home) {
+        ours = ALL + UUID.nameUUIDFromBytes(home.toAbsolutePath().toString()
+                .getBytes(StandardCharsets.UTF_8)) + MARK;
+    }
+
+    /// Writes a container's files below a new directory and returns the directory. Only the
+    /// container's root can enter it. It is kept at least until `made` is called.
+    public Path write(String container, List<ContainerFile> files, FileAccess access)
+            throws IOException {
+        if (files.isEmpty()) {
+            return MEMORY;
+        }
+        if (!Files.isDirectory(MEMORY) || !Files.getFileStore(MEMORY).type().equals("tmpfs")) {
+            throw new IOException("secrets and configs are kept in memory only, and " + MEMORY
+                    + " is no tmpfs");
+        }
+        Path dir = Files.createTempDirectory(MEMORY, ours + container + MARK);
+        making.add(dir);
+        try {
+            own(dir, "user", access.rootUser(), "");
+            for (ContainerFile file : files) {
+                Path path = at(dir, file);
+                Files.createDirectories(path.getParent());
+                Files.write(path, file.data());
+                own(path, "group", access.rootGroup(), file.gid());
+                own(path, "user", access.rootUser(), file.uid());
+                Files.setAttribute(path, "unix:mode", Math.toIntExact(file.mode()));
+            }
+            return dir;
+        } catch (IOException refused) {
+            made(dir);
+            throw refused;
+        } catch (InvalidPathException unmappable) {
+            made(dir);
+            throw new IOException("the daemon's locale lacks characters of the file name "
+                    + unmappable.getInput() + "; start it with LC_ALL=C.UTF-8", unmappable);
+        }
+    }
+
+    /// Returns whether an engine's message is about one of these files.
+    public static boolean named(String message) {
+        return message.contains(MEMORY.resolve(ALL).toString());
+    }
+
+    /// Returns the path of a file below the container's directory.
+    public static Path at(Path dir, ContainerFile file) {
+        return dir.resolve(Path.of("/").relativize(Path.of(file.path()).normalize()));
+    }
+
+    /// Called when the container was created, or could not be. Its directory
+    /// may be deleted from now on.
+    public void made(Path dir) {
+        making.remove(dir);
+    }
+
+    /// Returns the directories of containers that were created and may have ended.
+    public List<Path> old() throws IOException {
+        List<Path> old = new ArrayList<>();
+        if (Files.isDirectory(MEMORY)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(MEMORY, ours + "*")) {
+                all.forEach(old::add);
+            }
+        }
+        old.removeAll(making);
+        return old;
+    }
+
+    /// Deletes the directories of containers that have ended. The list of containers must be newer
+    /// than the list of directories.
+    public static void sweep(List<Path> old, List<Container> containers) throws IOException {
+        TreeSet<String> needed = new TreeSet<>(containers.stream().filter(container ->
+                container.alive() || container.state() == Container.State.CREATED)
+                .map(Container::name).toList());
+        for (Path dir : old) {
+            if (!needed.contains(dir.getFileName().toString().split(MARK)[1])) {
+                Directories.delete(dir);
+            }
+        }
+    }
+
+    /// Sets a file's user or group to the given id inside the container. `root` is the id on this
+    /// machine of the container's id 0. For root (0 or empty) the file stays owned by the daemon's
+    /// user; root in the container can read it anyway.
+    private static void own(Path file, String kind, int root, String id) throws IOException {
+        if (!id.matches("[0-9]{0,9}")) {
+            throw new IOException("found \"" + id + "\" as the owner of a secret or config, "
+                    + "expected the number of a user or group");
+        }
+        int owner = root + (id.isEmpty() ? 0 : Integer.parseInt(id));
+        if (owner == 0) {
+            return;
+        }
+        try {
+            Files.setAttribute(file, kind.equals("user") ? "unix:uid" : "unix:gid", owner);
+        } catch (FileSystemException refused) {
+            throw new IOException("cannot give a secret or config to " + kind + " " + owner
+                    + ": the swarm daemon is not root; leave out its uid and gid", refused);
+        }
+    }
+}

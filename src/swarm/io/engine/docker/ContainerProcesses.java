@@ -1,0 +1,90 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeSet;
+import swarm.core.engine.Container;
+import swarm.io.engine.ProcessStat;
+
+/// Finds out without the engine which containers have ended. A container runs while a process is
+/// in its control group, whose path has the container's id with every runtime and cgroup driver.
+///
+/// The processes of some engines are hidden: the engine runs on another machine, or this daemon in
+/// a container. Their containers count as ended if the engine refuses connections and has no
+/// live-restore, because such an engine ends them when it stops or starts again.
+///
+/// Source: proc(5), /proc/PID/cgroup; Docker's manual, "Live restore".
+final class ContainerProcesses {
+    private static final Path PROCESSES = Path.of("/proc");
+
+    /// Whether the process of a running container was ever found, and whether one was missed. A
+    /// single miss proves little, because the process may just have ended. Set by any thread.
+    private volatile boolean found;
+    private volatile boolean missed;
+
+    /// From the engine's last description, and whether it has refused a connection since. Set by
+    /// any thread.
+    private volatile boolean liveRestore;
+    private volatile boolean refused;
+
+    /// `local` is false for an engine on another machine.
+    ContainerProcesses(boolean local) {
+        missed = !local;
+    }
+
+    /// Learns from a running container whether the engine's processes are visible.
+    void onInspected(Container container) {
+        if (!found && container.alive()) {
+            boolean there = groups(PROCESSES.resolve("" + container.pid()))
+                    .contains(container.id());
+            if (there) {
+                found = true;
+            } else {
+                missed = true;
+            }
+        }
+    }
+
+    void onDescribed(boolean hasLiveRestore) {
+        liveRestore = hasLiveRestore;
+        refused = false;
+    }
+
+    void onRefused() {
+        refused = true;
+    }
+
+    /// Returns those of the containers that do not run.
+    List<String> ended(List<String> ids) throws IOException {
+        if (ids.isEmpty() || missed && !found) {
+            return refused && !liveRestore ? ids : List.of();
+        }
+        TreeSet<String> groups = new TreeSet<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
+            all.forEach(process -> groups.add(groups(process)));
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return ids.stream().filter(id -> groups.stream().noneMatch(its -> its.contains(id)))
+                .toList();
+    }
+
+    /// Returns the control groups of a process; empty if it has ended.
+    private static String groups(Path process) {
+        try {
+            return ProcessStat.parse(read(process.resolve("stat"))).alive()
+                    ? read(process.resolve("cgroup")) : "";
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+}

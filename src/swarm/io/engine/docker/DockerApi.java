@@ -1,0 +1,147 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import swarm.core.engine.EngineAnswer;
+import swarm.http.ClientResponse;
+import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.HttpReader;
+import swarm.http.Request;
+import swarm.http.ReverseProxy;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// The connections to an engine's API, and the API version to use: the newest that both the engine
+/// and this program support. The engine reports its version in the reply to `/_ping`. It is
+/// requested again after the connection was lost, because the engine may have been replaced.
+///
+/// Source: Docker Engine API, "Versioning". The functions used here exist since 1.24.
+public final class DockerApi {
+    /// For streams, which may be silent for any time.
+    static final Timeouts STREAM = new Timeouts(2_000, 10_000, 0);
+    /// For queries about the engine or a container, which are answered quickly or not at all.
+    private static final Timeouts QUESTION = new Timeouts(2_000, 10_000, 10_000);
+    private static final String MAJOR = "1.";
+    private static final int NEWEST_MINOR = 47;
+
+    final Endpoint endpoint;
+    private final Optional<SocketActivation> activation;
+    /// Whether an engine has answered since the start of this program. Set by any thread.
+    private volatile boolean answered;
+    /// The prefix of each path, such as `/v1.41`. Empty until the version is known, and for engines
+    /// that report none: these use their own newest version. Set by any thread.
+    private volatile String prefix = "";
+
+    public DockerApi(Endpoint endpoint) {
+        this.endpoint = endpoint;
+        this.activation = Optional.of(endpoint).filter(Endpoint::unix)
+                .map(unix -> new SocketActivation(Path.of(unix.path())));
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    /// Sends a request as it is and waits for the head of the response. Uses a new connection,
+    /// because an engine that is stopping, or has lost its socket, still answers on old ones.
+    public ClientResponse send(Timeouts patience, Request request, byte[] body) throws IOException {
+        return new HttpClient(endpoint, patience, 0).send(request, body);
+    }
+
+    /// Sends a request in the API version to use.
+    ClientResponse send(Timeouts patience, String method, String target, Headers headers,
+            byte[] body) throws IOException {
+        return send(patience, new Request(method, version() + target, headers), body);
+    }
+
+    /// Sends a request without headers and body.
+    ClientResponse send(Timeouts patience, String method, String target) throws IOException {
+        return send(patience, method, target, Headers.NONE, new byte[0]);
+    }
+
+    /// Sends a request without headers and body, and reads the whole response.
+    EngineResponse call(Timeouts patience, String method, String target) throws IOException {
+        return EngineResponse.by(send(patience, method, target));
+    }
+
+    /// Posts an object and reads the whole response.
+    EngineResponse post(Timeouts patience, String target, Json.Obj body) throws IOException {
+        return EngineResponse.by(send(patience, "POST", target,
+                Headers.of("Content-Type", "application/json"),
+                body.text().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// Returns a stream of the engine, which the caller closes.
+    ///
+    /// @throws IOException with the engine's message if the engine refuses
+    ClientResponse open(Timeouts patience, String target) throws IOException {
+        ClientResponse stream = send(patience, "GET", target);
+        if (stream.status() != 200) {
+            throw new IOException(EngineResponse.by(stream).message());
+        }
+        return stream;
+    }
+
+    /// Sends a tar file that arrives in parts.
+    ClientResponse send(Timeouts patience, String target, HttpClient.Parts tar)
+            throws IOException {
+        return new HttpClient(endpoint, patience, 0).send(new Request("POST", version() + target,
+                Headers.of("Content-Type", "application/x-tar")), tar);
+    }
+
+    /// Sends a query and returns the response.
+    EngineResponse ask(String target) throws IOException {
+        return get(version() + target);
+    }
+
+    private EngineResponse get(String target) throws IOException {
+        return EngineResponse.by(
+                send(QUESTION, new Request("GET", target, Headers.NONE), new byte[0]));
+    }
+
+    /// Whether the engine is spoken to in this version, 1.MINOR, or a later one.
+    public boolean since(int minor) throws IOException {
+        return HttpReader.number(version().replaceFirst("^/v1[.]", ""), 10) >= minor;
+    }
+
+    /// Whether the engine was stopped, and a connection would start it again. An engine that has
+    /// not answered yet may be started.
+    boolean stopped() {
+        return answered && activation.filter(SocketActivation::idle).isPresent();
+    }
+
+    private String version() throws IOException {
+        if (stopped()) {
+            throw new ConnectException("the engine was stopped");
+        }
+        if (prefix.isEmpty()) {
+            prefix = prefix(get("/_ping").headers().value("Api-Version"));
+            answered = true;
+        }
+        return prefix;
+    }
+
+    /// Returns the result of a call without a response, or with one that cannot be read.
+    public EngineAnswer.Failed failure(IOException e) {
+        return new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
+                e instanceof ConnectException unreached
+                ? ReverseProxy.unreachable(endpoint, unreached)
+                : "the engine at " + endpoint.text() + " failed: " + e.getMessage());
+    }
+
+    /// Forgets the API version, because another engine may respond from now on.
+    void forget() {
+        prefix = "";
+    }
+
+    public static String prefix(String version) {
+        long minor = version.startsWith(MAJOR)
+                ? HttpReader.number(version.substring(MAJOR.length()), 10) : -1;
+        return minor < 0 ? "" : "/v" + MAJOR + Math.min(NEWEST_MINOR, minor);
+    }
+}

@@ -1,0 +1,321 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.engine.EngineEvent;
+import swarm.core.model.HostSettings;
+import swarm.core.model.LogOptions;
+import swarm.core.model.PortConfig;
+import swarm.core.model.Subnet;
+import swarm.http.ClientResponse;
+import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.Request;
+import swarm.http.Timeouts;
+import swarm.io.engine.Engine;
+import swarm.io.engine.FileAccess;
+import swarm.io.engine.LineSplitter;
+import swarm.io.engine.LogFrame;
+import swarm.io.engine.TmpfsFiles;
+import swarm.json.Json;
+
+/// A Docker engine, used through its API on a unix socket or TCP. Every call has a timeout and
+/// returns a result. The engine's error messages are passed on in one line.
+public final class DockerEngine implements Engine {
+    /// Creating and starting a hundred containers at once keeps an engine busy for this long.
+    private static final Timeouts CALL = new Timeouts(2_000, 120_000, 30_000);
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    /// How much longer than the grace period a stop may take before it counts as failed.
+    private static final long STOP_SLACK_MS = 30_000;
+
+    private final DockerApi api;
+    private final String label;
+    private final TmpfsFiles files;
+    private final DockerImages images;
+    private final ImagePulls pulls;
+    private final DockerNetworks networks;
+    private final SharedSocket socket;
+    private final ContainerProcesses processes;
+    private final IdLabels ids;
+    /// The file access that the engine needs, from its last description. Absent before the
+    /// first one. Set by any thread.
+    private volatile Optional<FileAccess> access = Optional.empty();
+
+    /// Creates the engine at an endpoint without connecting to it. Only containers with
+    /// the label are reported. `home` identifies this engine's secrets and configs among
+    /// those on the machine. `socket` is the daemon's own, for containers that mount the engine's.
+    public DockerEngine(Endpoint endpoint, String label, Path home, Path socket) {
+        this.socket = new SharedSocket(socket, endpoint.path());
+        this.files = new TmpfsFiles(home);
+        this.api = new DockerApi(endpoint);
+        this.images = new DockerImages(api, home.resolveSibling("images"));
+        this.pulls = new ImagePulls(api, images);
+        this.ids = new IdLabels(api);
+        this.networks = new DockerNetworks(api, ids);
+        this.processes = new ContainerProcesses(endpoint.unix());
+        this.label = label;
+    }
+
+    @Override public EngineAnswer perform(EngineCall call) {
+        try {
+            return switch (call) {
+                case EngineCall.Describe _ -> describe();
+                case EngineCall.ListContainers list -> {
+                    sweep();
+                    networks.sweep();
+                    yield list(list);
+                }
+                case EngineCall.FindEnded find ->
+                    new EngineAnswer.Ended(processes.ended(find.containerIds()));
+                case EngineCall.Inspect inspect -> inspect(inspect.container());
+                case EngineCall.EnsureImage image -> pulls.ensure(image);
+                case EngineCall.Create(EngineCall.ContainerRequest request) ->
+                    networks.create(() -> create(request));
+                case EngineCall.Start start ->
+                    done(api.call(CALL, "POST", path(start.container()) + "/start"));
+                case EngineCall.Stop stop -> stop(stop);
+                case EngineCall.Remove remove -> remove(remove.container());
+            };
+        } catch (ConnectException e) {
+            processes.onRefused();
+            return api.failure(e);
+        } catch (IOException e) {
+            return api.failure(e);
+        }
+    }
+
+    @Override public Watch watch(Consumer<EngineEvent> listener) {
+        EngineEvents events = new EngineEvents(api, label, listener);
+        events.start();
+        return events;
+    }
+
+    @Override public void logs(String containerId, LogOptions request, LogFrame.Sink sink)
+            throws IOException {
+        EngineResponse container = api.ask(path(containerId) + "/json");
+        if (container.status() != 200) {
+            throw new IOException(container.message());
+        }
+        boolean tty = container.object("Id").obj("Config").bool("Tty");
+        String query = "?stdout=" + request.stdout() + "&stderr=" + request.stderr() + "&follow="
+                + request.follow() + "&timestamps=" + request.timestamps() + "&since="
+                + Request.escaped(request.since()) + "&until="
+                + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
+        try (ClientResponse call = api.open(DockerApi.STREAM,
+                path(containerId) + "/logs" + query)) {
+            if (tty) {
+                LineSplitter lines = new LineSplitter(sink, LogFrame.STDOUT);
+                call.body().transferTo(lines);
+                lines.end();
+                return;
+            }
+            for (var next = LogFrame.read(call.body()); next.isPresent();
+                    next = LogFrame.read(call.body())) {
+                sink.put(next.get());
+            }
+        }
+    }
+
+    /// Returns the engine if it is a Docker engine. The other kinds have no images and no networks.
+    public static Optional<DockerEngine> of(Engine engine) {
+        return engine instanceof DockerEngine docker ? Optional.of(docker) : Optional.empty();
+    }
+
+    public DockerImages images() {
+        return images;
+    }
+
+    public DockerNetworks networks() {
+        return networks;
+    }
+
+    public IdLabels idLabels() {
+        return ids;
+    }
+
+    public DockerApi api() {
+        return api;
+    }
+
+    @Override public boolean local() {
+        return api.endpoint.unix();
+    }
+
+    @Override public boolean stopped() {
+        return api.stopped();
+    }
+
+    @Override public void close() {
+        pulls.close();
+    }
+
+    private EngineAnswer describe() throws IOException {
+        EngineResponse info = api.ask("/info");
+        if (info.status() != 200) {
+            return info.asQueryFailure();
+        }
+        if (info.headers().value("Server").startsWith("swarm")) {
+            return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "what answers at "
+                    + api.endpoint.text() + " is a swarm daemon like this one; name the socket of "
+                    + "a Docker engine with DOCKER_HOST");
+        }
+        access = Optional.of(FileAccess.of(info.object("ServerVersion")));
+        processes.onDescribed(info.object("ServerVersion").bool("LiveRestoreEnabled"));
+        return EngineInfo.described(info.object("ServerVersion"), api.endpoint.text(),
+                List.copyOf(HostSubnets.all().keySet()));
+    }
+
+    private EngineAnswer list(EngineCall.ListContainers list) throws IOException {
+        Json.Obj filters = Json.obj().with("label", Json.arr(List.of(
+                list.value().isEmpty() ? list.label() : list.label() + "=" + list.value())));
+        EngineResponse found = api.ask("/containers/json?all=1&filters="
+                + Request.escaped(filters.text()));
+        if (found.status() != 200) {
+            return found.asQueryFailure();
+        }
+        if (found.json() instanceof Json.Arr containers) {
+            List<Container> all = new ArrayList<>();
+            for (Json container : containers.items()) {
+                all.add(ids.listed(container.asObj()));
+                if (all.getLast().labels().containsKey(Container.ATTACHMENT)) {
+                    networks.correctHardwareAddresses(container.asObj());
+                }
+            }
+            return new EngineAnswer.Listed(all);
+        }
+        throw new IOException("its answer is no list");
+    }
+
+    /// Removes the files of containers that have ended, and cancels pulls that nobody waits for.
+    private void sweep() throws IOException {
+        pulls.sweep();
+        List<Path> old = files.old();
+        if (!old.isEmpty() && list(new EngineCall.ListContainers(label, ""))
+                instanceof EngineAnswer.Listed(List<Container> all)) {
+            TmpfsFiles.sweep(old, all);
+        }
+    }
+
+    private EngineAnswer inspect(String container) throws IOException {
+        EngineResponse found = api.ask(path(container) + "/json");
+        if (found.status() != 200) {
+            return found.asQueryFailure();
+        }
+        Container inspected = ids.inspected(found.object("Id"));
+        processes.onInspected(inspected);
+        return new EngineAnswer.Inspected(inspected);
+    }
+
+    private EngineAnswer create(EngineCall.ContainerRequest request) throws IOException {
+        for (EngineCall.Endpoint attached : request.networks()) {
+            Optional<EngineAnswer.Failed> failed = networks.ensure(attached.network());
+            if (failed.isPresent()) {
+                return failed.get();
+            }
+        }
+        if (!request.files().isEmpty() && access.isEmpty()
+                && describe() instanceof EngineAnswer.Failed failed) {
+            return failed;
+        }
+        FileAccess users = access.orElse(FileAccess.SAME);
+        Path dir;
+        try {
+            dir = files.write(request.name(), request.files(), users);
+        } catch (IOException refused) {
+            return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, refused.getMessage());
+        }
+        try {
+            return createWith(dir, users, request);
+        } finally {
+            files.made(dir);
+        }
+    }
+
+    private EngineAnswer createWith(Path dir, FileAccess users,
+            EngineCall.ContainerRequest request) throws IOException {
+        Optional<Subnet> subnet = request.host().publishSubnet()
+                .filter(_ -> request.hostPorts().stream().anyMatch(PortConfig::onHost));
+        List<String> addresses = subnet.isEmpty() ? List.of("")
+                : HostSubnets.addressesIn(subnet.get());
+        if (addresses.isEmpty()) {
+            return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "cannot publish a port: "
+                    + "this node has no address in " + subnet.get() + " (label "
+                    + HostSettings.PUBLISH_ADDR + "); add a constraint for nodes that have one");
+        }
+        Json.Obj body = socket.mounted(networks.attached(
+                ContainerJson.create(request, dir, users.labelled(), addresses), request),
+                request.spec());
+        String target = "/containers/create?name=" + Request.escaped(request.name());
+        EngineResponse made = api.post(CALL, target, body);
+        if (made.status() == 404) {
+            // An engine does not find an image by a name with the image's own id.
+            Optional<String> image = images.localName(request.spec().image());
+            made = image.isEmpty() ? made
+                    : api.post(CALL, target, body.with("Image", image.get()));
+        }
+        if (made.status() == 201) {
+            String id = made.object("Id").str("Id");
+            for (String place : socket.links(request.spec())) {
+                EngineResponse.by(api.send(CALL, "PUT", path(id) + "/archive?path=/",
+                        Headers.of("Content-Type", "application/x-tar"),
+                        socket.archive(place)));
+            }
+            return networks.connected(id, request);
+        }
+        return !request.files().isEmpty() && TmpfsFiles.named(made.message())
+                ? unseen(made.message()) : made.asRefusal();
+    }
+
+    private EngineAnswer unseen(String why) {
+        return new EngineAnswer.Failed(EngineAnswer.Cause.FILES_UNSEEN, "cannot give secrets or "
+                + "configs to containers of the engine at " + api.endpoint.text()
+                + ": it does not see the "
+                + "memory of this machine, because it runs on another one, in Docker Desktop or as "
+                + "a snap; use a Docker Engine installed on this machine (" + why + ")");
+    }
+
+    private EngineAnswer stop(EngineCall.Stop stop) throws IOException {
+        long seconds = Math.ceilDiv(stop.graceNs(), NANOS_PER_SECOND);
+        Timeouts patient = new Timeouts(CALL.connectMs(), seconds * 1_000 + STOP_SLACK_MS,
+                CALL.readMs());
+        EngineAnswer stopped =
+                done(api.call(patient, "POST", path(stop.container()) + "/stop?t=" + seconds));
+        sweep();
+        return stopped;
+    }
+
+    /// Removes a container. A missing container counts as removed. If it is being removed already,
+    /// the call must be repeated.
+    private EngineAnswer remove(String container) throws IOException {
+        EngineResponse removed = api.call(CALL, "DELETE", path(container) + "?force=1&v=1");
+        return switch (removed.status()) {
+            case 204, 404 -> {
+                sweep();
+                networks.sweep();
+                yield new EngineAnswer.Done();
+            }
+            case 409 -> new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE, removed.message());
+            default -> removed.asQueryFailure();
+        };
+    }
+
+    /// 204 means done, 304 that nothing had to be done.
+    private static EngineAnswer done(EngineResponse answer) {
+        return switch (answer.status()) {
+            case 200, 204, 304 -> new EngineAnswer.Done();
+            default -> answer.asRefusal();
+        };
+    }
+
+    private static String path(String container) {
+        return "/containers/" + Request.escaped(container);
+    }
+}

@@ -1,0 +1,199 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import swarm.core.engine.EngineAnswer;
+import swarm.http.ClientResponse;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// The images of a Docker engine, and how they get from one node to another. The digest in a name
+/// like `app:1@sha256:…` is the one that a registry has given the image or, for an image that no
+/// registry has, its id in the engine that built it. [VerifiedArchive] checks an image from another
+/// node against this digest, and [ReceivedImages] keeps the id that it has here.
+///
+/// An image travels without its names. The receiving node gives it its name, unless an image that
+/// was built or pulled there has the name.
+public final class DockerImages {
+    /// An engine prepares the whole image before it sends the first byte.
+    static final Timeouts TRANSFER = new Timeouts(2_000, 0, 0);
+    private static final Pattern LOADED = Pattern.compile("Loaded image ID: (sha256:[0-9a-f]{64})");
+    /// The containerd store reports a layer with the wrong content as progress, not as an error.
+    private static final String NOT_UNPACKED = "Error unpacking";
+    /// Each part costs every node on its way a pause. Some parts are in memory at the same time.
+    static final int PART_BYTES = 1 << 20;
+
+    /// The other nodes of the swarm.
+    public interface Nodes {
+        /// Loads an image from another node into this engine, and reports where it comes from.
+        /// Returns empty if no node has the image.
+        Optional<EngineAnswer> load(String image, Consumer<String> source) throws IOException;
+    }
+
+    /// Receives an image.
+    public interface Sink {
+        void put(byte[] part) throws IOException;
+    }
+
+    private final DockerApi api;
+    private final ReceivedImages received;
+    /// Held while an image arrives: a node gets one at a time.
+    private final ReentrantLock turn = new ReentrantLock();
+    /// Set with each membership in a swarm.
+    private volatile Nodes nodes = (_, _) -> Optional.empty();
+
+    /// `dir` is for the files of [ReceivedImages].
+    DockerImages(DockerApi api, Path dir) {
+        this.api = api;
+        this.received = new ReceivedImages(dir);
+    }
+
+    /// Returns where the engine's images come from.
+    public ImageOrigins origins() {
+        return new ImageOrigins(api, this, received);
+    }
+
+    /// Gets missing images from these nodes from now on.
+    public void from(Nodes others) {
+        nodes = others;
+    }
+
+    /// Returns the engine's description of an image, found by its name or by its digest.
+    EngineResponse find(String image) throws IOException {
+        EngineResponse named = api.ask(path(image) + "/json");
+        return named.status() != 404 || !image.contains("@") ? named : withDigest(digest(image));
+    }
+
+    private EngineResponse withDigest(String digest) throws IOException {
+        EngineResponse same = api.ask(path(digest) + "/json");
+        Optional<ReceivedImages.Entry> other =
+                same.status() == 404 ? received.withDigest(digest) : Optional.empty();
+        return other.isEmpty() ? same : api.ask(path(other.get().id()) + "/json");
+    }
+
+    /// Returns the description of an image; empty if the engine does not have it.
+    public Optional<Json.Obj> inspect(String image) throws IOException {
+        EngineResponse found = find(image);
+        return found.status() == 200 ? Optional.of(found.object("Id")) : Optional.empty();
+    }
+
+    /// Returns the digest with which another node can verify the image: the one in its name,
+    /// otherwise its id. Empty if this node cannot supply it. The classic store keeps nothing that
+    /// proves a registry's digest.
+    public Optional<String> offer(String image) throws IOException {
+        return !image.contains("@") ? inspect(image).map(found -> found.str("Id"))
+                : withDigest(digest(image)).status() == 200 ? Optional.of(digest(image))
+                : Optional.empty();
+    }
+
+    /// Returns the name that the engine itself has for an image that was found by its id;
+    /// the id if its name now belongs to another image.
+    Optional<String> localName(String image) throws IOException {
+        return !image.contains("@") ? Optional.empty() : inspect(image).map(found ->
+                found.arr("RepoTags").stream().map(Json::asStr)
+                .filter(name(image)::equals).findFirst().orElse(found.str("Id")));
+    }
+
+    /// Gets an image from another node. Returns empty if no node has it.
+    Optional<EngineAnswer> receive(String image, Consumer<String> source) throws IOException {
+        try {
+            turn.lockInterruptibly();
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException("interrupted");
+        }
+        try {
+            return inspect(image).isPresent() ? Optional.of(new EngineAnswer.Done())
+                    : nodes.load(image, source);
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /// Copies the image with an offered digest to the sink, as `docker save` writes it.
+    public void save(String digest, Sink sink) throws IOException {
+        String id = withDigest(digest).object("Id").str("Id");
+        byte[] chain = id.equals(digest) ? new byte[0]
+                : received.chain(new ReceivedImages.Entry(digest, id));
+        if (chain.length > 0) {
+            sink.put(chain);
+        }
+        try (ClientResponse call = api.open(TRANSFER, path(id) + "/get")) {
+            for (byte[] part = call.body().readNBytes(PART_BYTES); part.length > 0;
+                    part = call.body().readNBytes(PART_BYTES)) {
+                sink.put(part);
+            }
+        }
+    }
+
+    /// Loads a missing image that another node saves. `offered` is the digest for an image whose
+    /// name has none, and must come from a manager.
+    ///
+    /// @throws IOException if the parts break off; the engine then ignores them
+    public EngineAnswer load(String image, String offered, HttpClient.Parts parts)
+            throws IOException {
+        String digest = image.contains("@") ? digest(image) : offered;
+        VerifiedArchive archive = new VerifiedArchive(digest, parts);
+        StringBuilder report = new StringBuilder();
+        String error;
+        try (ClientResponse call = api.send(TRANSFER, "/images/load?quiet=1", archive)) {
+            error = call.status() != 200 ? EngineResponse.by(call).message()
+                    : new JsonLines(call.body()).error(line -> report.append(line.str("stream")));
+        } catch (VerifiedArchive.WrongImageException e) {
+            error = e.getMessage();
+        }
+        if (report.indexOf(NOT_UNPACKED) >= 0) {
+            error = report.substring(report.indexOf(NOT_UNPACKED));
+        }
+        Matcher loaded = LOADED.matcher(report);
+        if (error.isEmpty() && loaded.find()) {
+            keep(name(image), new ReceivedImages.Entry(digest, loaded.group(1)), archive.chain());
+            return new EngineAnswer.Done();
+        }
+        if (image.contains("@")) {
+            // The containerd store keeps an image that it cannot unpack, and a task would find it.
+            api.call(TRANSFER, "DELETE", path(digest));
+        }
+        return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "cannot load image "
+                + name(image) + " from another node: " + (error.isEmpty()
+                ? "the engine reports no id" : error.strip().replace('\n', ' ')));
+    }
+
+    /// Records and names a loaded image, and drops the records of images that were removed.
+    private void keep(String name, ReceivedImages.Entry loaded, byte[] chain) throws IOException {
+        for (ReceivedImages.Entry old : received.all()) {
+            if (api.ask(path(old.id()) + "/json").status() == 404) {
+                received.remove(old);
+            }
+        }
+        received.add(loaded, chain);
+        int tag = name.lastIndexOf(':') > name.lastIndexOf('/') ? name.lastIndexOf(':')
+                : name.length();
+        if (origins().own(name).isEmpty()) {
+            api.call(TRANSFER, "POST", path(loaded.id()) + "/tag?repo="
+                    + Request.escaped(name.substring(0, tag)) + "&tag="
+                    + Request.escaped(name.substring(Math.min(name.length(), tag + 1))));
+        }
+    }
+
+    /// Returns the image without its digest.
+    public static String name(String image) {
+        return image.substring(0, (image + "@").indexOf('@'));
+    }
+
+    private static String digest(String image) {
+        return image.substring(image.indexOf('@') + 1);
+    }
+
+    static String path(String image) {
+        return "/images/" + Request.escaped(image).replace("%2F", "/").replace("%3A", ":")
+                .replace("%40", "@");
+    }
+}

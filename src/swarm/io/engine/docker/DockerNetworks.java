@@ -1,0 +1,258 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.Network;
+import swarm.core.model.Subnet;
+import swarm.core.model.TaskNetwork;
+import swarm.http.Request;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// The networks of the swarm in a Docker engine: each is an ordinary bridge network of the same
+/// name, made with the first container that needs it and removed after the last.
+///
+/// An engine lets go of a network that only created containers have, which then cannot start. So
+/// containers are made by [#create], and no network is removed meanwhile.
+public final class DockerNetworks {
+    private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
+
+    /// The API version since which a create can name several networks, 1.44.
+    private static final int SEVERAL_NETWORKS = 44;
+
+    /// Clouds route all of 10.0.0.0/8. Managers avoid that for new networks, but a host that has
+    /// such a route must still run the networks from before.
+    private static final int WHOLE_POOL_BITS = 8;
+
+    private final DockerApi api;
+    private final IdLabels ids;
+    private final HardwareAddresses hardwareAddresses;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    DockerNetworks(DockerApi api, IdLabels ids) {
+        this.api = api;
+        this.ids = ids;
+        this.hardwareAddresses = new HardwareAddresses(api);
+    }
+
+    /// Gives a user's container, as listed or inspected, the hardware addresses by which the other
+    /// nodes reach it.
+    public void correctHardwareAddresses(Json.Obj container) throws IOException {
+        hardwareAddresses.correct(container);
+    }
+
+    /// Creates a container.
+    public interface Creation<T> {
+        T run() throws IOException;
+    }
+
+    /// Runs the creation of a container. Meanwhile no network is removed.
+    public <T> T create(Creation<T> container) throws IOException {
+        lock.readLock().lock();
+        try {
+            return container.run();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /// Makes a network that is not there yet; returns the failure if it cannot be made. One of the
+    /// same name that was removed from the swarm goes as soon as its containers have.
+    public Optional<EngineAnswer.Failed> ensure(Network network) throws IOException {
+        Json.Obj there = find(network.name());
+        if (isBridge(there, network)) {
+            return Optional.empty();
+        }
+        if (!there.str("Name").isEmpty()) {
+            if (there.obj("Labels").str(Network.LABEL).isEmpty()) {
+                return refused(network, "this node has a network of its own by that name");
+            }
+            delete(there.str("Id"));
+        }
+        for (Map.Entry<String, String> host : HostSubnets.all().entrySet()) {
+            if (Subnet.parse(host.getKey()).filter(network.subnet()::overlaps)
+                    .filter(its -> its.bits() > WHOLE_POOL_BITS).isPresent()) {
+                return refused(network, "its subnet " + network.subnet() + " overlaps "
+                        + host.getKey() + " of this node's " + host.getValue());
+            }
+        }
+        EngineResponse made = api.post(CALL, "/networks/create", json(network));
+        // Another container may have needed it at the same moment.
+        return made.status() == 201 || isBridge(find(network.name()), network) ? Optional.empty()
+                : Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
+                        "network " + network.name() + ": " + made.message()));
+    }
+
+    /// Returns the engine's network of this name; an empty object if there is none.
+    private Json.Obj find(String name) throws IOException {
+        Json.Obj found = api.ask("/networks/" + Request.escaped(name)).found().asObj();
+        return found.str("Name").equals(name) ? found : Json.obj();
+    }
+
+    private static boolean isBridge(Json.Obj there, Network network) {
+        return there.obj("Labels").str(Network.LABEL).equals(network.id());
+    }
+
+    private static Optional<EngineAnswer.Failed> refused(Network network, String why) {
+        return Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
+                "cannot create network " + network.name() + ": " + why));
+    }
+
+    /// Returns the body of `POST /networks/create` for the bridge of a network.
+    private static Json.Obj json(Network network) {
+        Json.Obj range = Json.obj().with("Subnet", network.subnet().toString())
+                .with("Gateway", network.gateway());
+        Optional<Subnet> own = network.engineRange();
+        Json.Obj labels = json(network.spec().labels());
+        return Json.obj().with("Name", network.name()).with("Driver", "bridge")
+                .with("CheckDuplicate", true).with("Internal", network.spec().internal())
+                .with("IPAM", Json.obj().with("Config", new Json.Arr(List.of(own.isEmpty() ? range
+                        : range.with("IPRange", own.get().toString())))))
+                .with("Labels", labels.with(Network.LABEL, network.id()))
+                .with("Options", Json.obj()
+                        .with("com.docker.network.bridge.name", network.bridge())
+                        .with(Network.MTU_OPTION, Long.toString(network.mtu())));
+    }
+
+    private static Json.Obj json(SortedMap<String, String> values) {
+        Json.Obj json = Json.obj();
+        for (String key : values.keySet()) {
+            json = json.with(key, values.get(key));
+        }
+        return json;
+    }
+
+    /// The body of a container's create with its networks.
+    Json.Obj attached(Json.Obj body, EngineCall.ContainerRequest request) throws IOException {
+        if (request.networks().isEmpty()) {
+            return body;
+        }
+        Json.Obj endpoints = endpoints(request);
+        String first = endpoints.members().keySet().iterator().next();
+        return body.with("HostConfig", body.obj("HostConfig").with("NetworkMode", first))
+                .with("NetworkingConfig", Json.obj().with("EndpointsConfig",
+                        atOnce() ? endpoints : Json.obj().with(first, endpoints.obj(first))));
+    }
+
+    /// Connects a new container to the networks that its create could not name. One that cannot be
+    /// on all of them is removed.
+    EngineAnswer connected(String container, EngineCall.ContainerRequest request)
+            throws IOException {
+        List<Map.Entry<String, Json>> rest = request.networks().isEmpty() || atOnce() ? List.of()
+                : endpoints(request).members().entrySet().stream().skip(1).toList();
+        for (Map.Entry<String, Json> each : rest) {
+            EngineResponse connected =
+                    api.post(CALL, "/networks/" + Request.escaped(each.getKey()) + "/connect",
+                            Json.obj().with("Container", container)
+                            .with("EndpointConfig", each.getValue()));
+            if (connected.status() != 200) {
+                api.call(CALL, "DELETE", "/containers/" + container + "?force=1");
+                return connected.asRefusal();
+            }
+        }
+        return new EngineAnswer.Created(container);
+    }
+
+    /// Returns whether a create can name several networks in this version of the API.
+    public static boolean severalAtOnce(String apiVersion) {
+        return Integer.parseInt(apiVersion.substring(apiVersion.indexOf('.') + 1))
+                >= SEVERAL_NETWORKS;
+    }
+
+    /// Whether a create can name several networks. Then it must, with the hardware addresses that
+    /// the other nodes expect: such engines choose another one for a later connection.
+    private boolean atOnce() throws IOException {
+        return api.since(SEVERAL_NETWORKS);
+    }
+
+    /// By network name, the container's address and names there. The network of the node's own is
+    /// the last, and leaves both to the engine.
+    private Json.Obj endpoints(EngineCall.ContainerRequest request) throws IOException {
+        Json.Obj endpoints = Json.obj();
+        for (EngineCall.Endpoint each : request.networks()) {
+            Json.Obj endpoint = Json.obj()
+                    .with("IPAMConfig", Json.obj().with("IPv4Address", each.address()))
+                    .with("Aliases", Json.arr(each.aliases()))
+                    .with("DriverOpts", json(each.driverOpts()));
+            endpoints = endpoints.with(each.network().name(), !atOnce() ? endpoint
+                    : endpoint.with("MacAddress", TaskNetwork.macAddress(each.address())));
+        }
+        return request.network().equals(EngineCall.ContainerRequest.DEFAULT_NETWORK) ? endpoints
+                : endpoints.with(request.network(), Json.obj());
+    }
+
+    /// What may not happen while a container is created.
+    public interface Cleaning {
+        void run() throws IOException;
+    }
+
+    /// Cleans up, unless containers are being created, or others clean up, for all of `waitMs`.
+    public void clean(long waitMs, Cleaning cleaning) throws IOException {
+        try {
+            if (!lock.writeLock().tryLock(waitMs, TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException("interrupted while containers were created");
+        }
+        try {
+            cleaning.run();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /// Removes the networks that no container has, also none that was never started.
+    void sweep() throws IOException {
+        clean(0, () -> {
+            for (Json.Obj network : networks(Json.obj()
+                    .with("dangling", Json.arr(List.of("true"))))) {
+                EngineResponse users = users(network, Json.obj());
+                if (users.status() == 200 && users.json().asArr().isEmpty()) {
+                    delete(network.str("Id"));
+                }
+            }
+        });
+    }
+
+    /// Takes the containers whose label has one of these values off the networks.
+    public void disconnect(String label, List<String> values) throws IOException {
+        for (Json.Obj network : networks(Json.obj())) {
+            for (Json user : users(network, Json.obj().with("label", Json.arr(List.of(label))))
+                    .json().asArr()) {
+                if (values.contains(ids.listed(user.asObj()).labels().getOrDefault(label, ""))) {
+                    api.post(CALL, "/networks/" + network.str("Id") + "/disconnect", Json.obj()
+                            .with("Container", user.asObj().str("Id")).with("Force", true));
+                }
+            }
+        }
+    }
+
+    private List<Json.Obj> networks(Json.Obj filters) throws IOException {
+        return list("/networks?filters=", filters.with("label", Json.arr(List.of(Network.LABEL))))
+                .found().asArr().stream().map(Json::asObj).toList();
+    }
+
+    private EngineResponse users(Json.Obj network, Json.Obj filters) throws IOException {
+        return list("/containers/json?all=1&filters=",
+                filters.with("network", Json.arr(List.of(network.str("Name")))));
+    }
+
+    private EngineResponse list(String target, Json.Obj filters) throws IOException {
+        return api.ask(target + Request.escaped(filters.text()));
+    }
+
+    /// A network that is still in use is refused, and stays.
+    private void delete(String id) throws IOException {
+        api.call(CALL, "DELETE", "/networks/" + id);
+    }
+}

@@ -1,0 +1,138 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineEvent;
+import swarm.http.ClientResponse;
+import swarm.http.Request;
+import swarm.io.engine.Engine;
+import swarm.json.Json;
+
+/// Reads an engine's event stream. Each time the stream starts, it first reports a `Resync`.
+/// Earlier events are not replayed, so nothing depends on the engine's memory of them.
+final class EngineEvents implements Engine.Watch {
+    /// The events that change the result of an inspect. Others, such as the commands of health
+    /// checks, are not requested.
+    private static final List<String> WANTED = List.of("create", "start", "die", "destroy",
+            "pause", "unpause", "restart", "rename", "oom", "health_status");
+    private static final long RETRY_MIN_MS = 100;
+    private static final long RETRY_MAX_MS = 2_000;
+
+    private final DockerApi api;
+    private final String label;
+    private final Consumer<EngineEvent> listener;
+    /// The current stream, if there is one. Guarded by this.
+    private Optional<ClientResponse> stream = Optional.empty();
+    /// The pause before the next stream in ms. Grows each time until an event arrives. Used
+    /// only by the reading thread.
+    private long wait = RETRY_MIN_MS;
+    /// Whether the engine has opened a stream and not ended it. Used only by the reading thread.
+    private boolean connected;
+    /// Set when the watch is closed, so that no new stream is opened. Guarded by this.
+    private boolean closed;
+
+    EngineEvents(DockerApi api, String label, Consumer<EngineEvent> listener) {
+        this.api = api;
+        this.label = label;
+        this.listener = listener;
+    }
+
+    /// Starts reading, on a thread of its own.
+    void start() {
+        Thread.ofVirtual().name("engine-events").start(this::follow);
+    }
+
+    @Override public synchronized void close() {
+        closed = true;
+        notifyAll();
+        try {
+            if (stream.isPresent()) {
+                stream.get().close();
+            }
+        } catch (IOException e) {
+            stream = Optional.empty();
+        }
+    }
+
+    private void follow() {
+        boolean first = true;
+        while (open()) {
+            String why = read();
+            if (open() && (connected || first)) {
+                listener.accept(new EngineEvent.Disconnected("lost the connection to the engine at "
+                        + api.endpoint.text() + ": " + why));
+            }
+            connected = false;
+            api.forget();
+            first = false;
+            pause(wait);
+            wait = Math.min(RETRY_MAX_MS, 2 * wait);
+        }
+    }
+
+    /// Reads one stream to its end. Returns why it ended.
+    private String read() {
+        try (ClientResponse call = api.send(DockerApi.STREAM, "GET", target())) {
+            if (call.status() != 200) {
+                return "status " + call.status();
+            }
+            if (reading(Optional.of(call))) {
+                connected = true;
+                listener.accept(new EngineEvent.Resync());
+                report(new JsonLines(call.body()));
+            }
+            return "it ended the stream of events";
+        } catch (IOException e) {
+            return e.getMessage();
+        } finally {
+            reading(Optional.empty());
+        }
+    }
+
+    /// Has no filter for labels, because the engine would demand all of them at once.
+    private String target() {
+        Json.Obj filters = Json.obj().with("type", Json.arr(List.of("container")))
+                .with("event", Json.arr(WANTED));
+        return "/events?filters=" + Request.escaped(filters.text());
+    }
+
+    private void report(JsonLines lines) throws IOException {
+        for (Optional<Json.Obj> line = lines.next(); line.isPresent(); line = lines.next()) {
+            wait = RETRY_MIN_MS;
+            Json.Obj actor = line.get().obj("Actor");
+            Json.Obj labels = actor.obj("Attributes");
+            if (labels.find(label).isPresent()) {
+                listener.accept(
+                        new EngineEvent.ContainerChanged(actor.str("ID"), labels.str("name")));
+            }
+            if (line.get().str("Action").equals("destroy")) {
+                labels.find(Container.ATTACHMENT).ifPresent(
+                        id -> listener.accept(new EngineEvent.AttachedRemoved(id.asStr())));
+            } else if (labels.find(Container.ATTACHMENT).isPresent()) {
+                listener.accept(new EngineEvent.AttachedChanged());
+            }
+        }
+    }
+
+    private synchronized boolean reading(Optional<ClientResponse> call) {
+        stream = call;
+        return !closed;
+    }
+
+    private synchronized boolean open() {
+        return !closed;
+    }
+
+    private synchronized void pause(long ms) {
+        try {
+            if (!closed) {
+                wait(ms);
+            }
+        } catch (InterruptedException e) {
+            closed = true;
+        }
+    }
+}

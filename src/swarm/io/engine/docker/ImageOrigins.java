@@ -1,0 +1,99 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import swarm.http.ClientResponse;
+import swarm.http.Headers;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// Where the images of an engine come from: a registry, another node, or a build on this machine.
+/// The decisions that follow from it are those of [swarm.node.images.ImageResolver].
+public final class ImageOrigins {
+    /// A machine that cannot reach a registry must not wait long before it uses its own build.
+    private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
+    /// The containerd store adds it to an image that was pulled or pushed.
+    private static final String SOURCE = "\"containerd.io/distribution.source.";
+
+    /// An image that was built or pulled on this machine. `namedAt` is when it got its name here,
+    /// and `digests` are those that the engine lists for it.
+    public record Own(String id, Instant namedAt, String os, String architecture, long size,
+            List<String> digests) { }
+
+    private final DockerApi api;
+    private final DockerImages images;
+    private final ReceivedImages received;
+
+    ImageOrigins(DockerApi api, DockerImages images, ReceivedImages received) {
+        this.api = api;
+        this.images = images;
+        this.received = received;
+    }
+
+    /// Returns the engine's image; empty if it has none, or the image came from another node.
+    public Optional<Own> own(String image) throws IOException {
+        Optional<Json.Obj> found = images.inspect(image);
+        if (found.isEmpty() || received.hasId(found.get().str("Id"))) {
+            return Optional.empty();
+        }
+        Instant created = time(found.get().str("Created"));
+        Instant tagged = time(found.get().obj("Metadata").str("LastTagTime"));
+        return found.map(here -> new Own(here.str("Id"), tagged.isAfter(created) ? tagged : created,
+                here.str("Os"), here.str("Architecture"), here.num("Size"),
+                here.arr("RepoDigests").stream().map(Json::asStr).toList()));
+    }
+
+    /// Whether an image was neither pulled nor pushed. The classic store lists no digest for such
+    /// an image. The containerd store lists the id of every image, and shows the difference only in
+    /// the index at the end of a saved image.
+    public boolean built(Own image) throws IOException {
+        return image.digests().isEmpty()
+                || image.digests().stream().allMatch(digest -> digest.endsWith(image.id()))
+                && !savedIndex(image.id()).contains(SOURCE);
+    }
+
+    /// Returns the registry's digest and platforms of an image; empty if the registry does not
+    /// have it, or does not answer quickly. `auth` is Docker's X-Registry-Auth, or empty.
+    public Optional<Json.Obj> published(String image, String auth) {
+        try {
+            EngineResponse found = EngineResponse.by(api.send(REGISTRY, "GET",
+                    DockerImages.path(image).replaceFirst("images", "distribution") + "/json",
+                    credentials(auth), new byte[0]));
+            return found.status() == 200 ? Optional.of(found.json().asObj()) : Optional.empty();
+        } catch (IOException unanswered) {
+            return Optional.empty();
+        }
+    }
+
+    static Headers credentials(String auth) {
+        return auth.isEmpty() ? Headers.NONE : Headers.of("X-Registry-Auth", auth);
+    }
+
+    private String savedIndex(String id) throws IOException {
+        try (ClientResponse call =
+                api.open(DockerImages.TRANSFER, DockerImages.path(id) + "/get")) {
+            for (Optional<TarHeader> next = TarHeader.read(call.body()); next.isPresent();
+                    next = TarHeader.read(call.body())) {
+                if (next.get().name().equals("index.json")) {
+                    return new String(TarHeader.exactly(call.body(), next.get().size()),
+                            StandardCharsets.UTF_8);
+                }
+                call.body().skipNBytes(next.get().paddedSize());
+            }
+            return "";
+        }
+    }
+
+    private static Instant time(String text) {
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException absent) {
+            return Instant.MIN;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The images that came from other nodes. An engine with another kind of store than the sender's
+/// gives an image another id, and cannot find it by the digest that the service has.
+///
+/// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
+/// makes the node receive the image again.
+record ReceivedImages(Path dir) {
+    /// An image by the digest in its service, and by its id in this node's engine.
+    record Entry(String digest, String id) { }
+
+    List<Entry> all() throws IOException {
+        if (!Files.isDirectory(dir)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(dir)) {
+            return files.map(file -> file.getFileName().toString().split("_"))
+                    .filter(parts -> parts.length == 2)
+                    .map(parts -> new Entry(parts[0], parts[1])).toList();
+        }
+    }
+
+    Optional<Entry> withDigest(String digest) throws IOException {
+        return all().stream().filter(entry -> entry.digest().equals(digest)).findFirst();
+    }
+
+    boolean hasId(String id) throws IOException {
+        return all().stream().anyMatch(entry -> entry.id().equals(id));
+    }
+
+    byte[] chain(Entry entry) throws IOException {
+        return Files.readAllBytes(file(entry));
+    }
+
+    void add(Entry entry, byte[] chain) throws IOException {
+        Files.createDirectories(dir, PosixFilePermissions.asFileAttribute(
+                PosixFilePermissions.fromString("rwx------")));
+        Path written = Files.write(Files.createTempFile(dir, "", ".tmp"), chain,
+                StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Files.move(written, file(entry), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void remove(Entry entry) throws IOException {
+        Files.deleteIfExists(file(entry));
+    }
+
+    private Path file(Entry entry) {
+        return dir.resolve(entry.digest() + "_" + entry.id());
+    }
+}

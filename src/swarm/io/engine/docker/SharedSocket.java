@@ -1,0 +1,134 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.Mount;
+import swarm.json.Json;
+
+/// The daemon's socket in containers. Many public stacks mount the engine's socket,
+/// `/var/run/docker.sock`, and expect the API of a swarm node there. Their tasks get the daemon's
+/// socket instead.
+///
+/// A mounted file stays the one that it was, and each start of the daemon makes another socket.
+/// Therefore the container mounts a directory with a hard link to the socket, and has a symbolic
+/// link to that at the place that it asked for.
+public record SharedSocket(Path socket, String engine) {
+    private static final String NAME = "docker.sock";
+    private static final List<String> STANDARD =
+            List.of("/var/run/docker.sock", "/run/docker.sock");
+
+    /// Links a new socket into the directory, if some container has used it.
+    public static void renew(Path socket) throws IOException {
+        if (Files.isDirectory(directory(socket))) {
+            link(socket);
+        }
+    }
+
+    private static Path directory(Path socket) {
+        return Path.of(socket + ".d");
+    }
+
+    private static synchronized void link(Path socket) throws IOException {
+        Path aside = directory(socket).resolve("." + NAME);
+        Files.deleteIfExists(aside);
+        Files.createLink(aside, socket);
+        Files.move(aside, directory(socket).resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// Returns whether a file of the host is the engine's socket or the daemon's, by any path.
+    private boolean isSocket(Path file) {
+        return STANDARD.contains(file.normalize().toString())
+                || Stream.concat(STANDARD.stream(), Stream.of(engine, socket.toString()))
+                        .anyMatch(known -> isSame(file, Path.of(known)));
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return one.isAbsolute() && Files.isSameFile(one, other);
+        } catch (IOException absent) {
+            return false;
+        }
+    }
+
+    /// Returns the source of a bind mount; empty for other mounts, and for what is not a path.
+    private static Optional<Path> source(Mount mount) {
+        return Optional.of(mount).filter(its -> its.type().orElse(Mount.Type.BIND)
+                == Mount.Type.BIND && !(its.source() + its.target()).contains("\0"))
+                .map(its -> Path.of(its.source()));
+    }
+
+    /// Returns the places at which a container mounts the socket itself.
+    private List<String> wanted(ContainerSpec spec) {
+        return spec.mounts().stream().filter(mount -> source(mount).filter(this::isSocket)
+                .isPresent()).map(Mount::target).toList();
+    }
+
+    /// Returns the places at which a container has the engine's socket in a mounted directory.
+    private List<String> inDirectories(ContainerSpec spec) {
+        return spec.mounts().stream().filter(mount -> source(mount).map(dir -> dir.resolve(NAME))
+                .filter(file -> Files.exists(file) && isSocket(file) && !isSame(file, socket))
+                .isPresent()).map(mount -> Path.of(mount.target(), NAME).toString()).toList();
+    }
+
+    /// Returns the places that get the symbolic link. A read-only root cannot have one, and another
+    /// mount would hide it.
+    List<String> links(ContainerSpec spec) {
+        return wanted(spec).stream().filter(place -> !spec.readOnly()
+                && place.getBytes(StandardCharsets.UTF_8).length < TarHeader.NAME_BYTES
+                && spec.mounts().stream().map(Mount::target).noneMatch(other ->
+                        !other.equals(place) && inImage(place).startsWith(inImage(other) + "/")))
+                .toList();
+    }
+
+    /// In most images `/var/run` is a link to `/run`.
+    private static String inImage(String place) {
+        return place.replaceAll("/(\\.?/)+", "/").replaceFirst("^/var/run(/|$)", "/run/")
+                .replaceFirst("/$", "");
+    }
+
+    /// Returns the body of the container's create with the daemon's socket in place of the
+    /// engine's. A place without a link gets the socket itself, which is lost when the daemon
+    /// restarts. All these mounts are read-only: a task can connect, but not change who may.
+    Json.Obj mounted(Json.Obj body, ContainerSpec spec) throws IOException {
+        List<String> wanted = wanted(spec);
+        List<String> places = Stream.concat(wanted.stream(), inDirectories(spec).stream()
+                .filter(place -> wanted.stream().map(SharedSocket::inImage)
+                        .noneMatch(inImage(place)::equals))).toList();
+        if (places.isEmpty()) {
+            return body;
+        }
+        List<String> links = links(spec);
+        List<Json> mounts = new ArrayList<>(body.obj("HostConfig").arr("Mounts"));
+        mounts.removeIf(mount -> wanted.contains(mount.asObj().str("Target")));
+        places.stream().filter(place -> !links.contains(place))
+                .forEach(place -> mounts.add(readOnly(socket, place)));
+        if (!links.isEmpty()) {
+            Files.createDirectories(directory(socket));
+            link(socket);
+            mounts.add(readOnly(directory(socket), directory(socket).toString()));
+        }
+        return body.with("HostConfig", body.obj("HostConfig").with("Mounts",
+                new Json.Arr(mounts)));
+    }
+
+    private static Json readOnly(Path source, String target) {
+        return Json.obj().with("Type", "bind").with("Source", source.toString())
+                .with("Target", target).with("ReadOnly", true);
+    }
+
+    /// Returns an archive with the symbolic link at a place in the container.
+    byte[] archive(String target) {
+        return Arrays.copyOf(TarHeader.link(
+                Path.of("/", target).normalize().toString().substring(1),
+                directory(socket).resolve(NAME).toString()), 3 * TarHeader.BLOCK_BYTES);
+    }
+}

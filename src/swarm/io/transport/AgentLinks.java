@@ -1,0 +1,136 @@
+package swarm.io.transport;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import swarm.core.dispatcher.AgentId;
+import swarm.core.manager.ManagerInput;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.AgentMessage;
+import swarm.io.wire.FrameChannel;
+import swarm.json.JsonException;
+
+/// The manager's end of all agents' links. Messages of an agent go into the manager's mailbox under
+/// the id that the agent's certificate proves. Messages to an agent go out on its newest link. An
+/// agent that reconnects keeps the older link until the newer one is open, so the end of an older
+/// link is not reported. The first frame of a link identifies the process of the agent: a copy of
+/// the node has links of its own.
+///
+/// Threads: each link is read on the thread that serves it, which waits for room in the mailbox.
+/// The manager's own thread calls `send` and never waits. The lock keeps the connects and
+/// disconnects of one agent in order in the mailbox; `send` does not take it.
+public final class AgentLinks {
+    private final Consumer<ManagerInput> manager;
+
+    /// The newest link of each connected agent.
+    private final Map<AgentId, Connection> callers = new ConcurrentHashMap<>();
+
+    /// `manager` receives the agents' messages, and may wait for room.
+    public AgentLinks(Consumer<ManagerInput> manager) {
+        this.manager = manager;
+    }
+
+    /// One link of one agent.
+    private static final class Connection {
+        private final Outbox<AgentMessage.ToAgent> out;
+        private final int release;
+        /// The link that this one replaced, while it may still be open.
+        private Optional<Connection> older = Optional.empty();
+
+        Connection(FrameChannel link) {
+            this.out = Outbox.start(link, AgentMessage.ToAgent::toBytes);
+            this.release = link.release();
+        }
+    }
+
+    /// Opens a link within this process, for the agent of the manager's own node.
+    public FrameChannel connectLocalAgent(NodeId node, String addr) {
+        Pipe pipe = new Pipe(addr);
+        Thread.ofVirtual().name("agent-own").start(() -> {
+            try {
+                serve(node, pipe.otherEnd());
+            } catch (IOException e) {
+                // The agent notices that its end is closed.
+                pipe.close();
+            }
+        });
+        return pipe;
+    }
+
+    /// Serves an agent's link until it is closed.
+    ///
+    /// @throws IOException if the link ends without a goodbye, or a message cannot be read
+    public void serve(NodeId node, FrameChannel link) throws IOException {
+        AgentId agent = new AgentId(node, new String(link.receive(), StandardCharsets.US_ASCII));
+        Connection connection = new Connection(link);
+        register(agent, connection);
+        try {
+            for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
+                manager.accept(new ManagerInput.FromAgent(agent, link.remoteAddress(),
+                        message(node, frame)));
+            }
+        } finally {
+            connection.out.close();
+            unregister(agent, connection);
+        }
+    }
+
+    /// Sends a message to an agent. It is lost if the agent has no link.
+    public void send(AgentId agent, AgentMessage.ToAgent message) {
+        Optional.ofNullable(callers.get(agent))
+                .ifPresent(connection -> connection.out.put(message));
+    }
+
+    /// Sends a message to every agent that is connected as the node;
+    /// returns false if there is none.
+    public boolean send(NodeId node, AgentMessage.ToAgent message) {
+        List<AgentId> there = callers.keySet().stream()
+                .filter(agent -> agent.node().equals(node)).toList();
+        there.forEach(agent -> send(agent, message));
+        return !there.isEmpty();
+    }
+
+    /// Whether the node is connected in a release before this one.
+    public boolean runsBefore(NodeId node, int release) {
+        return callers.entrySet().stream().anyMatch(caller ->
+                caller.getKey().node().equals(node) && caller.getValue().release < release);
+    }
+
+    /// Closes all links, because this node is no longer a manager.
+    public void close() {
+        callers.values().forEach(connection -> connection.out.close());
+    }
+
+    private static AgentMessage.ToManager message(NodeId node, byte[] frame) throws IOException {
+        try {
+            return AgentMessage.ToManager.fromBytes(frame);
+        } catch (JsonException e) {
+            throw new IOException("node " + node + " sent an unknown message (another "
+                    + "version?): " + e.getMessage(), e);
+        }
+    }
+
+    /// A machine that fails without closing its link leaves the link open. The link before the last
+    /// one is therefore closed, so that an agent never has more than two.
+    private synchronized void register(AgentId agent, Connection connection) {
+        connection.older = Optional.ofNullable(callers.put(agent, connection));
+        connection.older.ifPresent(older -> {
+            older.older.ifPresent(oldest -> oldest.out.close());
+            older.older = Optional.empty();
+        });
+    }
+
+    /// Connections can arrive out of order: an outdated one may replace the current one and close
+    /// at once. Messages sent to it are lost, so the replaced link is closed too; the agent
+    /// reconnects and requests all assignments.
+    private synchronized void unregister(AgentId agent, Connection connection) {
+        if (callers.remove(agent, connection)) {
+            connection.older.ifPresent(older -> older.out.close());
+            manager.accept(new ManagerInput.AgentDisconnected(agent));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package swarm.io.transport;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import swarm.core.model.Ids;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.RpcReply;
+import swarm.io.wire.Link;
+
+/// Gets a stream from another node to the leader: the output of tasks, or an image. The node gets a
+/// request over its agent's link, and opens a new link to deliver the stream ([StreamSender]). So
+/// it need not be reachable itself.
+///
+/// Threads: the thread that wants the stream waits for the node and reads the node's link. The
+/// thread that accepted the link keeps it open until the first one has finished.
+public final class StreamBroker {
+    private final Supplier<String> addr;
+    private final AgentLinks agents;
+    private final RandomGenerator random;
+    /// The requests whose node has not connected yet, by stream.
+    private final Map<String, Subscription> awaited = new ConcurrentHashMap<>();
+
+    /// `nodes` are those that may still connect.
+    private record Subscription(Set<NodeId> nodes, CompletableFuture<Link> link,
+            CountDownLatch done) { }
+
+    /// Reads or writes the frames of a stream.
+    public interface Handler {
+        void handle(Link link) throws IOException;
+    }
+
+    /// `addr` is the address that nodes dial to deliver a stream.
+    public StreamBroker(Supplier<String> addr, AgentLinks agents, RandomGenerator random) {
+        this.addr = addr;
+        this.agents = agents;
+        this.random = random;
+    }
+
+    /// Sends a request to these nodes, and reads what the first one that connects delivers. The
+    /// request is made from the stream's id and the address to dial. Returns false if no node
+    /// connects in time, or as soon as all have refused. Returns early if this thread is
+    /// interrupted.
+    public boolean receive(List<NodeId> nodes,
+            BiFunction<String, String, AgentMessage.ToAgent> request, long connectMs,
+            Handler reader) throws IOException {
+        if (nodes.isEmpty()) {
+            return false;
+        }
+        String stream = Ids.random(random);
+        Subscription expected = new Subscription(new ConcurrentSkipListSet<>(nodes),
+                new CompletableFuture<>(), new CountDownLatch(1));
+        awaited.put(stream, expected);
+        try {
+            for (NodeId node : nodes) {
+                if (!agents.send(node, request.apply(stream, addr.get()))) {
+                    refuse(node, stream);
+                }
+            }
+            reader.handle(expected.link().get(connectMs, TimeUnit.MILLISECONDS));
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            awaited.remove(stream);
+            expected.done().countDown();
+        }
+        return true;
+    }
+
+    /// A node cannot deliver the stream. Ends the wait for it if no other node can.
+    public void refuse(NodeId node, String stream) {
+        Optional.ofNullable(awaited.get(stream)).filter(each -> each.nodes().remove(node)
+                && each.nodes().isEmpty()).ifPresent(each -> each.link()
+                .completeExceptionally(new IOException("no node delivers it")));
+    }
+
+    /// Serves a node that delivers a stream, until it is no longer wanted.
+    public RpcReply serve(Link link, String stream) throws IOException {
+        NodeId node = link.peerNode();
+        Optional<Subscription> expected = Optional.ofNullable(awaited.get(stream))
+                .filter(each -> each.nodes().contains(node) && awaited.remove(stream, each));
+        if (expected.isEmpty()) {
+            return RpcReply.error(404, "nobody waits for this output");
+        }
+        link.send(RpcReply.DONE.frame(link.release()));
+        expected.get().link().complete(link);
+        try {
+            expected.get().done().await();
+        } catch (InterruptedException e) {
+            throw new IOException("interrupted", e);
+        }
+        return RpcReply.DONE;
+    }
+
+    /// Runs the task on another thread once the other end sends a message or closes the link.
+    public static void onClose(Link link, Runnable task) {
+        Thread.ofVirtual().name("stream-close").start(() -> {
+            try {
+                link.receive();
+            } catch (IOException left) {
+                link.close();
+            } finally {
+                task.run();
+            }
+        });
+    }
+}

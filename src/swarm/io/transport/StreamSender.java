@@ -1,0 +1,61 @@
+package swarm.io.transport;
+
+import java.io.IOException;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import swarm.core.protocol.RpcRequest;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.Link;
+import swarm.io.wire.Protocol;
+import swarm.runtime.EventLog;
+import swarm.runtime.Time;
+
+/// Delivers the streams that a manager's [StreamBroker] has requested from this node.
+///
+/// Threads: one for each stream, and one that interrupts it when the manager closes the link.
+public final class StreamSender implements AutoCloseable {
+    private static final long REPLY_MS = 10_000;
+
+    private final Supplier<Dialer> dialer;
+    private final EventLog log;
+    private final ExecutorService threads = Time.threads("stream-");
+
+    public StreamSender(Supplier<Dialer> dialer, EventLog log) {
+        this.dialer = dialer;
+        this.log = log;
+    }
+
+    /// Runs a task that delivers a stream on a thread of its own.
+    public void execute(Runnable task) {
+        threads.execute(task);
+    }
+
+    /// Connects to the manager that has requested the stream, and lets `source` write it.
+    public void deliver(String addr, String stream, StreamBroker.Handler source) {
+        connect(addr, stream, link -> {
+            Thread copying = Thread.currentThread();
+            StreamBroker.onClose(link, copying::interrupt);
+            source.handle(link);
+            if (!copying.isInterrupted()) {
+                link.goodbye();
+            }
+        });
+    }
+
+    /// Connects to the manager that has requested the stream. The handler may read and write.
+    public void connect(String addr, String stream, StreamBroker.Handler handler) {
+        try (Link link = dialer.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
+            if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), REPLY_MS).done()) {
+                handler.handle(link);
+            }
+        } catch (IOException e) {
+            log.warn("a stream for the manager at " + addr + " is lost", e);
+        }
+    }
+
+    /// Ends all streams.
+    @Override public void close() {
+        threads.shutdownNow();
+        threads.close();
+    }
+}

@@ -1,8 +1,0 @@
-/// How a host becomes a member of a swarm: `init`, `join`, the leader's answers to it, the identity
-/// that it keeps.
-///
-/// This package starts no thread; `node` does that for a member.
-///
-/// Start with [swarm.membership.SwarmInit].
-/// Next: `roles`.
-package swarm.membership;

@@ -1,6 +1,0 @@
-package swarm.model;
-
-/// Selects a part of a container's output. `since` and `until` have the format of Docker's API;
-/// empty means no limit. `tail` is "all" or a number of lines.
-public record LogOptions(boolean stdout, boolean stderr, boolean follow, boolean timestamps,
-        String since, String until, String tail, boolean details) { }

@@ -1,0 +1,122 @@
+package swarm.net.dns;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/// Forwards one query for a name outside the swarm to the upstream servers, by datagrams or, if
+/// `stream` is set, over TCP.
+///
+/// The engine's resolver gives each server 4 s, and to it all of them together are one. So the next
+/// server is asked when one has failed or is late, and a late one may still answer.
+record Resolver(DnsMessage query, boolean stream) {
+    /// As many as the C library and the engine ask.
+    static final int SERVERS_MAX = 3;
+
+    private static final int PORT = 53;
+    private static final long LATE_NANOS = 1_000_000_000L;
+    private static final long TIMEOUT_NANOS = 3_700_000_000L;
+
+    /// The reply of the server at this place in the list; empty if it failed or refused.
+    private record Outcome(int place, Optional<byte[]> reply) { }
+
+    /// Returns the reply for the client. Without a server the name does not exist: if the reply
+    /// were a failure, some clients would wait for seconds and ask again.
+    byte[] forward(List<String> servers) throws InterruptedException {
+        if (servers.isEmpty()) {
+            return query.reply(DnsMessage.NAME_ERROR);
+        }
+        List<Thread> asked = new ArrayList<>();
+        try {
+            return first(servers.stream().limit(SERVERS_MAX).toList(), asked)
+                    .orElseGet(() -> query.reply(DnsMessage.SERVER_FAILURE));
+        } finally {
+            // The interrupt of a virtual thread closes its socket.
+            asked.forEach(Thread::interrupt);
+            for (Thread thread : asked) {
+                thread.join();
+            }
+        }
+    }
+
+    /// Returns the first reply that finds the name. Any other reply counts only when the servers
+    /// before it have failed or the time is over, because they may know private names.
+    private Optional<byte[]> first(List<String> servers, List<Thread> asked)
+            throws InterruptedException {
+        BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+        TreeMap<Integer, byte[]> replies = new TreeMap<>();
+        TreeMap<Integer, String> open = new TreeMap<>();
+        servers.forEach(server -> open.put(open.size(), server));
+        long end = System.nanoTime() + TIMEOUT_NANOS;
+        while (System.nanoTime() < end && !open.isEmpty()
+                && (replies.isEmpty() || open.firstKey() < replies.firstKey())) {
+            int next = asked.size();
+            if (next < servers.size()) {
+                asked.add(Thread.ofVirtual().name("dns-upstream")
+                        .start(() -> outcomes.add(new Outcome(next, ask(servers.get(next))))));
+            }
+            Optional.ofNullable(outcomes.poll(Math.min(LATE_NANOS, end - System.nanoTime()),
+                    TimeUnit.NANOSECONDS)).ifPresent(outcome -> {
+                        open.remove(outcome.place());
+                        outcome.reply().ifPresent(reply -> replies.put(outcome.place(), reply));
+                    });
+            Optional<byte[]> found = replies.values().stream().filter(DnsMessage::hasRecords)
+                    .findFirst();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return replies.values().stream().findFirst();
+    }
+
+    private Optional<byte[]> ask(String server) {
+        try {
+            InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(server), PORT);
+            return Optional.of(stream ? askByStream(to) : askByDatagram(to))
+                    .filter(reply -> query.isAnsweredBy(reply) && !DnsMessage.isFailure(reply));
+        } catch (IOException | IllegalArgumentException failed) {
+            return Optional.empty();
+        }
+    }
+
+    /// Skips datagrams that are not the reply. If that is larger than the client allows, the client
+    /// must ask again over TCP.
+    private byte[] askByDatagram(InetSocketAddress server) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(server);
+            socket.send(new DatagramPacket(query.bytes(), query.bytes().length));
+            byte[] buffer = new byte[query.datagramBytesMax() + 1];
+            while (true) {
+                DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
+                socket.receive(packet);
+                byte[] reply = Arrays.copyOf(buffer, packet.getLength());
+                if (query.isAnsweredBy(reply)) {
+                    return reply.length < buffer.length ? reply : query.truncated();
+                }
+            }
+        }
+    }
+
+    private byte[] askByStream(InetSocketAddress server) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(server);
+            DnsServer.send(socket, query.bytes());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            byte[] reply = new byte[in.readUnsignedShort()];
+            in.readFully(reply);
+            return reply;
+        }
+    }
+}

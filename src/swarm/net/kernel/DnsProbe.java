@@ -1,0 +1,141 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import swarm.core.model.Network;
+import swarm.core.model.Subnet;
+import swarm.core.model.TaskNetwork;
+import swarm.net.dns.DnsServer;
+
+/// Checks that the queries of a network's containers arrive at a daemon. Our rules cannot open a
+/// firewall that is written with nftables, and another program may have the port.
+///
+/// If this daemon has the socket, a query is handed to the network's tunnel, from which it enters
+/// the bridge and passes the firewall as that of a container does. Otherwise the owner of the
+/// socket is asked directly: another daemon of a test lab returns the query.
+///
+/// Owned by one thread, which calls `check` from time to time. It never waits for an answer.
+final class DnsProbe {
+    /// The time for an answer, and the number of probes in a row that must have none.
+    private static final long ANSWER_NANOS = 900_000_000L;
+    private static final int LOST_MAX = 4;
+    private static final long INTERVAL_NANOS = 9_000_000_000L;
+    private static final Pattern TUNNEL_PORT = Pattern.compile(" dstport ([0-9]+)");
+    private static final int IP_HEADER_BYTES = 20;
+    private static final int UDP_HEADER_BYTES = 8;
+    private static final int PACKET_BYTES_MAX = 128;
+
+    private final Network network;
+    private final DnsServer server;
+    /// The socket of the last probe, until that is answered or lost.
+    private Optional<DatagramChannel> pending = Optional.empty();
+    /// When the last probe was sent, in monotonic ns.
+    private long sentAt = System.nanoTime() - INTERVAL_NANOS;
+    /// The number of probes that were lost since the last answer.
+    private int lost;
+    /// Where this machine receives the tunnel's packets; read again after a loss.
+    private Optional<InetSocketAddress> tunnel = Optional.empty();
+
+    DnsProbe(Network network, DnsServer server) {
+        this.network = network;
+        this.server = server;
+    }
+
+    /// Evaluates the last probe, and sends the next one if that is due.
+    void check() throws IOException {
+        long age = System.nanoTime() - sentAt;
+        if (pending.isPresent() && age > ANSWER_NANOS) {
+            lost = answered(pending.get()) ? 0 : lost + 1;
+            tunnel = tunnel.filter(_ -> lost == 0);
+            close();
+        }
+        if (pending.isEmpty() && (lost > 0 || age > INTERVAL_NANOS)) {
+            sentAt = System.nanoTime();
+            pending = Optional.of(DatagramChannel.open());
+            send(pending.get());
+        }
+    }
+
+    /// Returns whether `check` should be called again within a second.
+    boolean waits() {
+        return lost > 0 || pending.isPresent() && !server.probed;
+    }
+
+    /// Returns why the containers have no names, in one sentence; empty if they have.
+    String problem() {
+        return lost < LOST_MAX ? "" : server.isOpen()
+                ? "containers cannot reach the name server; let this node's firewall accept UDP "
+                        + "and TCP port " + DnsServer.PORT + " from the interfaces br-vx*"
+                : "cannot start the name server for containers: another program uses port "
+                        + DnsServer.PORT + "; stop it, or bind it to an address of its own";
+    }
+
+    void close() throws IOException {
+        if (pending.isPresent()) {
+            pending.get().close();
+            pending = Optional.empty();
+        }
+    }
+
+    private boolean answered(DatagramChannel channel) throws IOException {
+        ByteBuffer echo = ByteBuffer.allocate(PACKET_BYTES_MAX);
+        channel.receive(echo);
+        return server.probed && server.isOpen()
+                || echo.flip().equals(ByteBuffer.wrap(DnsServer.PROBE));
+    }
+
+    private void send(DatagramChannel channel) throws IOException {
+        server.probed = false;
+        channel.configureBlocking(false);
+        try {
+            if (server.receives()) {
+                tunnel = tunnel.isPresent() ? tunnel : Optional.of(findTunnel());
+                channel.send(packet(), tunnel.get());
+            } else {
+                channel.send(ByteBuffer.wrap(DnsServer.PROBE), new InetSocketAddress(
+                        InetAddress.ofLiteral(network.gateway()), DnsServer.PORT));
+            }
+        } catch (SocketException refused) {
+            // The probe counts as lost.
+            return;
+        }
+    }
+
+    private InetSocketAddress findTunnel() throws IOException {
+        String device = Command.output("ip", "-d", "link", "show", "dev", Tunnel.device(network));
+        Matcher port = TUNNEL_PORT.matcher(device);
+        return new InetSocketAddress(InetAddress.ofLiteral(
+                device.matches("(?s).* local [0-9a-f]*:.*") ? "::1" : "127.0.0.1"),
+                port.find() ? Integer.parseInt(port.group(1)) : 0);
+    }
+
+    /// Returns the query as a packet of the tunnel: the headers of VXLAN, Ethernet, IP and UDP.
+    /// The source port is random, so that each probe is a new connection. (RFC 7348, section 5)
+    private ByteBuffer packet() {
+        Subnet subnet = network.subnet();
+        String client = subnet.address(subnet.offset(network.gateway()) == 1 ? 2 : 1);
+        int udpBytes = UDP_HEADER_BYTES + DnsServer.PROBE.length;
+        ByteBuffer ip = ByteBuffer.allocate(IP_HEADER_BYTES)
+                .putInt(0x4500_0000 | IP_HEADER_BYTES + udpBytes).putInt(0).putInt(0x4011_0000)
+                .put(InetAddress.ofLiteral(client).getAddress())
+                .put(InetAddress.ofLiteral(network.gateway()).getAddress()).flip();
+        int sum = ip.asCharBuffer().chars().sum();
+        ip.putChar(10, (char) ~(sum % 0xffff));
+        HexFormat mac = HexFormat.ofDelimiter(":");
+        return ByteBuffer.allocate(PACKET_BYTES_MAX)
+                .putInt(0x0800_0000).putInt((int) network.vxlanId() << 8)
+                .put(mac.parseHex(TaskNetwork.macAddress(network.gateway())))
+                .put(mac.parseHex(TaskNetwork.macAddress(client))).putChar((char) 0x0800).put(ip)
+                .putChar((char) ThreadLocalRandom.current().nextInt(1_024, 32_768))
+                .putChar((char) 53).putInt(udpBytes << 16).put(DnsServer.PROBE).flip();
+    }
+}

@@ -1,0 +1,58 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Our rules in this machine's firewall. They are read again every ten seconds and after a failure,
+/// because other programs flush, reload and restore the firewall. Owned by one thread.
+final class Firewall {
+    /// The interval at which the kernel's state is compared with the wanted one.
+    static final long CHECK_MS = 10_000;
+
+    /// How long to wait for another program that changes the firewall, in s. Containers start only
+    /// when this one has succeeded or failed.
+    private static final String LOCK_WAIT = "--wait=30";
+
+    /// What the kernel has, by owner; empty if it has to be read.
+    private Optional<TreeMap<String, Ruleset>> known = Optional.empty();
+    /// The position in `filter FORWARD` after the user's rules in DOCKER-USER, as last read.
+    private int forward;
+
+    /// Has the rules read again when they are needed next.
+    void forget() {
+        known = Optional.empty();
+    }
+
+    /// Returns the rules that the kernel has for an owner.
+    Ruleset rules(String owner) throws IOException {
+        if (known.isEmpty()) {
+            String saved = Command.output("iptables-save");
+            known = Optional.of(Ruleset.parse(saved));
+            forward = 2 + saved.lines().dropWhile(line -> !line.equals("*filter"))
+                    .takeWhile(line -> !line.equals("COMMIT"))
+                    .filter(line -> line.startsWith("-A FORWARD ")).toList()
+                    .indexOf("-A FORWARD -j DOCKER-USER");
+        }
+        return known.get().getOrDefault(owner, new Ruleset());
+    }
+
+    /// Replaces the rules of an owner. With `afterUser`, forwarded packets enter them only when
+    /// they have passed DOCKER-USER.
+    Command.Result write(String owner, Ruleset wanted, boolean afterUser) throws IOException {
+        String changes = wanted.changes(rules(owner), 1);
+        if (afterUser && changes.contains("-I FORWARD ")) {
+            // Positions have moved since they were read.
+            forget();
+            Ruleset before = rules(owner);
+            changes = wanted.changes(before, forward);
+        }
+        TreeMap<String, Ruleset> all = known.orElseThrow();
+        forget();
+        Command.Result done = changes.isEmpty() ? Command.Result.NOTHING
+                : Command.run(changes, "iptables-restore", "--noflush", LOCK_WAIT);
+        all.put(owner, wanted);
+        known = Optional.of(all).filter(_ -> done.succeeded());
+        return done;
+    }
+}

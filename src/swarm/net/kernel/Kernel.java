@@ -1,0 +1,91 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import swarm.core.routes.RouteTables;
+import swarm.runtime.IoAction;
+import swarm.runtime.Time;
+
+/// Configures this machine's kernel according to the tables. It compares with what the kernel has,
+/// so it does not matter what was there before: after a restart of the daemon, traffic goes on
+/// while it looks. Every ten seconds it compares again, and repairs what others have changed.
+///
+/// Owned by one thread.
+final class Kernel implements AutoCloseable {
+    private final Firewall firewall = new Firewall();
+    private final KernelNode node = new KernelNode(firewall);
+    private final NameService names;
+    private final KernelNetworks networks;
+    private final Supplier<Set<String>> bound;
+    /// When to compare with the kernel next, in monotonic ms.
+    private long checkAt;
+    /// Whether the kernel may have something of ours.
+    private boolean used;
+
+    /// `bound` gives the published ports that the daemon has bound.
+    Kernel(Supplier<Set<String>> bound, Consumer<String> log) {
+        this.names = new NameService(log);
+        this.networks = new KernelNetworks(firewall, names);
+        this.bound = bound;
+    }
+
+    /// Applies the tables, as far as the kernel takes them. Returns the first failure in one
+    /// sentence; empty if there was none.
+    String apply(RouteTables tables) {
+        boolean wanted = !tables.networks().isEmpty() || tables.forwarding().isPresent();
+        if (!wanted && !used && !hasDevice()) {
+            return "";
+        }
+        boolean check = Time.now() >= checkAt;
+        if (check) {
+            checkAt = Time.now() + Firewall.CHECK_MS;
+            firewall.forget();
+        }
+        List<String> failures = new ArrayList<>();
+        attempt(failures, () -> {
+            Interfaces interfaces = Interfaces.read();
+            if (tables.owner()) {
+                attempt(failures, () -> node.applyRelay(tables, interfaces, check));
+                attempt(failures, () -> node.applyPorts(tables, interfaces, bound.get(), check));
+            }
+            networks.apply(tables, interfaces, check);
+            if (tables.owner() && !wanted) {
+                node.removeRelay(interfaces);
+            }
+        });
+        used = wanted || !failures.isEmpty() || hasDevice();
+        return failures.isEmpty() ? "" : failures.getFirst();
+    }
+
+    private static void attempt(List<String> failures, IoAction part) {
+        try {
+            part.run();
+        } catch (IOException e) {
+            failures.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Whether this machine has a tunnel, perhaps from before the daemon was started.
+    private static boolean hasDevice() {
+        return Interfaces.any(name -> Tunnel.isDevice(name) || name.matches("swarm[01]"));
+    }
+
+    /// Whether the kernel has to be checked from time to time.
+    boolean isUsed() {
+        return used;
+    }
+
+    /// Whether the tables have to be applied again soon.
+    boolean waits() {
+        return names.waits();
+    }
+
+    /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.
+    @Override public void close() {
+        names.close();
+    }
+}

@@ -1,0 +1,89 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import swarm.core.model.Peer;
+import swarm.core.routes.RouteTables;
+
+/// Configures what a node's kernel has only once: the rules of [PortRules], the [PortTunnel], and
+/// the device through which packets enter the relay. It compares with what the kernel has, so a
+/// restart of the daemon changes nothing. Owned by one thread.
+final class KernelNode {
+    private static final String RELAY = RouteTables.RELAY_DEVICE;
+    /// Without the device, packets for the relay must not take the default route.
+    private static final String BLACKHOLE = " blackhole " + Peer.RELAY + " metric 1000\n";
+
+    private final Firewall firewall;
+    /// The tunnel's settings that were written last; empty if they have to be compared.
+    private Optional<List<Object>> written = Optional.empty();
+
+    KernelNode(Firewall firewall) {
+        this.firewall = firewall;
+    }
+
+    /// Creates the relay's device if it is needed. It outlives the daemon, so that nothing for the
+    /// relay leaves the host meanwhile.
+    void applyRelay(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
+        boolean there = interfaces.index(RELAY) > 0;
+        if (tables.needsRelay() && (check || !there)) {
+            Command.batch("ip", "route replace" + BLACKHOLE
+                    + (there ? "" : "tuntap add " + RELAY + " mode tun\n")
+                    + "link set " + RELAY + " mtu 65535 txqueuelen 1000 up\n"
+                    + "route replace " + Peer.RELAY + " dev " + RELAY + "\n")
+                    .orFail("cannot set up the relay");
+        }
+    }
+
+    /// Removes the relay's device, unless the tunnel of a network may still send into it.
+    void removeRelay(Interfaces interfaces) throws IOException {
+        if (interfaces.index(RELAY) > 0 && !KernelNetworks.anyTunnel()) {
+            Command.batch("ip", "link del " + RELAY + "\nroute del" + BLACKHOLE);
+        }
+    }
+
+    /// Writes the rules, and then the tunnel: other nodes send to it as soon as it answers their
+    /// probes. With `check` the tunnel is compared even if the tables are the same.
+    void applyPorts(RouteTables tables, Interfaces interfaces, Set<String> bound, boolean check)
+            throws IOException {
+        firewall.write(PortRules.OWNER, PortRules.of(tables, interfaces.host(), bound,
+                firewall.rules(PortRules.OWNER)), true)
+                .orFail("cannot write the firewall rules for published ports");
+        boolean there = interfaces.index(PortTunnel.DEVICE) > 0;
+        if (tables.forwarding().isPresent()) {
+            PortTunnel tunnel = new PortTunnel(tables, tables.self().orElseThrow());
+            String from = tunnel.self().relayed() || !interfaces.isOwn(tunnel.self().address())
+                    ? "" : tunnel.self().address();
+            Optional<List<Object>> wanted = Optional.of(
+                    List.of(tunnel.creation(from), tunnel.activation(), tunnel.entries()));
+            if (check || !there || !wanted.equals(written)) {
+                written = Optional.empty();
+                write(tunnel, from, interfaces.link(PortTunnel.DEVICE));
+                written = wanted;
+            }
+        } else if (there) {
+            Command.batch("ip", "link del " + PortTunnel.DEVICE + "\n"
+                    + PortTunnel.routingChanges(Command.output("ip", "rule"), List.of()));
+        }
+    }
+
+    private static void write(PortTunnel tunnel, String from, String link) throws IOException {
+        String failure = "cannot set up the tunnel for published ports";
+        String device = PortTunnel.DEVICE;
+        boolean created = tunnel.isCreated(link, from);
+        String shown = Command.batch("ip",
+                (created || link.isEmpty() ? "" : "link del " + device + "\n")
+                + (created ? "" : tunnel.creation(from)) + tunnel.activation()
+                + "rule show\nroute show table all dev " + device + "\n"
+                + "neigh show dev " + device + " nud permanent\n").orFail(failure);
+        for (String key : List.of("src_valid_mark", "route_localnet")) {
+            Files.writeString(Interfaces.setting(device, key), "1");
+        }
+        Tunnel there = Tunnel.parse(shown, Command.output("bridge", "fdb", "show", "dev", device));
+        Command.batch("bridge", tunnel.entries().deviceChanges(there, device)).orFail(failure);
+        Command.batch("ip", tunnel.entries().neighbourChanges(there, device)
+                + PortTunnel.routingChanges(shown, tunnel.routing())).orFail(failure);
+    }
+}

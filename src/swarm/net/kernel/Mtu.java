@@ -1,0 +1,47 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Changes the MTU of the interfaces on a network when the smallest MTU of the nodes is no longer
+/// the one that the network was created with. Containers keep running and keep their connections.
+final class Mtu {
+    /// The index of the container's end of a link, and the number of its network namespace.
+    private static final Pattern PEER = Pattern.compile("@if([0-9]+):.* link-netnsid ([0-9]+)");
+
+    private Mtu() { }
+
+    /// Sets the MTU of the interfaces in a bridge. Both ends of a container's link are changed,
+    /// that on the host last, because it shows that the work is done.
+    static void set(Interfaces interfaces, String bridge, long mtu) throws IOException {
+        List<String> others = interfaces.onNetworks().stream().filter(name ->
+                interfaces.value(name, "master").equals(bridge)
+                && Long.parseLong(interfaces.value(name, "mtu")) != mtu).toList();
+        if (others.isEmpty()) {
+            return;
+        }
+        TreeMap<String, String> processes = new TreeMap<>();
+        Command.output("lsns", "-n", "-t", "net", "-o", "NETNSID,PID").lines()
+                .map(line -> line.strip().split(" +"))
+                .forEach(words -> processes.put(words[0], words[words.length - 1]));
+        StringBuilder commands = new StringBuilder();
+        for (String name : others) {
+            Matcher peer = PEER.matcher(interfaces.link(name));
+            if (Tunnel.isDevice(name) || peer.find() && processes.containsKey(peer.group(2))
+                    && setInside(processes.get(peer.group(2)), peer.group(1), mtu)) {
+                commands.append("link set " + name + " mtu " + mtu + "\n");
+            }
+        }
+        Command.batch("ip", commands + "link set " + bridge + " mtu " + mtu + "\n");
+    }
+
+    /// Returns false if the container has ended meanwhile.
+    private static boolean setInside(String pid, String index, long mtu) throws IOException {
+        return Command.run("", "nsenter", "--target", pid, "--net",
+                Command.find("ip").orElseThrow().toString(), "link", "set", "dev", "if" + index,
+                "mtu", Long.toString(mtu)).succeeded();
+    }
+}

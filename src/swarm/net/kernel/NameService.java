@@ -1,0 +1,123 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.routes.NetworkTable;
+import swarm.net.dns.DnsServer;
+import swarm.net.dns.Names;
+import swarm.net.dns.QuerySlots;
+import swarm.net.dns.UpstreamServers;
+
+/// The names on this machine: a DNS server for each network, the check that containers reach it,
+/// and the rules for the time when the daemon is away.
+///
+/// Owned by one thread, except for `names`.
+final class NameService implements AutoCloseable {
+    /// A slash empties the list. (iptables-extensions(8), recent)
+    private static final Path FLAG = Path.of("/proc/self/net/xt_recent", NameRules.FLAG);
+
+    private final Consumer<String> log;
+    private final QuerySlots slots = QuerySlots.ofThisProcess();
+    private final UpstreamServers upstream = new UpstreamServers();
+    /// By the network's tunnel.
+    private final TreeMap<String, Served> served = new TreeMap<>();
+    /// The tables of networks with a bridge, and the names in them, for the DNS servers.
+    private List<NetworkTable> known = List.of();
+    private volatile Names names = new Names(List.of());
+    /// Whether the rules were written since `known` has changed.
+    private boolean written;
+    /// Why the kernel refused the rules the last time; empty if it took them.
+    private String refusal = "";
+
+    private record Served(DnsServer server, DnsProbe probe) { }
+
+    NameService(Consumer<String> log) {
+        this.log = log;
+    }
+
+    /// Lets the servers answer from these tables. The rules of a virtual address must exist first:
+    /// a connection that begins before them is never translated, and hangs for minutes.
+    void publish(List<NetworkTable> tables) {
+        if (!tables.equals(known)) {
+            upstream.refresh();
+            known = tables;
+            names = new Names(tables);
+            written = false;
+        }
+    }
+
+    /// Has the server of a network listen, if it can, and checks it. The tunnel must exist.
+    void serve(Network network) throws IOException {
+        Served its = served.computeIfAbsent(Tunnel.device(network), _ -> {
+            DnsServer server = new DnsServer(network.gateway(), () -> names, upstream, slots, log);
+            return new Served(server, new DnsProbe(network, server));
+        });
+        boolean away = !its.server().receives();
+        its.server().open();
+        if (away && its.server().receives() && Files.isWritable(FLAG)) {
+            Files.writeString(FLAG, "/", StandardOpenOption.WRITE);
+        }
+        its.probe().check();
+    }
+
+    /// Closes the server of the network with this tunnel.
+    void remove(String device) {
+        if (served.containsKey(device)) {
+            Served its = served.remove(device);
+            its.server().close();
+            try {
+                its.probe().close();
+            } catch (IOException e) {
+                log.accept("a socket does not close: " + e.getMessage());
+            }
+        }
+    }
+
+    /// Writes the rules for the daemon's absence if the tables have changed, or if `again` is set.
+    /// Names work without them, so a kernel that lacks a module gets fewer. The rules stay as long
+    /// as any tunnel does.
+    void writeRules(Firewall firewall, Predicate<NetworkEndpoint> local, boolean again)
+            throws IOException {
+        if (known.isEmpty()) {
+            if (!KernelNetworks.anyTunnel()) {
+                firewall.write(NameRules.CHAIN, new Ruleset(), false);
+            }
+        } else if (again || !written) {
+            upstream.refresh();
+            Command.Result done = firewall.write(NameRules.CHAIN,
+                    NameRules.diverting(known, names, upstream.forContainers(), local), false);
+            if (!done.succeeded()) {
+                firewall.write(NameRules.CHAIN, NameRules.waiting(), false);
+                if (refusal.isEmpty()) {
+                    log.accept("names will not work while this daemon is away: " + done.output());
+                }
+            }
+            refusal = done.succeeded() ? "" : done.output();
+            written = true;
+        }
+    }
+
+    /// Returns why containers have no names, in one sentence; empty if they have.
+    String problem() {
+        return served.values().stream().map(its -> its.probe().problem())
+                .filter(problem -> !problem.isEmpty()).findFirst().orElse("");
+    }
+
+    /// Returns whether `serve` should be called again within a second.
+    boolean waits() {
+        return served.values().stream()
+                .anyMatch(its -> !its.server().isOpen() || its.probe().waits());
+    }
+
+    @Override public void close() {
+        List.copyOf(served.keySet()).forEach(this::remove);
+    }
+}

@@ -1,0 +1,234 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.routes.NetworkTable;
+import swarm.core.routes.RouteTables;
+import swarm.runtime.Time;
+
+/// The swarm's networks and published ports on this machine, as the agent has set them, and the
+/// thread that applies them to the kernel. Only the newest state counts: changes that arrive while
+/// the thread works are applied together.
+public final class Overlay implements AutoCloseable {
+    /// After a failure the thread tries again, because the cause may have been removed.
+    private static final long RETRY_MS = 5_000;
+    /// How soon this daemon takes over the names from another one on this machine that has ended.
+    private static final long TAKE_OVER_MS = 1_000;
+    private static final Path STATUS = Path.of("/proc/self/status");
+    /// The bit of the capability CAP_NET_ADMIN.
+    private static final int NET_ADMIN = 12;
+
+    /// Why this process cannot configure networks; empty if it can.
+    private final String missing;
+    private final Kernel kernel;
+    private final Consumer<String> changed;
+    private final Thread thread = Thread.ofPlatform().name("networks").unstarted(this::run);
+    /// Empty until the first are set. Guarded by this, as all fields below.
+    private Optional<RouteTables> tables = Optional.empty();
+    /// What to do when they are applied.
+    private Runnable afterwards = () -> { };
+    /// The number of requests to apply the state, and of those that are done.
+    private long requested;
+    private long applied;
+    /// The failure of the last attempt; empty if it succeeded.
+    private String problem = "";
+    private boolean closed;
+
+    /// `missing` tells why this process cannot configure networks, and is empty if it can.
+    /// `bound` gives the published ports that the daemon has bound. `changed` is called when
+    /// [#problem] has changed.
+    public Overlay(String missing, Supplier<Set<String>> bound, Consumer<String> log,
+            Consumer<String> changed) {
+        this.missing = missing;
+        this.kernel = new Kernel(bound, log);
+        this.changed = changed;
+    }
+
+    /// Returns what this process lacks to configure networks; empty if it can. Without that, tasks
+    /// find only those on their own node.
+    public static String missing() {
+        Optional<String> program = Stream.of("ip", "bridge", "iptables")
+                .filter(name -> Command.find(name).isEmpty()).findFirst();
+        return !isNetAdmin() ? "this daemon does not run as root"
+                : program.map(name -> "the program " + name + " is missing; install the package "
+                        + (name.equals("iptables") ? name : "iproute2")).orElse("");
+    }
+
+    private static boolean isNetAdmin() {
+        try (Stream<String> lines = Files.lines(STATUS)) {
+            return lines.filter(line -> line.startsWith("CapEff:"))
+                    .map(line -> Long.parseUnsignedLong(line.split("\\s+")[1], 16))
+                    .anyMatch(bits -> (bits >> NET_ADMIN & 1) == 1);
+        } catch (IOException noLinux) {
+            return false;
+        }
+    }
+
+    /// Returns whether names and addresses of other nodes' tasks work here.
+    public boolean usable() {
+        return missing.isEmpty();
+    }
+
+    /// Replaces the tables and has them applied. `then` runs on the thread that does so, before
+    /// they count as applied, also if the kernel has refused them. It is dropped with the tables if
+    /// newer ones come first.
+    public synchronized void set(RouteTables wanted, Runnable then) {
+        tables = Optional.of(wanted);
+        afterwards = then;
+        apply();
+    }
+
+    /// Has the rules of published ports follow what the daemon has bound.
+    public synchronized void onPortsBound() {
+        if (tables.flatMap(RouteTables::forwarding).isPresent()) {
+            apply();
+        }
+    }
+
+    /// Has the state applied, also to interfaces that the engine has created since.
+    private void apply() {
+        if (tables.isPresent() && !closed) {
+            if (thread.getState() == Thread.State.NEW) {
+                thread.start();
+            }
+            requested++;
+            notifyAll();
+        }
+    }
+
+    /// Has the state applied and waits until it is, or has failed. Returns false if the thread is
+    /// interrupted first.
+    public synchronized boolean awaitApplied() {
+        apply();
+        return awaitRequests();
+    }
+
+    private synchronized boolean awaitRequests() {
+        long mine = requested;
+        try {
+            while (applied < mine && !closed) {
+                wait();
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /// Waits until a network is known and applied. Returns after the timeout, or at once if
+    /// networks cannot be configured here.
+    public synchronized void await(String id, long ms) {
+        Time.await(this, Time.now() + ms, () -> !usable() || closed || table(id).isPresent());
+        awaitApplied();
+    }
+
+    /// Removes the tunnels of networks that are gone. For the `owner` of a machine, also removes
+    /// everything that it has only once.
+    public void removeAll(NodeId node, boolean owner) {
+        set(RouteTables.of(node, 0, owner, List.of()), () -> { });
+        await("", 0);
+    }
+
+    /// Returns those of the peers that answer through the tunnel, once the kernel has it.
+    public List<NodeId> probe(Peer self, List<Peer> peers) {
+        awaitRequests();
+        return Prober.probe(self, peers);
+    }
+
+    private List<NetworkTable> networks() {
+        return tables.map(RouteTables::networks).orElse(List.of());
+    }
+
+    private Optional<NetworkTable> table(String network) {
+        return networks().stream().filter(its -> its.network().id().equals(network)).findFirst();
+    }
+
+    /// Returns the containers on a network, on whatever node they are; none if this node does not
+    /// take part in the network.
+    public synchronized List<NetworkEndpoint> endpoints(String network) {
+        return table(network).stream().flatMap(its -> its.endpoints().values().stream()).toList();
+    }
+
+    /// Returns the ids of users' containers on a node.
+    public synchronized List<String> attachments(NodeId node) {
+        return NetworkTable.attachments(networks(), node).stream()
+                .map(endpoint -> endpoint.task().text()).distinct().toList();
+    }
+
+    /// Returns why tasks may not reach each other, in one sentence; empty if they do.
+    public synchronized String problem() {
+        return problem;
+    }
+
+    private record Work(long request, RouteTables tables, Runnable afterwards) { }
+
+    private void run() {
+        try {
+            for (Optional<Work> work = next(); work.isPresent(); work = next()) {
+                String failure = applyToKernel(work.get().tables());
+                work.get().afterwards().run();
+                finish(work.get().request(), failure);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns the failure; empty if there is none.
+    private String applyToKernel(RouteTables wanted) {
+        return usable() ? kernel.apply(wanted) : wanted.networks().isEmpty() ? ""
+                : "tasks reach only those on this node, because " + missing;
+    }
+
+    /// Waits for the next request or for the time to try again; empty after `close`.
+    private synchronized Optional<Work> next() throws InterruptedException {
+        long retryMs = !problem.isEmpty() ? RETRY_MS : kernel.waits() ? TAKE_OVER_MS
+                : kernel.isUsed() ? Firewall.CHECK_MS : 0;
+        while (applied == requested && !closed) {
+            wait(retryMs);
+            if (retryMs > 0) {
+                break;
+            }
+        }
+        return closed ? Optional.empty()
+                : Optional.of(new Work(requested, tables.orElseThrow(), afterwards));
+    }
+
+    private void finish(long request, String failure) {
+        boolean news;
+        synchronized (this) {
+            applied = request;
+            news = !problem.equals(failure);
+            problem = failure;
+            notifyAll();
+        }
+        if (news) {
+            changed.accept(failure);
+        }
+    }
+
+    /// Ends the thread and the DNS servers. Containers keep running and keep their connections.
+    @Override public void close() {
+        synchronized (this) {
+            closed = true;
+            notifyAll();
+        }
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        kernel.close();
+    }
+}

@@ -1,0 +1,102 @@
+package swarm.net.kernel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import swarm.core.model.Network;
+import swarm.core.model.Peer;
+import swarm.core.model.TaskNetwork;
+import swarm.core.routes.RouteTables;
+
+/// The tunnel for published ports: one routed vxlan device with the id 0, which no network can
+/// have. Each other node has a neighbour entry, and a routing table for the replies to it.
+record PortTunnel(RouteTables tables, Peer self) {
+    static final String DEVICE = "swarm0";
+    /// The marks of connections that came through the tunnel. The last 12 bits are the caller.
+    static final String MARKS = "0x53001000/0xfffff000";
+
+    private static final long FIRST_MARK = 0x53001000L;
+    /// The preferences of our routing rules, as `ip rule` prints them, and what shows one as ours.
+    private static final Pattern RULE =
+            Pattern.compile("(8[345]):\\s+(.*(?:0x53001|" + DEVICE + "|nop).*)");
+
+    /// Returns the mark of connections from a node. It is also the number of its routing table.
+    static long mark(Peer peer) {
+        return FIRST_MARK + peer.number();
+    }
+
+    /// Returns the commands for `ip` that create the device. `from` is the source address of its
+    /// packets, or empty.
+    String creation(String from) {
+        return "link add " + DEVICE + " address " + mac(self) + " type vxlan id 0 nolearning "
+                + "dstport " + tables.port() + (from.isEmpty() ? "" : " local " + from) + "\n";
+    }
+
+    /// Whether a line of `ip -d -o link` shows the device as [#creation] makes it.
+    boolean isCreated(String link, String from) {
+        return link.contains(" " + mac(self) + " ") && Tunnel.sends(link, from, tables.port());
+    }
+
+    /// Returns the commands for `ip` that set the device up. With links of the usual size, larger
+    /// datagrams pass too: the tunnel's packets are split, and TCP is kept below that.
+    String activation() {
+        long links = tables.mtu().orElse(Network.ETHERNET_MTU);
+        return "link set " + DEVICE + " mtu " + (links < Network.ETHERNET_MTU
+                ? links - Network.TUNNEL_BYTES : Network.ETHERNET_MTU) + " up\n"
+                + "address replace " + self.calledBy(0) + "/" + Peer.PAIRS.bits() + " dev "
+                + DEVICE + "\n";
+    }
+
+    Tunnel entries() {
+        Tunnel tunnel = new Tunnel(new TreeMap<>(), new TreeMap<>());
+        for (Peer peer : tables.tunnelPeers()) {
+            tunnel.neighbours().put(peer.calledBy(self.number()), mac(peer));
+            tunnel.hosts().put(mac(peer), peer.wayFrom(self));
+        }
+        return tunnel;
+    }
+
+    private static String mac(Peer peer) {
+        return TaskNetwork.macAddress(peer.calledBy(0));
+    }
+
+    /// Returns the routes and routing rules, each as a command of `ip` without its verb. Packets
+    /// from the tunnel and packets without our mark skip the rules.
+    List<String> routing() {
+        List<String> routing = new ArrayList<>(List.of(
+                "route local " + self.calledBy(0) + "/20 table local dev " + DEVICE,
+                "rule pref 85 from all nop", "rule pref 83 from all iif " + DEVICE + " goto 85",
+                "rule pref 83 not from all fwmark " + MARKS + " goto 85"));
+        for (Peer peer : tables.tunnelPeers()) {
+            routing.add("route default via " + peer.calledBy(self.number()) + " table "
+                    + mark(peer) + " dev " + DEVICE);
+            routing.add("rule pref 84 from all fwmark 0x" + Long.toHexString(mark(peer))
+                    + " lookup " + mark(peer));
+        }
+        return routing;
+    }
+
+    /// Returns the commands for `ip` that change the routes and rules to the `wanted` ones. `shown`
+    /// is the output of `ip rule` and of `ip route` for the device.
+    static String routingChanges(String shown, List<String> wanted) {
+        TreeSet<String> there = new TreeSet<>();
+        for (String line : shown.lines().toList()) {
+            Matcher rule = RULE.matcher(line.replaceAll(" \\[[a-z]+]", "").strip());
+            if (rule.matches()) {
+                there.add("rule pref " + rule.group(1) + " " + rule.group(2));
+            } else if (line.matches("(default via|local [0-9.]+/20) .*")) {
+                there.add("route " + line.replaceFirst("( table \\w+).*", "$1") + " dev " + DEVICE);
+            }
+        }
+        StringBuilder commands = new StringBuilder();
+        TreeSet<String> gone = new TreeSet<>(there);
+        wanted.forEach(gone::remove);
+        gone.forEach(entry -> commands.append(entry.replaceFirst(" ", " del ")).append('\n'));
+        wanted.stream().filter(entry -> !there.contains(entry))
+                .forEach(entry -> commands.append(entry.replaceFirst(" ", " add ")).append('\n'));
+        return commands.toString();
+    }
+}

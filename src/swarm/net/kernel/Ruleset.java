@@ -1,0 +1,139 @@
+package swarm.net.kernel;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/// Chains of iptables that are ours, and the rules of the built-in chains that lead into them.
+///
+/// A chain is replaced as a whole, so a change takes effect at once. Chains that have not changed
+/// are not written: the kernel needs half a second for the rules of 10,000 tasks. `iptables-save`
+/// prints rules otherwise than they were written, so the first rule of a chain gets a digest of all
+/// as its comment. That shows a chain that was restored from an older copy.
+final class Ruleset {
+    /// In the order of writing: a packet is admitted before it is translated, and translated by the
+    /// new rules before its zone changes.
+    private static final List<String> TABLES = List.of("filter", "mangle", "nat", "raw");
+    /// The name of one of our chains. Its beginning names the owner: a network, or the node.
+    private static final String NAME = "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE))[^ ]*)";
+    private static final Pattern CHAIN = Pattern.compile(":" + NAME + " .*");
+    private static final Pattern RULE = Pattern.compile("-A " + NAME + " (?<rule>.*)");
+    private static final Pattern JUMP =
+            Pattern.compile("-A (?<from>[A-Z]+) (?<match>.*?) ?-j " + NAME);
+    private static final Pattern DIGEST = Pattern.compile("--comment \"?(\\w+)");
+
+    private final TreeMap<Chain, List<String>> chains =
+            new TreeMap<>(Comparator.comparing(Chain::table).thenComparing(Chain::name));
+    private final List<Jump> jumps = new ArrayList<>();
+
+    private record Chain(String table, String name) { }
+
+    /// A rule of a built-in chain. `match` is written as `iptables-save` prints it.
+    private record Jump(String from, String match, Chain to) {
+        String text(String position) {
+            return from + position + (match.isEmpty() ? "" : " " + match) + " -j " + to.name();
+        }
+    }
+
+    /// Returns the rules of a chain, to which the caller adds. Creates the chain if it is new.
+    List<String> chain(String table, String name) {
+        return chains.computeIfAbsent(new Chain(table, name), _ -> new ArrayList<>());
+    }
+
+    /// Like [#chain], and leads the packets of a built-in chain into it that meet `match`.
+    List<String> enter(String table, String from, String match, String name) {
+        jumps.add(new Jump(from, match, new Chain(table, name)));
+        return chain(table, name);
+    }
+
+    /// Returns the rules of a chain; none if there is no such chain.
+    List<String> rules(String table, String name) {
+        return chains.getOrDefault(new Chain(table, name), List.of());
+    }
+
+    boolean isEmpty() {
+        return chains.isEmpty();
+    }
+
+    /// Returns our rules in the output of `iptables-save`, by the first chain of their owner.
+    static TreeMap<String, Ruleset> parse(String saved) {
+        TreeMap<String, Ruleset> owners = new TreeMap<>();
+        Function<Matcher, Ruleset> owner =
+                line -> owners.computeIfAbsent(line.group("owner"), _ -> new Ruleset());
+        String table = "";
+        for (String text : saved.lines().toList()) {
+            Matcher line = CHAIN.matcher(text);
+            if (text.startsWith("*")) {
+                table = text.substring(1);
+            } else if (line.matches()) {
+                owner.apply(line).chain(table, line.group("name"));
+            } else if (line.usePattern(RULE).matches()) {
+                owner.apply(line).chain(table, line.group("name")).add(line.group("rule"));
+            } else if (line.usePattern(JUMP).matches()) {
+                owner.apply(line).enter(table, line.group("from"), line.group("match"),
+                        line.group("name"));
+            }
+        }
+        return owners;
+    }
+
+    /// Returns the input of `iptables-restore --noflush` that changes the rules from `before` to
+    /// these. New jumps come first in their chains, before those of the engine and of the host's
+    /// firewall. Only in `filter FORWARD` they get the position `forward`.
+    String changes(Ruleset before, int forward) {
+        StringBuilder text = new StringBuilder();
+        for (String table : TABLES) {
+            List<Chain> changed = chains.keySet().stream().filter(chain ->
+                    chain.table().equals(table) && !before.has(chain, chains.get(chain))).toList();
+            List<Chain> gone = before.chains.keySet().stream().filter(chain ->
+                    chain.table().equals(table) && !chains.containsKey(chain)).toList();
+            List<String> lines = new ArrayList<>();
+            Stream.concat(changed.stream(), gone.stream())
+                    .forEach(chain -> lines.add(":" + chain.name() + " -"));
+            changed.forEach(chain -> append(chain, lines));
+            jumpsBeyond(before, table).forEach(jump -> lines.add("-I " + jump.text(
+                    table.equals("filter") && jump.from().equals("FORWARD") ? " " + forward : "")));
+            before.jumpsBeyond(this, table).forEach(jump -> lines.add("-D " + jump.text("")));
+            gone.forEach(chain -> lines.add("-X " + chain.name()));
+            if (!lines.isEmpty()) {
+                text.append("*" + table + "\n" + String.join("\n", lines) + "\nCOMMIT\n");
+            }
+        }
+        return text.toString();
+    }
+
+    private boolean has(Chain chain, List<String> wanted) {
+        List<String> there = chains.getOrDefault(chain, List.of());
+        if (there.equals(wanted) || there.size() != wanted.size()) {
+            return chains.containsKey(chain) && there.size() == wanted.size();
+        }
+        Matcher comment = DIGEST.matcher(there.getFirst());
+        return comment.find() && comment.group(1).equals(digest(wanted));
+    }
+
+    private static String digest(List<String> rules) {
+        CRC32 sum = new CRC32();
+        sum.update(String.join("\n", rules).getBytes(StandardCharsets.UTF_8));
+        return Long.toHexString(sum.getValue());
+    }
+
+    private void append(Chain chain, List<String> lines) {
+        String comment = "-m comment --comment " + digest(chains.get(chain)) + " ";
+        for (String rule : chains.get(chain)) {
+            lines.add("-A " + chain.name() + " " + comment + rule);
+            comment = "";
+        }
+    }
+
+    private Stream<Jump> jumpsBeyond(Ruleset other, String table) {
+        return jumps.stream()
+                .filter(jump -> jump.to().table().equals(table) && !other.jumps.contains(jump));
+    }
+}

@@ -1,0 +1,58 @@
+package swarm.net.proxy;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Subnet;
+
+/// The addresses at which a node binds its published ports: all of the host's, or a single one.
+///
+/// Used only by the proxy's thread.
+final class HostAddresses {
+    /// Listing the interfaces takes milliseconds on a host with many containers.
+    private static final long FRESH_NS = 2_500_000_000L;
+
+    private final Optional<InetAddress> only;
+    /// The addresses of the interfaces at `readAt`, which is in ns of `System.nanoTime`.
+    private List<InetAddress> known = List.of();
+    private long readAt = System.nanoTime() - FRESH_NS;
+
+    HostAddresses(Optional<InetAddress> only) {
+        this.only = only;
+    }
+
+    /// Returns the addresses that a port must be bound at. Empty if the host has none in `subnet`.
+    List<InetAddress> required(Optional<Subnet> subnet) {
+        if (subnet.isEmpty()) {
+            return List.of(only.orElseGet(() -> new InetSocketAddress(0).getAddress()));
+        }
+        return only.map(List::of).orElseGet(this::all).stream()
+                .filter(address -> contains(subnet.get(), address)).toList();
+    }
+
+    private static boolean contains(Subnet subnet, InetAddress address) {
+        return address instanceof Inet4Address && subnet.overlaps(new Subnet(
+                Integer.toUnsignedLong(ByteBuffer.wrap(address.getAddress()).getInt()),
+                Integer.SIZE));
+    }
+
+    /// Returns the addresses of the interfaces, except link-local ones.
+    List<InetAddress> all() {
+        if (System.nanoTime() - readAt >= FRESH_NS) {
+            readAt = System.nanoTime();
+            try {
+                known = NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(address -> !address.isLinkLocalAddress()).distinct().toList();
+            } catch (SocketException interfaceGone) {
+                return known;
+            }
+        }
+        return known;
+    }
+}

@@ -1,0 +1,202 @@
+package swarm.net.proxy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Binds published ports and forwards their traffic to tasks. One thread serves all ports and
+/// connections, and never waits for one of them. A port that cannot be bound is tried again
+/// every second.
+public final class Proxy implements AutoCloseable {
+    /// The most connections, datagrams or reads of one socket before the others have their turn.
+    static final int TURN_MAX = 16;
+    private static final long TICK_NS = 1_000_000_000L;
+    /// Holds the largest datagram.
+    private static final int BUFFER_BYTES = 64 << 10;
+    /// With more UDP ports, only those that are used get a socket for each of the host's addresses.
+    private static final int EAGER_PORTS_MAX = 100;
+    /// The most ports that a problem names.
+    private static final int NAMED_MAX = 3;
+
+    /// The names of the ports that are bound (`8080/tcp`), and which ports cannot be bound and why.
+    public record Status(Set<String> bound, String problem) { }
+
+    /// Called when a socket is ready.
+    interface Handler {
+        void onReady(SelectionKey key);
+    }
+
+    final HostAddresses addresses;
+    final Budget budget;
+    final TcpProxy tcp;
+    final UdpProxy udp;
+    /// Data on its way from one socket to another. The proxy has no other direct memory.
+    final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final Consumer<String> log;
+    private final Consumer<Status> changed;
+    /// Null until the first port is set and the thread starts.
+    private volatile Selector selector;
+    /// The listeners by the name of their port. Replaced by `set`, never changed.
+    private volatile Map<String, Listener> wanted = Map.of();
+    /// The value of `wanted` that the thread has applied last.
+    private Map<String, Listener> applied = Map.of();
+    /// The last argument of `changed`.
+    private volatile Status status = new Status(Set.of(), "");
+    /// The ports that `status` is about. Guarded by this.
+    private Set<String> tried = Set.of();
+    /// Never unset.
+    private volatile boolean closed;
+
+    /// Ports are bound at `address`, or at all addresses if it is empty. `changed` is called on
+    /// the proxy's thread with each new status.
+    public Proxy(Optional<InetAddress> address, Budget budget, Consumer<String> log,
+            Consumer<Status> changed) {
+        this.addresses = new HostAddresses(address);
+        this.budget = budget;
+        this.log = log;
+        this.changed = changed;
+        this.tcp = new TcpProxy(this, log);
+        this.udp = new UdpProxy(this);
+    }
+
+    /// Serves exactly these ports. New clients get the new targets as soon as this method returns;
+    /// ports are bound and closed shortly afterwards. No TCP connection is closed.
+    public synchronized void set(List<PublishedPort> ports) {
+        Map<String, Listener> next = new LinkedHashMap<>();
+        for (PublishedPort port : closed ? List.<PublishedPort>of() : ports) {
+            Listener listener = Optional.ofNullable(wanted.get(port.name()))
+                    .orElseGet(() -> new Listener(this, port, log));
+            listener.set(port);
+            next.put(port.name(), listener);
+        }
+        wanted = next;
+        notifyAll();
+        if (selector != null) {
+            selector.wakeup();
+        } else if (!next.isEmpty()) {
+            start();
+        }
+    }
+
+    /// Returns the status once the thread has tried to bind all ports that were set.
+    synchronized Status awaitStatus() {
+        try {
+            while (!tried.equals(wanted.keySet())) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return status;
+    }
+
+    /// Closes the ports. The thread ends with the last TCP connection.
+    @Override public synchronized void close() {
+        closed = true;
+        set(List.of());
+    }
+
+    private void start() {
+        try {
+            selector = Selector.open();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot serve published ports: " + e.getMessage(), e);
+        }
+        Thread.ofPlatform().daemon().name("ports").start(this::run);
+    }
+
+    private void run() {
+        try (Selector _ = selector) {
+            long tickAt = System.nanoTime();
+            while (!closed || !applied.isEmpty() || !selector.keys().isEmpty()) {
+                long now = System.nanoTime();
+                if (wanted != applied || now - tickAt >= 0) {
+                    tickAt = now + TICK_NS;
+                    apply(wanted);
+                    udp.expire();
+                } else {
+                    long waitNs = Math.min(tickAt - now, tcp.expire());
+                    selector.select(Proxy::onReady, TimeUnit.NANOSECONDS.toMillis(waitNs) + 1);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot serve published ports: " + e.getMessage(), e);
+        }
+    }
+
+    private static void onReady(SelectionKey key) {
+        if (key.isValid()) {
+            ((Handler) key.attachment()).onReady(key);
+        }
+    }
+
+    private void apply(Map<String, Listener> next) throws IOException {
+        applied.forEach((name, listener) -> {
+            if (next.get(name) == listener) {
+                listener.closeOutdated();
+            } else {
+                listener.close();
+            }
+        });
+        applied = next;
+        // A closed socket keeps its port until the next selection.
+        selector.selectNow(Proxy::onReady);
+        boolean few = next.values().stream().filter(listener -> listener.port().udp())
+                .count() <= EAGER_PORTS_MAX;
+        next.values().forEach(listener -> listener.bind(few));
+        report(new Status(next.keySet().stream().filter(name -> next.get(name).bound())
+                .collect(Collectors.toUnmodifiableSet()), problem(next.values())));
+        synchronized (this) {
+            tried = next.keySet();
+            notifyAll();
+        }
+    }
+
+    private static String problem(Collection<Listener> listeners) {
+        List<Listener> failed = listeners.stream().filter(one -> !one.problem().isEmpty()).toList();
+        String named = failed.stream().limit(NAMED_MAX).map(one -> "cannot bind published port "
+                + one.port().name() + " on this node: " + one.problem())
+                .collect(Collectors.joining("; "));
+        return failed.size() <= NAMED_MAX ? named
+                : named + "; nor " + (failed.size() - NAMED_MAX) + " more";
+    }
+
+    private void report(Status now) {
+        if (!now.problem().isEmpty() && !now.problem().equals(status.problem())) {
+            log.accept(now.problem() + "; retrying");
+        }
+        if (!now.equals(status)) {
+            status = now;
+            changed.accept(now);
+        }
+    }
+
+    /// Has the thread call `handler` whenever the socket is ready for one of the operations.
+    SelectionKey register(SelectableChannel socket, int operations, Handler handler)
+            throws IOException {
+        return socket.configureBlocking(false).register(selector, operations, handler);
+    }
+
+    static void close(Channel socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // The kernel releases the socket even then.
+            return;
+        }
+    }
+}

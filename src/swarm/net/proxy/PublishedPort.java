@@ -1,0 +1,23 @@
+package swarm.net.proxy;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Subnet;
+
+/// A port that the [Proxy] binds, and the tasks to which it leads. `protocol` is `tcp` or `udp`.
+/// With a `subnet`, the port is bound only at the host's addresses in that subnet.
+public record PublishedPort(int number, String protocol, Optional<Subnet> subnet,
+        List<Target> targets) {
+    public PublishedPort {
+        targets = List.copyOf(targets);
+    }
+
+    /// Returns number and protocol, `8080/tcp`.
+    String name() {
+        return number + "/" + protocol;
+    }
+
+    boolean udp() {
+        return protocol.equals("udp");
+    }
+}

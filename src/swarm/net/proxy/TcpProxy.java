@@ -1,0 +1,145 @@
+package swarm.net.proxy;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/// Accepts the connections of all TCP ports, and finds a task for each: if one does not accept,
+/// the next is tried. The client is reset if none accepts, or if it has used up its share of the
+/// [Budget]. A [TcpConnection] forwards the data.
+///
+/// Used only by the proxy's thread.
+final class TcpProxy {
+    /// Connection timeout of a task's machine. TCP repeats a lost first packet after a second.
+    private static final long CONNECT_NS = 1_500_000_000L;
+    private static final long LOG_INTERVAL_NS = 60_000_000_000L;
+    /// A connection has one socket to the client and one to the task.
+    private static final int SOCKETS = 2;
+
+    private final Proxy proxy;
+    private final Consumer<String> log;
+    /// The attempts in progress, in the order of their deadlines.
+    private final SequencedSet<Attempt> attempts = new LinkedHashSet<>();
+    /// When a refusal was logged last, in ns of `System.nanoTime`.
+    private long loggedAt = System.nanoTime() - LOG_INTERVAL_NS;
+
+    /// An accepted client, and the tasks that it has not tried yet.
+    private record Client(SocketChannel socket, String name, LoadBalancer balancer,
+            Iterator<Target> untried) { }
+
+    /// A connection to a task that is being made. `deadline` is in ns of `System.nanoTime`.
+    private record Attempt(Client client, Target target, SocketChannel task, long deadline) { }
+
+    TcpProxy(Proxy proxy, Consumer<String> log) {
+        this.proxy = proxy;
+        this.log = log;
+    }
+
+    /// Accepts the clients that wait at a port. If the system has no socket for them, the port is
+    /// paused until the proxy's next tick.
+    void accept(SelectionKey port, LoadBalancer balancer) {
+        try {
+            for (int i = 0; i < Proxy.TURN_MAX; i++) {
+                SocketChannel socket = ((ServerSocketChannel) port.channel()).accept();
+                if (socket == null) {
+                    return;
+                }
+                admit(socket, balancer);
+            }
+        } catch (IOException e) {
+            port.interestOps(0);
+        }
+    }
+
+    private void admit(SocketChannel socket, LoadBalancer balancer) throws IOException {
+        InetSocketAddress from = (InetSocketAddress) socket.getRemoteAddress();
+        String name = Budget.client(from.getAddress());
+        if (proxy.budget.take(name, SOCKETS)) {
+            tryNext(new Client(socket, name, balancer, balancer.next().iterator()));
+            return;
+        }
+        TcpConnection.reset(socket);
+        if (System.nanoTime() - loggedAt >= LOG_INTERVAL_NS) {
+            loggedAt = System.nanoTime();
+            log.accept("published ports refuse further connections of " + from.getHostString()
+                    + ": it has used up its share of the daemon's memory or open files");
+        }
+    }
+
+    private void tryNext(Client client) {
+        try {
+            while (client.untried().hasNext()) {
+                if (begin(new Attempt(client, client.untried().next(), SocketChannel.open(),
+                        System.nanoTime() + CONNECT_NS))) {
+                    return;
+                }
+            }
+            refuse(client);
+        } catch (IOException noSocket) {
+            refuse(client);
+        }
+    }
+
+    private void refuse(Client client) {
+        TcpConnection.reset(client.socket());
+        proxy.budget.release(client.name(), SOCKETS);
+    }
+
+    /// Returns false if the attempt has failed at once.
+    private boolean begin(Attempt attempt) {
+        try {
+            proxy.register(attempt.task(), SelectionKey.OP_CONNECT, _ -> onConnectable(attempt));
+            attempts.add(attempt);
+            if (attempt.task().connect(attempt.target().address())) {
+                onConnectable(attempt);
+            }
+            return true;
+        } catch (IOException e) {
+            abandon(attempt, e);
+            return false;
+        }
+    }
+
+    private void onConnectable(Attempt attempt) {
+        Client client = attempt.client();
+        try {
+            if (attempt.task().finishConnect()) {
+                attempts.remove(attempt);
+                client.balancer().markReachable(attempt.target());
+                String name = client.name();
+                new TcpConnection(proxy, client.socket(), attempt.task(),
+                        () -> proxy.budget.release(name, SOCKETS)).start();
+            }
+        } catch (IOException e) {
+            abandon(attempt, e);
+            tryNext(client);
+        }
+    }
+
+    private void abandon(Attempt attempt, IOException why) {
+        attempts.remove(attempt);
+        Proxy.close(attempt.task());
+        attempt.client().balancer().markUnreachable(attempt.target(), why);
+    }
+
+    /// Ends the attempts that have taken too long. Returns the ns until the next one does.
+    long expire() {
+        while (!attempts.isEmpty()) {
+            Attempt first = attempts.getFirst();
+            long leftNs = first.deadline() - System.nanoTime();
+            if (leftNs > 0) {
+                return leftNs;
+            }
+            abandon(first, new SocketTimeoutException("Connect timed out"));
+            tryNext(first.client());
+        }
+        return Long.MAX_VALUE;
+    }
+}

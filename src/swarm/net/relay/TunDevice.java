@@ -1,0 +1,103 @@
+package swarm.net.relay;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+
+/// Reads the IP packets that the kernel routes into a tun device. The JDK has no class for that, so
+/// this one calls the C library. Used by the thread that has opened it.
+///
+/// Source: Documentation/networking/tuntap.rst in Linux.
+final class TunDevice implements AutoCloseable {
+    private static final int O_RDWR_NONBLOCK_CLOEXEC = 0x80802;
+    private static final long TUNSETIFF = 0x400454caL;
+    private static final short IFF_TUN_NO_PI = 0x1001;
+    private static final short POLLIN = 1;
+    /// The size of `struct ifreq`, and the offset of its flags.
+    private static final int IFREQ_BYTES = 40;
+    private static final int IFREQ_FLAGS = 16;
+    /// The size of `struct pollfd`, and the offsets of the events that are awaited and returned.
+    private static final int POLLFD_BYTES = 8;
+    private static final int EVENTS = 4;
+    private static final int REVENTS = 6;
+    private static final int PACKET_BYTES_MAX = 0xffff;
+
+    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
+    private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT;
+    private static final MethodHandle OPEN = libc("open",
+            FunctionDescriptor.of(INT, ValueLayout.ADDRESS, INT),
+            Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle IOCTL = libc("ioctl",
+            FunctionDescriptor.of(INT, INT, LONG, ValueLayout.ADDRESS),
+            Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle READ =
+            libc("read", FunctionDescriptor.of(LONG, INT, ValueLayout.ADDRESS, LONG));
+    private static final MethodHandle POLL =
+            libc("poll", FunctionDescriptor.of(INT, ValueLayout.ADDRESS, LONG, INT));
+    private static final MethodHandle CLOSE = libc("close", FunctionDescriptor.of(INT, INT));
+
+    private final Arena arena = Arena.ofAuto();
+    private final MemorySegment buffer = arena.allocate(PACKET_BYTES_MAX);
+    private final MemorySegment poll = arena.allocate(POLLFD_BYTES, Integer.BYTES);
+    private final int file;
+
+    private interface Call {
+        long make() throws Throwable;
+    }
+
+    /// @throws IOException if there is no such device, or another process reads it
+    TunDevice(String name) throws IOException {
+        MemorySegment request = arena.allocate(IFREQ_BYTES, Long.BYTES);
+        request.setString(0, name);
+        request.set(SHORT, IFREQ_FLAGS, IFF_TUN_NO_PI);
+        file = (int) call(() -> (int) OPEN.invokeExact(arena.allocateFrom("/dev/net/tun"),
+                O_RDWR_NONBLOCK_CLOEXEC));
+        if (file < 0 || call(() -> (int) IOCTL.invokeExact(file, TUNSETIFF, request)) < 0) {
+            close();
+            throw new IOException("cannot open the device " + name + " through /dev/net/tun");
+        }
+        poll.set(INT, 0, file);
+        poll.set(SHORT, EVENTS, POLLIN);
+    }
+
+    @SuppressWarnings("restricted")
+    private static MethodHandle libc(String name, FunctionDescriptor type, Linker.Option... how) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, how);
+    }
+
+    private static long call(Call call) {
+        try {
+            return call.make();
+        } catch (Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("a call of the C library has the wrong type", e);
+        }
+    }
+
+    /// Returns the next packet, which is valid until the next call; an empty one if none waits.
+    MemorySegment read() {
+        return buffer.asSlice(0, Math.max(0,
+                call(() -> (long) READ.invokeExact(file, buffer, buffer.byteSize()))));
+    }
+
+    /// Waits until there is a packet, or for this time.
+    ///
+    /// @throws IOException if the device was removed
+    void await(int ms) throws IOException {
+        if (call(() -> (int) POLL.invokeExact(poll, 1L, ms)) > 0
+                && poll.get(SHORT, REVENTS) != POLLIN) {
+            throw new IOException("the device of the relay was removed");
+        }
+    }
+
+    @Override public void close() {
+        call(() -> (int) CLOSE.invokeExact(file));
+    }
+}

@@ -1,0 +1,150 @@
+package swarm.node.daemon;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import swarm.http.HttpServer;
+import swarm.http.ServerLimits;
+import swarm.io.disk.StateDir;
+import swarm.node.Lifecycle;
+import swarm.node.MemoryShortage;
+import swarm.node.SwarmNode;
+import swarm.node.gateway.ApiServer;
+import swarm.node.gateway.EngineGateway;
+import swarm.node.membership.NodeContext;
+import swarm.runtime.EventLog;
+
+/// The daemon, in the foreground. It opens the state directory, the socket and the engine, resumes
+/// the membership that it finds, and serves until it is stopped or its disk fails. SIGTERM and
+/// SIGINT stop it cleanly; containers keep running.
+public final class Daemon {
+    /// How long a stop waits for requests in progress.
+    private static final long STOP_MS = 2_000;
+
+    private final MemoryExit memory = new MemoryExit();
+    private final EventLog log = new EventLog(System.err, memory::check);
+    /// Opened when the daemon is to stop.
+    private final CountDownLatch over = new CountDownLatch(1);
+    /// Opened when everything is closed, so that the thread of the signal may end the process.
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    /// The exit status of the process; set before `over` opens.
+    private volatile int status;
+
+    private Daemon() { }
+
+    /// Runs the daemon until it stops, and exits with its status.
+    public static void main(String[] args) {
+        // Virtual threads are not time-sliced. On one carrier a handshake would delay them all.
+        if (Runtime.getRuntime().availableProcessors() == 1) {
+            System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "4");
+        }
+        System.exit(new Daemon().run(List.of(args)));
+    }
+
+    private int run(List<String> args) {
+        Thread.setDefaultUncaughtExceptionHandler(this::uncaught);
+        try (log) {
+            serve(Settings.of(args));
+        } catch (IOException e) {
+            System.err.println("swarm: " + (e.getMessage() == null ? e : e.getMessage()));
+            return 1;
+        } catch (InterruptedException e) {
+            return 1;
+        } finally {
+            stopped.countDown();
+        }
+        return status;
+    }
+
+    private void serve(Settings settings) throws IOException, InterruptedException {
+        SecureRandom random = new SecureRandom();
+        try (StateDir dir = StateDir.open(settings.dataDir());
+                SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
+                EngineGateway gateway =
+                        EngineGateway.open(settings.engine(), settings.socket(), dir)) {
+            memory.beginLoading(new MemoryShortage(dir.files()));
+            NodeContext host = new NodeContext(dir, random,
+                    gateway.engine(), hostname(settings), log, this::fail);
+            try (Lifecycle lifecycle = new Lifecycle(host)) {
+                serve(lifecycle, settings, socket, gateway);
+            }
+        }
+        log.info("swarm daemon stopped");
+    }
+
+    /// A lack of memory must end the process before the node is closed, which may never finish.
+    private void serve(Lifecycle lifecycle, Settings settings, SocketFile socket,
+            EngineGateway gateway) throws IOException, InterruptedException {
+        try {
+            lifecycle.resume(settings.advertise(), settings.listen());
+            HttpServer server = new HttpServer(socket.channel(), ServerLimits.STANDARD,
+                    new ApiServer(lifecycle, gateway), e -> log.warn("request failed", e));
+            stopOnSignal();
+            lifecycle.awaitLeader();
+            memory.endLoading();
+            server.start();
+            JarClasses.loadAll(log);
+            log.info("swarm daemon ready on " + settings.host());
+            over.await();
+            announceStop(lifecycle.member());
+            lifecycle.transferLeadership();
+            server.stop(STOP_MS);
+        } catch (OutOfMemoryError e) {
+            memory.check(e);
+        }
+    }
+
+    /// Announces an orderly stop, unless the containers are about to stop too. The only manager of
+    /// a swarm has nobody to notify: no task is replaced until it returns.
+    private void announceStop(Optional<SwarmNode> member) throws InterruptedException {
+        if (status != 0 || member.filter(SwarmNode::hasOtherManagers).isEmpty()) {
+            return;
+        }
+        if (HostShutdown.begun()) {
+            log.info("the host shuts down; its tasks will be replaced");
+        } else {
+            member.get().announceStop();
+        }
+    }
+
+    private void stopOnSignal() {
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
+            over.countDown();
+            try {
+                stopped.await();
+                Runtime.getRuntime().halt(status);
+            } catch (InterruptedException e) {
+                log.info("interrupted while stopping");
+            }
+        }));
+    }
+
+    /// Stops the daemon if a platform thread fails, because the whole daemon needs its work; a
+    /// supervisor then restarts the process. A virtual thread serves only one connection, so
+    /// its failure is only logged, unless it is a lack of memory.
+    private void uncaught(Thread thread, Throwable reason) {
+        memory.check(reason);
+        if (thread.isVirtual()) {
+            log.warn("thread " + thread.getName() + " failed", reason);
+        } else {
+            fail(reason);
+        }
+    }
+
+    private void fail(Throwable reason) {
+        log.warn("the daemon cannot go on and stops", reason);
+        status = 1;
+        over.countDown();
+    }
+
+    private static String hostname(Settings settings) throws IOException {
+        if (settings.hostname().isPresent()) {
+            return settings.hostname().get();
+        }
+        return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    }
+}

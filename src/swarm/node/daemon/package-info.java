@@ -1,0 +1,7 @@
+/// The daemon's process, from its flags to its exit status.
+///
+/// It opens the other parts in order, and must not know how they work.
+///
+/// Start with [swarm.node.daemon.Daemon].
+/// Next: `runtime`.
+package swarm.node.daemon;

@@ -1,0 +1,265 @@
+package swarm.node.gateway;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.EventFilter;
+import swarm.core.api.Messages;
+import swarm.core.api.NodeVersions;
+import swarm.core.api.QuorumStatus;
+import swarm.core.api.Route;
+import swarm.core.api.SystemInfo;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.store.Snapshot;
+import swarm.core.store.View;
+import swarm.http.Exchange;
+import swarm.http.Handler;
+import swarm.http.Headers;
+import swarm.http.HttpException;
+import swarm.http.Request;
+import swarm.json.Json;
+import swarm.node.Lifecycle;
+import swarm.node.LocalManager;
+import swarm.node.SwarmNode;
+import swarm.node.images.ImageResolver;
+import swarm.node.logs.LogSubscriber;
+import swarm.node.membership.NodeState;
+import swarm.runtime.Time;
+
+/// Docker's API on the daemon's socket. Requests about the swarm are answered by the manager, all
+/// others are forwarded to the engine. Runs on the thread of each connection, which may wait.
+public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements Handler {
+    /// The maximum size of a request body. Docker's only limit is the memory; a config may have
+    /// 1,000 KiB, in base 64 and JSON.
+    private static final int BODY_BYTES_MAX = 4 << 20;
+    /// The size of the parts in which a backup is sent.
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    @Override public void handle(Exchange exchange) throws IOException {
+        ApiRequest head = head(exchange.request());
+        if (ApiRouter.handles(head)) {
+            serve(exchange, head.with(exchange.body(
+                    ApiRouter.restores(head) ? Integer.MAX_VALUE : BODY_BYTES_MAX)));
+        } else if (ApiRouter.attachesContainer(head) && lifecycle.member().isPresent()) {
+            respond(exchange, new AttachedContainers(lifecycle, gateway)
+                    .answer(head.with(exchange.body(BODY_BYTES_MAX)), exchange.request()));
+        } else if (ApiRouter.filtersTasks(head)) {
+            respond(exchange, new ContainerList(gateway)
+                    .answer(head, exchange.request()));
+        } else if (ApiRouter.digestOf(head).isPresent()) {
+            digest(exchange, head);
+        } else {
+            new TaskContainers(lifecycle.member(), gateway).handle(exchange);
+        }
+    }
+
+    /// Returns the resolver of images; empty unless this node is a manager with a Docker engine.
+    private Optional<ImageResolver> images() {
+        return lifecycle.member().flatMap(SwarmNode::manager).flatMap(manager -> gateway.docker()
+                .map(docker -> new ImageResolver(docker.images().origins(), manager.view())));
+    }
+
+    private void digest(Exchange exchange, ApiRequest request) throws IOException {
+        Optional<ApiResponse> found = images().flatMap(images ->
+                images.digest(request, ApiRouter.digestOf(request).orElseThrow()));
+        if (found.isPresent()) {
+            respond(exchange, found.get());
+        } else {
+            gateway.passThrough().handle(exchange);
+        }
+    }
+
+    private static ApiRequest head(Request asked) throws HttpException {
+        TreeMap<String, String> headers = new TreeMap<>();
+        Headers sent = asked.headers();
+        for (int i = 0; i < sent.size(); i++) {
+            headers.putIfAbsent(sent.nameAt(i).toLowerCase(Locale.ROOT), sent.valueAt(i));
+        }
+        try {
+            return ApiRequest.of(asked.method(), asked.target(), headers);
+        } catch (IllegalArgumentException malformed) {
+            throw new HttpException(400, "malformed request target: " + malformed.getMessage());
+        }
+    }
+
+    private void serve(Exchange exchange, ApiRequest sent) throws IOException {
+        ImageResolver.Revised revised = ApiRouter.updatedService(sent)
+                .flatMap(service -> images().map(images -> images.revise(sent, service)))
+                .orElse(new ImageResolver.Revised(sent, ""));
+        ApiRequest request = revised.request();
+        switch (ApiRouter.route(request, gateway.apiVersion())) {
+            case Route.Refused refused -> respond(exchange, refused.answer());
+            case Route.Swarm asked when ApiRouter.ofNetworks(request) -> respond(exchange,
+                    new NetworkGateway(lifecycle, gateway)
+                    .answer(request, asked, exchange.request()));
+            case Route.Swarm asked -> {
+                Optional<SwarmNode> member = lifecycle.member();
+                respond(exchange, member.isEmpty() ? notInSwarm()
+                        : revised.warned(
+                                withVersions(request, member.get().answer(request, asked))));
+            }
+            case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
+            case Route.Backup backup -> backup(exchange, request, backup.index());
+            case Route.Logs logs -> logs(exchange, logs.target());
+            case Route.Events events -> events(exchange, events.query());
+            case Route.Local local -> local(exchange, local.kind());
+            case Route.PassThrough _ ->
+                respond(exchange, gateway.ask(exchange.request(), request.body()));
+        }
+    }
+
+    /// Adds the versions that this manager knows to an answer about nodes.
+    private ApiResponse withVersions(ApiRequest request, ApiResponse answer) {
+        Optional<LocalManager> manager = lifecycle.member().flatMap(SwarmNode::manager);
+        return NodeVersions.belongTo(request) && answer.status() == 200 && manager.isPresent()
+                && manager.get().staleRead() instanceof ManagerOutput.ReadView look
+                ? NodeVersions.added(answer, look.quorum()) : answer;
+    }
+
+    /// Returns the answer to a request about the swarm on a node that is not in one or is locked.
+    private ApiResponse notInSwarm() {
+        return ApiResponse.error(503, lifecycle.suspended()
+                .map(Lifecycle.Suspended::reason).orElse(Messages.NOT_A_MANAGER));
+    }
+
+    private void local(Exchange exchange, Route.LocalEndpoint endpoint) throws IOException {
+        switch (endpoint) {
+            case PING -> ping(exchange);
+            case VERSION -> respond(exchange,
+                    ApiResponse.json(200, SystemInfo.version(gateway.version())));
+            case INFO -> respond(exchange, ApiResponse.json(200, info()));
+        }
+    }
+
+    private void ping(Exchange exchange) throws IOException {
+        Headers headers = common().with("Cache-Control", "no-cache, no-store, must-revalidate")
+                .with("Pragma", "no-cache").with("Content-Type", "text/plain; charset=utf-8")
+                .with("Swarm", lifecycle.member().map(node -> node.manager().isPresent()
+                        ? "active/manager" : "active/worker")
+                        .orElse(lifecycle.suspended()
+                        .map(Lifecycle.Suspended::state).orElse("inactive")));
+        for (Map.Entry<String, Json> ability : gateway.abilities().members().entrySet()) {
+            headers = headers.without(ability.getKey())
+                    .with(ability.getKey(), ability.getValue().asStr());
+        }
+        exchange.respond(200, headers, "OK".getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns `/info`. Its name is the node's host name, by which clients find the node; the
+    /// engine has its own if the daemon was given `--hostname`.
+    Json.Obj info() {
+        Json.Obj info = memberInfo().with("Name", lifecycle.hostname());
+        String problem = problem();
+        if (problem.isEmpty()) {
+            return info;
+        }
+        Json.Obj swarm = info.obj("Swarm").with("Error", problem);
+        return info.with("Swarm", lifecycle.member().filter(SwarmNode::refused).isEmpty() ? swarm
+                : swarm.with("LocalNodeState", "error"));
+    }
+
+    private String problem() {
+        return lifecycle.member().map(SwarmNode::problem).orElse("");
+    }
+
+    private Json.Obj memberInfo() {
+        Json.Obj engine = gateway.info();
+        Optional<SwarmNode> member = lifecycle.member();
+        if (member.isEmpty()) {
+            return lifecycle.suspended().map(node -> SystemInfo.suspended(engine,
+                    node.self().addr(), node.state(), node.reason()))
+                    .orElseGet(() -> SystemInfo.inactive(engine));
+        }
+        NodeState state = member.get().state();
+        if (member.get().manager().isEmpty()) {
+            return SystemInfo.worker(engine, state.node(), state.addr(),
+                    member.get().managerAddresses().stream()
+                    .map(addr -> new SystemInfo.Remote("", addr)).toList());
+        }
+        LocalManager part = member.get().manager().get();
+        return part.staleRead() instanceof ManagerOutput.ReadView look
+                ? SystemInfo.manager(engine, look.view(), look.quorum(), state.addr())
+                : SystemInfo.manager(engine, part.view(),
+                new QuorumStatus(state.node(), Optional.empty(),
+                        new TreeMap<>(), LocalManager.MUTE, Time.wall()), state.addr());
+    }
+
+    private void respond(Exchange exchange, ApiResponse answer) throws IOException {
+        Headers headers = common().with("Content-Type", answer.contentType());
+        String problem = problem();
+        headers = answer.stale().isEmpty() ? headers
+                : headers.with(ApiResponse.STALE_HEADER, answer.stale());
+        exchange.respond(answer.status(), problem.isEmpty() || answer.status() >= 400 ? headers
+                : headers.with(ApiResponse.WARNING_HEADER, problem.replaceAll("\\p{Cntrl}", " ")),
+                answer.body());
+    }
+
+    /// Returns the headers that Docker adds to every answer.
+    private Headers common() {
+        return Headers.of("Api-Version", gateway.apiVersion()).with("Docker-Experimental", "false")
+                .with("Ostype", "linux").with("Server", "swarm (linux)");
+    }
+
+    /// Sends the events of swarm and engine; on a node that is not a manager, only the engine's.
+    private void events(Exchange exchange, EventFilter query) throws IOException {
+        Optional<LocalManager> manager = lifecycle.member().flatMap(SwarmNode::manager);
+        if (manager.isEmpty()) {
+            gateway.passThrough().handle(exchange);
+            return;
+        }
+        OutputStream out = exchange.stream(200, common().with("Content-Type", "application/json"));
+        new EventStream(query, manager.get().events(), gateway, out)
+                .serve(exchange::whenClientLeaves);
+    }
+
+    /// Sends this manager's state, which has every write that was acknowledged before the request.
+    private void backup(Exchange exchange, ApiRequest request, Route.Read index)
+            throws IOException {
+        Optional<SwarmNode> member = lifecycle.member();
+        ApiResponse leader = member.isEmpty() ? notInSwarm()
+                : member.get().answer(request, index);
+        String body = new String(leader.body(), StandardCharsets.UTF_8).strip();
+        Optional<View> state = leader.status() != 200 ? Optional.empty()
+                : member.flatMap(SwarmNode::manager)
+                        .flatMap(part -> part.view(Long.parseLong(body)));
+        if (state.isEmpty()) {
+            respond(exchange, switch (leader.status()) {
+                case 200 -> ApiResponse.error(503, "this manager is behind the leader; try again "
+                        + "later, or on another manager");
+                case 404 -> ApiResponse.error(503, "the leader runs an older version; upgrade it "
+                        + "first");
+                default -> leader;
+            });
+            return;
+        }
+        OutputStream out = new BufferedOutputStream(exchange.stream(200,
+                common().with("Content-Type", "application/octet-stream")), BUFFER_BYTES);
+        for (byte[] line : (Iterable<byte[]>) Snapshot.lines(state.get())::iterator) {
+            out.write(line);
+        }
+        out.flush();
+    }
+
+    private void logs(Exchange exchange, Route.LogTarget target) throws IOException {
+        LogSubscriber client = left -> {
+            OutputStream out = exchange.stream(200, common().with("Content-Type",
+                    "application/vnd.docker.multiplexed-stream"));
+            exchange.whenClientLeaves(left);
+            return out;
+        };
+        Optional<SwarmNode> member = lifecycle.member();
+        ApiResponse answer = member.isEmpty() ? notInSwarm()
+                : member.get().logs(target, client);
+        if (answer.status() != 200) {
+            respond(exchange, answer);
+        }
+    }
+}

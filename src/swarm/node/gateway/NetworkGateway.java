@@ -1,0 +1,155 @@
+package swarm.node.gateway;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.EngineNetworks;
+import swarm.core.api.Messages;
+import swarm.core.api.NetworkList;
+import swarm.core.api.NetworkPrune;
+import swarm.core.api.Route;
+import swarm.http.Headers;
+import swarm.http.Request;
+import swarm.json.Json;
+import swarm.node.Lifecycle;
+import swarm.node.SwarmNode;
+import swarm.runtime.Time;
+
+/// Answers requests for networks, which are the swarm's or the engine's. A network that only the
+/// engine has is found also while the swarm has no leader.
+record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
+    private static final String WORKER = "Cannot create a multi-host network from a worker node. "
+            + "Please create the network from a manager node.";
+
+    /// The answer to a request whose route leads to the swarm; `original` has the target as sent.
+    ApiResponse answer(ApiRequest request, Route.Swarm route, Request original) throws IOException {
+        Optional<SwarmNode> manager = lifecycle.member().filter(node -> node.manager().isPresent());
+        return switch (route) {
+            case Route.Read(NetworkList asked) ->
+                list(asked, swarm(manager, request, route), original);
+            case Route.Stale(NetworkList asked) ->
+                list(asked, swarm(manager, request, route), original);
+            case Route.Write(NetworkPrune asked) -> lifecycle.member().isEmpty()
+                    ? engine.ask(original, request.body())
+                    : prune(asked, manager, request, route);
+            case Route.Stale _ when request.method().equals("POST") ->
+                createOwn(manager, request, route, original);
+            case Route.Write _ when request.method().equals("POST") ->
+                create(manager, request, route);
+            case Route.Swarm _ -> verbose(request, EngineNetworks.inScope(
+                    request.value("scope"), existing(manager, request, route, original)));
+        };
+    }
+
+    /// Adds what this node knows of the containers on a network, if the client asks for that.
+    private ApiResponse verbose(ApiRequest request, ApiResponse network) {
+        if (!request.flag("verbose") || network.status() != 200) {
+            return network;
+        }
+        String id = Json.parseOrNull(network.body()).asObj().str("Id");
+        return EngineNetworks.verbose(network,
+                lifecycle.member().map(node -> node.endpoints(id)).orElse(List.of()));
+    }
+
+    /// Describes a network.
+    ApiResponse inspect(String name) throws IOException {
+        String target = "/networks/" + Request.escaped(name);
+        ApiRequest request = ApiRequest.of("GET", target, new TreeMap<>());
+        return ApiRouter.route(request) instanceof Route.Swarm route
+                ? answer(request, route, new Request("GET", target, Headers.NONE))
+                : Messages.notFound("network", name);
+    }
+
+    private ApiResponse list(NetworkList asked, ApiResponse ofSwarm, Request original)
+            throws IOException {
+        return EngineNetworks.list(ofSwarm.status() == 200 || ofSwarm.status() == 400 ? ofSwarm
+                : EngineNetworks.joined(asked, engineList(asked.ofBridges())),
+                engine.ask(original, new byte[0]));
+    }
+
+    private ApiResponse engineList(Json.Obj filters) throws IOException {
+        return engine.ask("GET", "/networks?filters=" + Request.escaped(filters.text()));
+    }
+
+    /// Removes the engine's unused networks, after the swarm's. A worker cannot remove those, and
+    /// its user is not told, as with Docker.
+    private ApiResponse prune(NetworkPrune asked, Optional<SwarmNode> manager, ApiRequest request,
+            Route.Swarm route) throws IOException {
+        new AttachedContainers(lifecycle, engine).releaseRemoved();
+        List<String> removed =
+                new ArrayList<>(NetworkPrune.removed(swarm(manager, request, route)));
+        for (Json.Obj network : asked.ofEngine(engineList(NetworkPrune.UNUSED), Time.wall())) {
+            if (engine.ask("DELETE", "/networks/" + network.str("Id")).status() == 204) {
+                removed.add(network.str("Name"));
+            }
+        }
+        return NetworkPrune.report(removed);
+    }
+
+    /// Shows or removes one network.
+    private ApiResponse existing(Optional<SwarmNode> manager, ApiRequest request,
+            Route.Swarm route, Request original) throws IOException {
+        String name = request.path().substring(request.path().lastIndexOf('/') + 1);
+        boolean forService = request.value("scope").equals("swarm");
+        ApiResponse ofEngine = engine.ask("GET", original.path());
+        boolean own = !forService && EngineNetworks.isOwn(name, ofEngine);
+        ApiResponse ofSwarm = own ? Messages.notFound("network", name)
+                : swarm(manager, request, route);
+        if (ofSwarm.status() == 400 && manager.isPresent()) {
+            new AttachedContainers(lifecycle, engine).releaseRemoved();
+            ofSwarm = swarm(manager, request, route);
+        }
+        Optional<String> bridgeOf = EngineNetworks.bridgeOf(ofEngine);
+        if (manager.isPresent() && bridgeOf.isPresent() && ofSwarm.status() == 404) {
+            return byId(manager.get(), request, bridgeOf.get(), ofEngine);
+        }
+        if (request.method().equals("DELETE")) {
+            return ofSwarm.status() != 404 ? ofSwarm
+                    : bridgeOf.isPresent() ? ApiResponse.error(503, Messages.WORKER)
+                    : engine.ask(original, new byte[0]);
+        }
+        return EngineNetworks.inspect(name, forService, ofSwarm, ofEngine);
+    }
+
+    /// The answer for a network that the client names by the id that this node's engine gave to its
+    /// bridge, as containers do which look for themselves.
+    private static ApiResponse byId(SwarmNode manager, ApiRequest request, String id,
+            ApiResponse ofEngine) throws IOException {
+        ApiRequest its = ApiRequest.of(request.method(), "/networks/" + id, request.headers());
+        ApiResponse ofSwarm = ApiRouter.route(its) instanceof Route.Swarm route
+                ? manager.answer(its, route) : Messages.notFound("network", id);
+        return ofSwarm.status() == 200 ? EngineNetworks.inspect(id, false, ofSwarm, ofEngine)
+                : ofSwarm;
+    }
+
+    private static ApiResponse swarm(Optional<SwarmNode> manager, ApiRequest request,
+            Route.Swarm route) throws IOException {
+        return manager.isPresent() ? manager.get().answer(request, route)
+                : Messages.notFound("network", "");
+    }
+
+    /// Has the engine create a network of its own, unless the swarm has one of that name.
+    private ApiResponse createOwn(Optional<SwarmNode> manager, ApiRequest request,
+            Route.Swarm route, Request original) throws IOException {
+        ApiResponse ofSwarm = swarm(manager, request, route);
+        return ofSwarm.status() == 409 ? ofSwarm : engine.ask(original, request.body());
+    }
+
+    /// A network of the swarm cannot have the name of one that this engine has, since it becomes a
+    /// bridge of that name here.
+    private ApiResponse create(Optional<SwarmNode> manager, ApiRequest request, Route.Swarm route)
+            throws IOException {
+        if (manager.isEmpty()) {
+            return lifecycle.member().isPresent() ? ApiResponse.error(403, WORKER)
+                    : ApiResponse.error(500, Messages.NOT_A_MANAGER);
+        }
+        String name = Json.parseOrNull(request.body()).asObj().str("Name");
+        return !name.isEmpty() && engine.hasOwnNetwork(name) ? Messages.networkExists(name)
+                : manager.get().answer(request, route);
+    }
+}

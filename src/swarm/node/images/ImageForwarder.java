@@ -1,0 +1,180 @@
+package swarm.node.images;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.random.RandomGenerator;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.RpcReply;
+import swarm.core.store.View;
+import swarm.io.transport.StreamBroker;
+import swarm.io.wire.Link;
+import swarm.runtime.Time;
+
+/// Passes images from nodes that have them to nodes that need them for a task, on the leader, which
+/// is the only one with links to all nodes. Nodes that need the same image share an [ImageTransfer]
+/// if they ask before its first part arrives. The sending engine prepares the whole image before
+/// that, so nodes that get their tasks at the same time share one.
+///
+/// A worker supplies only an image that a service names by its digest, which the receiver verifies.
+/// For a name alone the receiver has to trust the sender, so that is a manager.
+public final class ImageForwarder {
+    /// How long a node may take to connect with an image, or to answer that it has none.
+    private static final long CONNECT_MS = 5_000;
+    /// The number of workers asked if tasks with this image run. Any of them can send it.
+    private static final int ASKED_MAX = 3;
+    /// More transfers at once take as long, and delay the heartbeats on the manager's line.
+    private static final int TRANSFERS_MAX = 8;
+
+    /// How long an image that no node has is not looked for again. Many nodes may ask for it.
+    private static final long ABSENT_MS = 10_000;
+
+    /// How long a node may delay the others that receive the same image.
+    private static final long SLOW_MS = 5_000;
+
+    /// An image that no node had.
+    private record Absent(String image, long until) { }
+
+    private final StreamBroker streams;
+    private final RandomGenerator random;
+    private final Semaphore turns = new Semaphore(TRANSFERS_MAX);
+    /// The transfers that have not sent a part yet, by image. Guarded by itself.
+    private final Map<String, ImageTransfer> starting = new TreeMap<>();
+    /// The last image that was looked for in vain. Set by any thread.
+    private volatile Absent absent = new Absent("", 0);
+
+    public ImageForwarder(StreamBroker streams, RandomGenerator random) {
+        this.streams = streams;
+        this.random = random;
+    }
+
+    /// Sends a node the image of one of its tasks. Returns `DONE` after the last frame, or why
+    /// there is none. Status 503 means that it may ask again.
+    ///
+    /// @throws IOException if the image was cut short
+    public RpcReply serve(View view, Link link, String image) throws IOException {
+        NodeId asker = link.peerNode();
+        if (view.tasksOn(asker).stream().noneMatch(task -> uses(task, image))) {
+            return RpcReply.error(403, "no task of this node has the image " + image);
+        }
+        RpcReply missing = RpcReply.error(404, "no node has the image " + image);
+        if (absent.image().equals(image) && Time.now() < absent.until()) {
+            return missing;
+        }
+        if (!turns.tryAcquire()) {
+            return RpcReply.error(503, "the leader already passes on " + TRANSFERS_MAX + " images");
+        }
+        ImageTransfer.Receiver frames = join(view, asker, image);
+        try {
+            byte[] frame = frames.next();
+            if (frame == ImageTransfer.END) {
+                return missing;
+            }
+            link.send(RpcReply.DONE.frame(link.release()));
+            StreamBroker.onClose(link, frames::leave);
+            for (; frame != ImageTransfer.END; frame = frames.next()) {
+                link.send(frame);
+            }
+            link.goodbye();
+            return RpcReply.DONE;
+        } finally {
+            frames.leave();
+            turns.release();
+        }
+    }
+
+    private ImageTransfer.Receiver join(View view, NodeId asker, String image) {
+        synchronized (starting) {
+            ImageTransfer transfer = starting.get(image);
+            if (transfer == null || transfer.abandoned()) {
+                ImageTransfer created = new ImageTransfer(SLOW_MS);
+                Thread.ofVirtual().name("image").start(() -> send(view, asker, image, created));
+                starting.put(image, created);
+                transfer = created;
+            }
+            return transfer.join();
+        }
+    }
+
+    private void send(View view, NodeId asker, String image, ImageTransfer to) {
+        try {
+            List<Node> others = new ArrayList<>(view.nodes().stream().filter(node ->
+                    node.status().state() == Node.State.READY && !node.id().equals(asker))
+                    .toList());
+            Collections.shuffle(others, random);
+            boolean found = ask(view, managers(others), image, to)
+                    || image.contains("@") && ask(view, workers(view, others, image), image, to);
+            if (!found) {
+                absent = new Absent(image, Time.now() + ABSENT_MS);
+                close(image, to);
+                to.give(ImageTransfer.END);
+            }
+        } catch (IOException e) {
+            close(image, to);
+            to.cut();
+        }
+    }
+
+    private boolean ask(View view, List<NodeId> holders, String image, ImageTransfer to)
+            throws IOException {
+        return streams.receive(holders,
+                (stream, addr) -> new AgentMessage.SendImage(stream, addr, image), CONNECT_MS,
+                from -> pass(view, from, image, to));
+    }
+
+    private void pass(View view, Link from, String image, ImageTransfer to) throws IOException {
+        String id = new String(from.receive(), StandardCharsets.US_ASCII);
+        String host = view.node(from.peerNode())
+                .map(node -> node.description().hostname()).orElse("another node");
+        to.begin((id + " " + host).getBytes(StandardCharsets.UTF_8));
+        byte[] part = next(from);
+        close(image, to);
+        for (; part.length > 0; part = next(from)) {
+            to.give(part);
+        }
+        to.give(ImageTransfer.END);
+    }
+
+    /// Lets no more nodes join the transfer.
+    private void close(String image, ImageTransfer transfer) {
+        synchronized (starting) {
+            starting.remove(image, transfer);
+        }
+    }
+
+    /// Returns the next part of an image. Virtual threads are not time-sliced, and a fast stream
+    /// always has a next part. Therefore its thread sleeps once for each part: after
+    /// `Thread.yield` it would often be the next one to run, and heartbeats would wait.
+    static byte[] next(Link from) throws IOException {
+        Time.pause(1);
+        return from.receive();
+    }
+
+    private static List<NodeId> managers(List<Node> nodes) {
+        return nodes.stream().filter(node -> node.spec().role() == Node.Role.MANAGER)
+                .map(Node::id).toList();
+    }
+
+    /// Returns some workers that run tasks with the image; all workers if none does.
+    private static List<NodeId> workers(View view, List<Node> nodes, String image) {
+        List<NodeId> workers = nodes.stream().filter(node -> node.spec().role() == Node.Role.WORKER)
+                .map(Node::id).toList();
+        List<NodeId> running = workers.stream().filter(id -> view.tasksOn(id).stream()
+                .anyMatch(task -> task.state() == TaskState.RUNNING && uses(task, image)))
+                .limit(ASKED_MAX).toList();
+        return running.isEmpty() ? workers : running;
+    }
+
+    private static boolean uses(Task task, String image) {
+        return task.spec().container().image().equals(image);
+    }
+}

@@ -1,0 +1,56 @@
+package swarm.node.images;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.http.HttpException;
+import swarm.io.engine.docker.DockerImages;
+import swarm.io.transport.LeaderRpc;
+import swarm.io.transport.RpcClient;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.Link;
+import swarm.io.wire.Protocol;
+import swarm.runtime.Time;
+
+/// Gets images for this node's tasks from other nodes, through the leader. The engine takes each
+/// part before the next one is read.
+public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers,
+        DockerImages images) implements DockerImages.Nodes {
+    private static final long LEADER_MS = 20_000;
+    /// How long the leader may look for a node that has the image.
+    private static final long REPLY_MS = 15_000;
+    /// The status with which the leader asks to wait.
+    private static final int BUSY = 503;
+
+    @Override public Optional<EngineAnswer> load(String image, Consumer<String> source)
+            throws IOException {
+        List<Link> open = new ArrayList<>();
+        Dialer dialer = dialers.get();
+        try {
+            new LeaderRpc((attempt, request) -> {
+                Link link = dialer.dial(attempt.addr(), Protocol.ASK, Dialer.CONNECT_MS);
+                open.add(link);
+                return RpcClient.ask(link, request, REPLY_MS);
+            }, Time.now() + LEADER_MS).ask(managers.get(),
+                    new RpcRequest.PullImage(image), RpcReply.Result.class);
+            Link leader = open.getLast();
+            String[] idAndHost = new String(leader.receive(), StandardCharsets.UTF_8).split(" ", 2);
+            source.accept(idAndHost[1]);
+            return Optional.of(images.load(image, idAndHost[0], () -> ImageForwarder.next(leader)));
+        } catch (HttpException refused) {
+            if (refused.status() == BUSY) {
+                throw refused;
+            }
+            return Optional.empty();
+        } finally {
+            open.forEach(Link::close);
+        }
+    }
+}

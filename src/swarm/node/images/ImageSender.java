@@ -1,0 +1,40 @@
+package swarm.node.images;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import swarm.core.protocol.AgentMessage;
+import swarm.io.engine.docker.DockerImages;
+import swarm.io.transport.StreamSender;
+import swarm.io.wire.Link;
+import swarm.runtime.EventLog;
+import swarm.runtime.Time;
+
+/// Sends an image of this node's engine to the leader, for other nodes. The first frame is the
+/// image's id, and the others are the parts of its archive. `images` is empty on a node whose tasks
+/// run without images.
+public record ImageSender(Optional<DockerImages> images, StreamSender streams, EventLog log) {
+    /// Delivers the image on a separate thread, or runs `absent` if this node does not have it.
+    public void send(AgentMessage.SendImage request, Runnable absent) {
+        streams.execute(() -> find(request.image()).ifPresentOrElse(id -> streams.deliver(
+                request.addr(), request.stream(), link -> write(id, link)), absent));
+    }
+
+    private Optional<String> find(String image) {
+        try {
+            return images.isEmpty() ? Optional.empty() : images.get().offer(image);
+        } catch (IOException e) {
+            log.warn("cannot ask the engine for image " + image, e);
+            return Optional.empty();
+        }
+    }
+
+    /// Pauses before each part, for the reason given at [ImageForwarder#next].
+    private void write(String id, Link link) throws IOException {
+        link.send(id.getBytes(StandardCharsets.US_ASCII));
+        images.orElseThrow().save(id, part -> {
+            Time.pause(1);
+            link.send(part);
+        });
+    }
+}

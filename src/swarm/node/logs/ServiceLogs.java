@@ -1,0 +1,203 @@
+package swarm.node.logs;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.Lookup;
+import swarm.core.api.Route;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.View;
+import swarm.io.engine.LogFrame;
+import swarm.io.transport.StreamBroker;
+import swarm.io.wire.Link;
+import swarm.runtime.Time;
+
+/// A client's stream of the output of all tasks of a service, on any node. It runs on the leader,
+/// which knows the tasks and has links to all nodes. Missing output is reported in one frame at the
+/// end, because a client stops at that frame and should get everything else before it.
+///
+/// Threads: the client's own thread looks for new tasks, one thread for each node copies output,
+/// and the thread that notices the client's disconnect stops both. A frame is written as a
+/// whole. While a slow client blocks one thread in a write, the others wait for `turn`. A
+/// disconnect does not need `turn`.
+public final class ServiceLogs implements AutoCloseable {
+    /// How often a followed service is checked for new tasks.
+    private static final long FOLLOW_MS = 500;
+    /// How long a node with an agent's link may take to connect with its output.
+    private static final long CONNECT_MS = 10_000;
+
+    /// Docker's message. Every client of Docker ends with an error that contains it.
+    private static final String INCOMPLETE = "Error grabbing logs: warning: incomplete log stream. "
+            + "some logs could not be retrieved for the following reasons: ";
+
+    private final Supplier<ManagerOutput.Reply> read;
+    private final StreamBroker streams;
+    private final TaskLogs own;
+    private final Route.LogTarget target;
+    private final LogSubscriber client;
+    private final ExecutorService copiers = Time.threads("logs-node-");
+    /// The tasks whose output was requested; each is requested once.
+    private final Set<TaskId> asked = new HashSet<>();
+    /// The reasons for missing output.
+    private final Set<String> missing = new ConcurrentSkipListSet<>();
+    /// Locked while a frame is written.
+    private final Object turn = new Object();
+    /// Set when the client has disconnected or everything is written; guarded by this.
+    private boolean over;
+
+    public ServiceLogs(Supplier<ManagerOutput.Reply> read, StreamBroker streams, TaskLogs own,
+            Route.LogTarget target, LogSubscriber client) {
+        this.read = read;
+        this.streams = streams;
+        this.own = own;
+        this.target = target;
+        this.client = client;
+    }
+
+    /// Serves the client until everything is written or the client disconnects, and returns status
+    /// 200. Otherwise returns the error or the manager to ask.
+    ///
+    /// @throws IOException if the stream is cut short
+    public ManagerOutput.Reply serve() throws IOException {
+        ManagerOutput.Reply reply = read.get();
+        if (!(reply instanceof ManagerOutput.ReadView now)) {
+            return reply;
+        }
+        return switch (Lookup.logged(now.view(), target)) {
+            case Lookup.Failed<List<Task>>(ApiResponse why) ->
+                new ManagerOutput.Answer(now.token(), why);
+            case Lookup.Found<List<Task>>(List<Task> tasks) -> {
+                stream(now.view(), tasks);
+                yield new ManagerOutput.Answer(now.token(), ApiResponse.empty(200));
+            }
+        };
+    }
+
+    private void stream(View view, List<Task> tasks) throws IOException {
+        boolean framed = tasks.stream().noneMatch(task -> task.spec().container().tty());
+        OutputStream out = client.begin(this::leave);
+        LogFrame.Sink sink = frame -> {
+            synchronized (turn) {
+                out.write(framed ? frame.bytes() : frame.line());
+                out.flush();
+            }
+        };
+        add(view, tasks, sink);
+        if (target.options().follow()) {
+            follow(sink);
+        }
+        copiers.close();
+        if (overWithin(0)) {
+            return;
+        }
+        if (!missing.isEmpty()) {
+            sink.put(LogFrame.error(INCOMPLETE + String.join(", ", missing) + "\n"));
+        }
+        out.close();
+    }
+
+    /// Looks for new tasks until the client disconnects or the followed object is deleted.
+    private void follow(LogFrame.Sink sink) throws IOException {
+        while (!overWithin(FOLLOW_MS)) {
+            if (!(read.get() instanceof ManagerOutput.ReadView now)) {
+                throw new IOException("this manager does not lead any more");
+            }
+            if (!(Lookup.logged(now.view(), target) instanceof Lookup.Found<List<Task>> found)) {
+                return;
+            }
+            add(now.view(), found.object(), sink);
+        }
+    }
+
+    /// Starts to copy the output of tasks that have a container and are not copied yet.
+    private synchronized void add(View view, List<Task> tasks, LogFrame.Sink sink) {
+        if (over) {
+            return;
+        }
+        Map<NodeId, List<AgentMessage.LogSource>> wanted = new TreeMap<>();
+        for (Task task : tasks) {
+            if (task.nodeId().isPresent() && task.status().containerStatus().isPresent()
+                    && asked.add(task.id())) {
+                wanted.computeIfAbsent(task.nodeId().get(), _ -> new ArrayList<>())
+                        .add(new AgentMessage.LogSource(task.id(), task.serviceId(),
+                                task.status().containerStatus().get().containerId()));
+            }
+        }
+        wanted.forEach((node, theirs) -> {
+            if (down(view, node)) {
+                missing.add(unavailable(node));
+            } else {
+                copiers.execute(() -> copy(node, theirs, sink));
+            }
+        });
+    }
+
+    private static boolean down(View view, NodeId node) {
+        return view.node(node).filter(its -> its.status().state() != Node.State.DOWN).isEmpty();
+    }
+
+    /// Copies the output of tasks of one node to the end, or until this thread is interrupted.
+    private void copy(NodeId node, List<AgentMessage.LogSource> tasks, LogFrame.Sink out) {
+        LogFrame.Sink sink = frame -> {
+            if (frame.stream() == LogFrame.SYSTEM_ERROR) {
+                missing.add(new String(frame.line(), StandardCharsets.UTF_8));
+            } else {
+                out.put(frame);
+            }
+        };
+        try {
+            if (node.equals(own.node())) {
+                own.copy(tasks, target.options(), sink);
+            } else if (!streams.receive(List.of(node), (stream, addr) ->
+                    new AgentMessage.SubscribeLogs(stream, addr, tasks, target.options()),
+                    CONNECT_MS, link -> receive(link, sink))) {
+                missing.add(unavailable(node));
+            }
+        } catch (IOException e) {
+            missing.add(unavailable(node));
+        }
+    }
+
+    private static void receive(Link link, LogFrame.Sink sink) throws IOException {
+        for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
+            sink.put(LogFrame.read(new ByteArrayInputStream(frame)).orElseThrow());
+        }
+    }
+
+    /// Returns swarmkit's message (manager/logbroker).
+    private static String unavailable(NodeId node) {
+        return "node " + node + " is not available";
+    }
+
+    /// Stops copying. The interrupted threads close their connections.
+    private synchronized void leave() {
+        over = true;
+        notifyAll();
+        copiers.shutdownNow();
+    }
+
+    private synchronized boolean overWithin(long ms) {
+        return Time.await(this, Time.now() + ms, () -> over);
+    }
+
+    @Override public void close() {
+        leave();
+        copiers.close();
+    }
+}

@@ -1,0 +1,134 @@
+package swarm.node.membership;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.ca.Certificate;
+import swarm.ca.Identity;
+import swarm.ca.Tls;
+import swarm.ca.UnlockKey;
+import swarm.core.api.ClusterCa;
+import swarm.core.model.Cluster;
+import swarm.core.model.TlsInfo;
+import swarm.core.protocol.Greeting;
+import swarm.io.disk.StateFiles;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.EpochTracker;
+import swarm.io.wire.HandshakeConfig;
+import swarm.io.wire.Protocol;
+import swarm.runtime.Time;
+
+/// This node's credentials: its identity, the root certificate that it trusts, and the epoch
+/// that it follows. Creates the dialers and the handshake configuration from them. The
+/// TLS context is created on first use: a swarm of one node has no links, and TLS would take
+/// a good part of the start.
+public final class Credentials {
+    /// Replaced when the swarm has a new root.
+    private volatile Certificate root;
+    private final EpochTracker epochs;
+    private final StateFiles files;
+    private final SecureRandom random;
+    /// Replaced when a manager has signed a new certificate.
+    private volatile Identity identity;
+    /// When the certificate is to be renewed; a random time, chosen for each certificate.
+    private volatile Instant renewAt;
+    /// Made from `identity` and `root` on first use; empty after either has changed.
+    private Optional<Tls> tls = Optional.empty();
+
+    public Credentials(Identity identity, Certificate root, EpochTracker epochs, StateFiles files,
+            SecureRandom random) {
+        this.identity = identity;
+        this.renewAt = identity.renewAt(random);
+        this.root = root;
+        this.epochs = epochs;
+        this.files = files;
+        this.random = random;
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    /// Replaces the certificate, also for the time after a restart; the key stays the same. Open
+    /// links keep the certificate that they were opened with.
+    public synchronized void replaceCertificate(String certificate) throws IOException {
+        identity = NodeState.certify(files, certificate, identity.key());
+        renewAt = identity.renewAt(random);
+        tls = Optional.empty();
+    }
+
+    /// Whether the certificate is due for renewal. It may still be valid, see [#expired].
+    public boolean dueForRenewal() {
+        return !Time.wall().isBefore(renewAt);
+    }
+
+    public boolean expired() {
+        return identity.expiredAt(Time.wall());
+    }
+
+    /// Replaces the trusted root, also for the time after a restart. If it cannot be saved, the old
+    /// one stays.
+    public synchronized void replaceRoot(String pem) throws IOException {
+        if (!pem.isEmpty() && !pem.equals(root.pem())) {
+            root = NodeState.trust(files, pem);
+            tls = Optional.empty();
+        }
+    }
+
+    /// Takes the epoch, the root certificate and the unlock key from the manager's own store. Root
+    /// and unlock key are taken only if the store is `current`, because an older state may have
+    /// outdated ones. Clients can read a new unlock key only after this call, so the leader is
+    /// already locked with it then, unless its disk is full. The client that sets the key gets an
+    /// error in that case.
+    ///
+    /// @throws IOException if something could not be saved. It is not used then; the next call
+    /// tries again
+    public void updateFrom(Cluster cluster, boolean current) throws IOException {
+        epochs.adoptOwn(cluster.epoch());
+        if (current) {
+            replaceRoot(cluster.tlsInfo().trustRoot());
+            files.lock().follow(UnlockKey.parse(cluster.unlockKey()));
+        }
+    }
+
+    /// Returns what Docker's API shows: the trusted root, and the issuer of the certificate.
+    public TlsInfo tlsInfo() {
+        return ClusterCa.tlsInfo(root, identity.chain().stream().skip(1)
+                .filter(identity.certificate()::signedBy).findFirst().orElse(root));
+    }
+
+    public EpochTracker epochs() {
+        return epochs;
+    }
+
+    /// Returns the configuration for handshakes on incoming links.
+    public HandshakeConfig handshakeConfig() {
+        return new HandshakeConfig(this::tls, epochs);
+    }
+
+    private synchronized Tls tls() {
+        if (tls.isEmpty()) {
+            tls = Optional.of(Tls.of(identity, root, Time::wall, random));
+        }
+        return tls.get();
+    }
+
+    public Dialer dialer() {
+        return new Dialer(handshakeConfig());
+    }
+
+    /// Returns the greeting of the manager at an address, also if the certificate has expired.
+    public Optional<Greeting> greet(String addr, List<String> writes) {
+        return expired() ? renewalDialer().greet(addr, Protocol.JOIN, writes)
+                : dialer().greet(addr, Protocol.ASK, writes);
+    }
+
+    /// Returns a dialer that connects without a certificate, in order to request one.
+    public Dialer renewalDialer() {
+        return new Dialer(
+                new HandshakeConfig(() -> Tls.renewing(identity, root, Time::wall, random),
+                        epochs));
+    }
+}

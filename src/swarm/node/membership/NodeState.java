@@ -1,0 +1,187 @@
+package swarm.node.membership;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Optional;
+import swarm.ca.Certificate;
+import swarm.ca.Identity;
+import swarm.ca.MalformedException;
+import swarm.ca.SigningKey;
+import swarm.core.model.HostPort;
+import swarm.core.model.NodeId;
+import swarm.core.roles.SavedEpoch;
+import swarm.io.disk.StateDir;
+import swarm.io.disk.StateFiles;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.EpochTracker;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// A node's membership, which it keeps across restarts. The log, the agent's tasks and the
+/// managers' addresses are in other files. `joinedMs` is the time when the node asked to join, 0
+/// if it created the swarm. `raftId` is 0 if the node is not a manager. `addr` is the node's
+/// advertised address; a manager is reached there at `port`. `listen` is the address where the
+/// node listens as a manager. `dataPathAddr` is empty or fixed, see [DataPathAddress].
+///
+/// A node is in a swarm if its state directory has this record's file, `node.json`. The file is
+/// written last when a node joins and removed first when it leaves.
+public record NodeState(NodeId node, String cluster, long joinedMs, long raftId, String addr,
+        long port, String listen, @Since(3) String dataPathAddr) {
+    /// The remedy for damaged state. No command that needs the daemon helps, because
+    /// the daemon does not start.
+    private static final String CURE =
+            "restore it from a copy, or move the directory away to start anew";
+
+    /// A node whose containers are reached at `addr`.
+    public NodeState(NodeId node, String cluster, long joinedMs, long raftId, String addr,
+            long port, String listen) {
+        this(node, cluster, joinedMs, raftId, addr, port, listen, "");
+    }
+
+    /// Parses the bytes of a file.
+    interface Parser<T> {
+        T of(byte[] bytes) throws JsonException, MalformedException;
+    }
+
+    /// Returns the content of a file in the state directory; empty if there is no such file.
+    ///
+    /// @throws IOException with a one-sentence message if the file is damaged
+    static <T> Optional<T> read(StateFiles files, String name, Parser<T> parser)
+            throws IOException {
+        Optional<byte[]> bytes = files.read(name);
+        try {
+            return bytes.isEmpty() ? Optional.empty() : Optional.of(parser.of(bytes.get()));
+        } catch (JsonException | MalformedException e) {
+            throw new IOException("the state directory's " + name + " is damaged ("
+                    + e.getMessage() + "); " + CURE, e);
+        }
+    }
+
+    private static <T> T member(StateFiles files, String name, Parser<T> parser)
+            throws IOException {
+        return read(files, name, parser).orElseThrow(
+                () -> new IOException("the state directory lacks " + name + "; " + CURE));
+    }
+
+    /// Returns the membership in the state directory; empty if the node is in no swarm.
+    public static Optional<NodeState> read(StateFiles files) throws IOException {
+        return read(files, StateDir.NODE, bytes -> RecordCodec.fromBytes(NodeState.class, bytes))
+                .map(NodeState::withPort);
+    }
+
+    /// Adds the port if it is missing: the first release used one port for all
+    /// nodes and did not save it.
+    private NodeState withPort() {
+        HostPort usual = new HostPort(addr, AdvertiseAddress.PORT);
+        return port == 0 ? withAddress(usual, usual.text()) : this;
+    }
+
+    /// Returns the error for a directory that has the state of a member, but not this file.
+    public static String missing() {
+        return "the state directory lacks " + StateDir.NODE + " and holds a swarm's state; " + CURE;
+    }
+
+    /// Saves a certificate that a manager has signed, and returns the identity with its key.
+    public static Identity certify(StateFiles files, String certificate, SigningKey key)
+            throws IOException {
+        try {
+            Identity identity = Identity.fromPem(certificate, key);
+            files.replace(StateDir.CERTIFICATE, bytes(certificate));
+            return identity;
+        } catch (MalformedException e) {
+            throw new IOException("the certificate that the manager signed is of no use: "
+                    + e.getMessage(), e);
+        }
+    }
+
+    /// Saves the membership.
+    public void write(StateFiles files) throws IOException {
+        files.replace(StateDir.NODE, RecordCodec.toBytes(this, JsonView.LOG));
+    }
+
+    /// Returns the same node with another raft id, or with 0 for none.
+    public NodeState withRaftId(long number) {
+        return new NodeState(node, cluster, joinedMs, number, addr, port, listen, dataPathAddr);
+    }
+
+    /// Returns the same node at another address.
+    public NodeState withAddress(HostPort other, String where) {
+        return new NodeState(node, cluster, joinedMs, raftId, other.host(), other.port(),
+                where, dataPathAddr.equals(addr) && !other.host().equals(addr) ? "" : dataPathAddr);
+    }
+
+    /// Returns the same node with the address for its containers that the user has named, if any.
+    ///
+    /// @throws IOException with Docker's message if that is no address
+    public NodeState withDataPath(String named) throws IOException {
+        return new NodeState(node, cluster, joinedMs, raftId, addr, port, listen,
+                named.isEmpty() && !dataPathAddr.isEmpty() ? dataPathAddr
+                        : DataPathAddress.fixed(named, addr));
+    }
+
+    /// Returns the address where other managers dial this one, if it is a manager.
+    public String advertised() {
+        return new HostPort(addr, Math.toIntExact(port)).text();
+    }
+
+    /// Returns the dialer for addresses that may be this node's own, which it reaches locally.
+    public Dialer own(Dialer dialer) {
+        return dialer.withOwn(advertised(), AdvertiseAddress.local(listen));
+    }
+
+    /// Whether the node is a member of raft.
+    public boolean manager() {
+        return raftId != 0;
+    }
+
+    /// Returns the key of this machine; creates one if there is none. It is kept after a
+    /// membership, so that a machine that joins again is the same node.
+    public static SigningKey key(StateFiles files, SecureRandom random) throws IOException {
+        Optional<SigningKey> kept = read(files, StateDir.NODE_KEY,
+                bytes -> SigningKey.fromPem(text(bytes)));
+        if (kept.isEmpty()) {
+            SigningKey made = SigningKey.generate(random);
+            files.replace(StateDir.NODE_KEY, bytes(made.pem()));
+            return made;
+        }
+        return kept.get();
+    }
+
+    /// Returns the identity from the saved key and certificate.
+    public static Identity identity(StateFiles files) throws IOException {
+        SigningKey key = member(files, StateDir.NODE_KEY, bytes -> SigningKey.fromPem(text(bytes)));
+        return member(files, StateDir.CERTIFICATE, bytes -> Identity.fromPem(text(bytes), key));
+    }
+
+    /// Reads the epoch that the node follows. `changed` is called when a rival must be checked.
+    public static EpochTracker epochs(StateFiles files, Runnable changed) throws IOException {
+        SavedEpoch followed = read(files, StateDir.EPOCH,
+                bytes -> RecordCodec.fromBytes(SavedEpoch.class, bytes))
+                .orElse(SavedEpoch.NONE);
+        return new EpochTracker(followed, saved ->
+                files.replace(StateDir.EPOCH, RecordCodec.toBytes(saved, JsonView.LOG)), changed);
+    }
+
+    /// Saves another root certificate, which the node trusts from now on.
+    public static Certificate trust(StateFiles files, String pem) throws IOException {
+        files.replace(StateDir.ROOT, bytes(pem));
+        return root(files);
+    }
+
+    /// Returns the root certificate that the node trusts.
+    public static Certificate root(StateFiles files) throws IOException {
+        return member(files, StateDir.ROOT,
+                bytes -> Certificate.listFromPem(text(bytes)).getFirst());
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

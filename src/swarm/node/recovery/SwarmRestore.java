@@ -1,0 +1,98 @@
+package swarm.node.recovery;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.ca.JoinToken;
+import swarm.ca.MalformedException;
+import swarm.ca.NodeSubject;
+import swarm.ca.SigningKey;
+import swarm.ca.SigningRequest;
+import swarm.core.api.ClusterCa;
+import swarm.core.api.Route;
+import swarm.core.model.Cluster;
+import swarm.core.model.Epoch;
+import swarm.core.model.HostPort;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.SnapshotMeta;
+import swarm.core.store.Change;
+import swarm.core.store.Command;
+import swarm.core.store.Snapshot;
+import swarm.core.store.Store;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+import swarm.io.disk.Disk;
+import swarm.io.disk.Seal;
+import swarm.io.disk.Snapshots;
+import swarm.io.disk.StateFiles;
+import swarm.io.disk.Wal;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.RpcDecision;
+import swarm.node.membership.SwarmInit;
+import swarm.node.membership.SwarmJoin;
+
+/// Continues a swarm from a backup, on a machine that is in no swarm. The machine is a node with
+/// its own key, so no manager of the old swarm is copied. It gets the log that a manager would
+/// have, and then forces a new cluster (`ForceNewCluster`).
+///
+/// Everything is durable before the node's state file is written, as in `SwarmInit`.
+public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal,
+        StateFiles files) {
+    /// Returns the address of the leader if the swarm of the backup still has one that this machine
+    /// can reach.
+    public static Optional<String> findLeader(View backup, SecureRandom random) throws IOException {
+        try {
+            JoinToken token =
+                    JoinToken.parse(backup.cluster().orElseThrow().joinTokens().worker());
+            return Optional.of(SwarmJoin.askLeader(token, SigningKey.generate(random),
+                    RpcDecision.managers(backup).stream().map(ManagerAddress::addr).toList(),
+                    random).addr());
+        } catch (MalformedException damaged) {
+            throw new IOException("the backup has no valid join token", damaged);
+        } catch (IOException away) {
+            return Optional.empty();
+        }
+    }
+
+    /// Creates the state of this machine as the only manager, at address `addr`.
+    public NodeState restore(Route.Restore wanted, HostPort addr, String listen)
+            throws IOException {
+        Cluster cluster = wanted.backup().cluster().orElseThrow();
+        SigningKey key = NodeState.key(files, random);
+        SigningRequest request = SigningRequest.make(key, random);
+        NodeState self = new NodeState(new NodeId(request.nodeId()), cluster.id(), 0,
+                random.nextLong(1, Long.MAX_VALUE), addr.host(), addr.port(), listen);
+        NodeState.trust(files, cluster.tlsInfo().trustRoot());
+        NodeState.certify(files,
+                ClusterCa.sign(cluster, request, NodeSubject.Role.MANAGER, now, random), key);
+        View view = Store.apply(wanted.backup(), wanted.backup().index() + 1, new Command(now,
+                List.of(Transaction.of(List.of(record(wanted.backup(), self)))))).view();
+        Wal.create(log, seal, Wal.SEGMENT_BYTES).close();
+        new Snapshots(log, seal).write(new SnapshotMeta(view.index(), 1,
+                new Configuration(List.of(), List.of()).encode()), Snapshot.write(view));
+        new ForceNewCluster(random, now, Wal.SEGMENT_BYTES, wanted.init())
+                .force(log, seal, files, self, lastEpoch());
+        self.write(files);
+        return self;
+    }
+
+    /// Returns the change that makes this machine a node. It keeps its settings if it was one.
+    private Change record(View backup, NodeState self) {
+        Node node = SwarmInit.node(self, Node.Availability.ACTIVE, now);
+        return backup.node(self.node()).<Change>map(old -> new Change.Update(node
+                .withMeta(old.version(), old.createdAt(), now).withSpec(old.spec())))
+                .orElseGet(() -> new Change.Create(node));
+    }
+
+    /// The swarm may have been restored from an older backup before, and its nodes follow only a
+    /// higher epoch by themselves. The backup does not have the number, so the time stands for it.
+    /// A wrong clock costs no write: the number only says which side may follow the other.
+    private Epoch lastEpoch() {
+        return new Epoch(now.getEpochSecond(), "", "", now);
+    }
+}

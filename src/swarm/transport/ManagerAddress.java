@@ -1,5 +1,0 @@
-package swarm.transport;
-
-
-/// A manager's raft id and address.
-public record ManagerAddress(long raftId, String addr) { }

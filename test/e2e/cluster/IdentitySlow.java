@@ -1,0 +1,198 @@
+package e2e.cluster;
+
+import static java.util.Comparator.comparing;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import swarm.ca.Certificate;
+import swarm.ca.Identity;
+import swarm.ca.MalformedException;
+import swarm.ca.RootCa;
+import swarm.ca.SigningKey;
+import swarm.ca.SigningRequest;
+import swarm.core.model.Cluster;
+import swarm.core.raft.Entry;
+import swarm.core.raft.SnapshotMeta;
+import swarm.core.store.Command;
+import swarm.core.store.Store;
+import swarm.core.store.View;
+import swarm.io.disk.Seal;
+import swarm.io.disk.StateDir;
+import swarm.io.disk.Wal;
+import swarm.json.JsonException;
+
+/// A node is identified by its key, whatever its address and name. Managers follow changes of both,
+/// and a copy of a manager is notified that it is a copy.
+class IdentitySlow {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    @Test
+    void changedHostNameIsShownAndDuplicateNamesAreAmbiguous() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            cluster.node(2).kill();
+            cluster.node(2).start("--hostname", "node2");
+            Lab.await("it has another name", () -> cluster.node(0).swarm("node", "inspect",
+                    "--format", "{{.Description.Hostname}} {{.Status.State}}", cluster.id(2)).ok()
+                    .text().equals("node2 ready"));
+            CommandResult result = cluster.node(0).swarm("node", "rm", "--force", "node2");
+            assertEquals(1, result.status());
+            assertTrue(result.err().contains("node node2 is ambiguous (2 matches found)"),
+                    result.err());
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(3, cluster.list(0, "/nodes").size());
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void copyOfANodeIsRefusedWithTheAddressOfTheOriginal() throws IOException {
+        try (TestCluster cluster = TestCluster.onHosts(3, 2)) {
+            cluster.createWeb(0);
+            TreeMap<String, String> before = cluster.runningTasks(0);
+            int follower = (cluster.leader(0).orElseThrow() + 1) % 3;
+            tellCopy(cluster, follower, "this manager's state is in use by another machine, at ");
+            tellCopy(cluster, 3, "node " + cluster.id(3) + " is in use by another machine, at ");
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(before, cluster.runningTasks(0));
+        }
+    }
+
+    /// Starts a copy of a node on the last node's host, and waits for the message that it is a
+    /// copy, in its log and for its users.
+    private static void tellCopy(TestCluster cluster, int copied, String words) throws IOException {
+        try (Lab copy = Lab.ofProcesses()) {
+            copyState(cluster.node(copied), copy);
+            copy.start(cluster.net().on(4), "--hostname", "copy", "--listen-addr", "0.0.0.0:2377");
+            Lab.await("it is told", () -> copy.logText().contains(words + "10.77.0."
+                    + (copied + 1)));
+            Lab.await("its users are told", () -> TestCluster.info(copy).str("Error").contains(
+                    "is in use by another machine, at 10.77.0." + (copied + 1)));
+            assertEquals("error", TestCluster.info(copy).str("LocalNodeState"));
+            copy.kill();
+        }
+    }
+
+    /// Copies the state as a disk is copied while the machine runs. The processes
+    /// of tasks are not copied.
+    private static void copyState(Lab from, Lab to) throws IOException {
+        CommandResult.run("cp", "-a", from.state().toString(), to.state().toString()).ok();
+        CommandResult.run("rm", "-rf", to.state().resolve("lock").toString(),
+                to.state().resolve("tasks").toString()).ok();
+    }
+
+    @Tag("soak")
+    @Test
+    void managersWithNewAddressesAreFound() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            for (int moved : List.of(1, 2, 0)) {
+                String there = "127.0.0.1:" + Lab.freePort();
+                cluster.node(moved).kill();
+                cluster.node(moved).start("--hostname", "node" + (moved + 1), "--advertise-addr",
+                        there, "--listen-addr", there);
+                Lab other = cluster.node((moved + 1) % 3);
+                Lab.await("node" + (moved + 1) + " is at " + there, () -> other.swarm("node",
+                        "inspect", "--format", "{{.ManagerStatus.Addr}} "
+                        + "{{.ManagerStatus.Reachability}}", cluster.id(moved)).text()
+                        .equals(there + " reachable"));
+                cluster.awaitStates(TreeMap::new);
+            }
+            cluster.node(3).kill();
+            cluster.start(3);
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    /// The manager that does not move is queried last, and names the old address of the leader.
+    @Test
+    void majorityWithNewAddressesElectsALeader() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 0)) {
+            List<Integer> moving = Stream.of(0, 1, 2).sorted(comparing(cluster::address))
+                    .toList().subList(0, 2);
+            for (int moved : moving) {
+                cluster.node(moved).kill();
+            }
+            for (int moved : moving) {
+                String there = "127.0.0.1:" + Lab.freePort();
+                cluster.node(moved).start("--hostname", "node" + (moved + 1), "--advertise-addr",
+                        there, "--listen-addr", there);
+            }
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void nodesReturnAfterTheirCertificatesExpired() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, 2)) {
+            expire(cluster, 4);
+            cluster.start(4);
+            cluster.awaitStates(TreeMap::new);
+            expire(cluster, 0, 1, 2, 3, 4);
+            for (int i = 0; i < 5; i++) {
+                cluster.start(i);
+            }
+            cluster.awaitStates(TreeMap::new);
+            for (Lab lab : cluster.nodes()) {
+                Lab.await("it has a new certificate",
+                        () -> !identity(lab).expiredAt(Instant.now()));
+            }
+        }
+    }
+
+    /// Keeps nodes off until their certificates have expired.
+    private static void expire(TestCluster cluster, int... nodes) throws Exception {
+        for (int node : nodes) {
+            cluster.node(node).kill();
+        }
+        Path seen = cluster.node(0).dir().resolve("seen");
+        CommandResult.run("rm", "-rf", seen.toString()).ok();
+        CommandResult.run("cp", "-a", cluster.node(0).state().toString(), seen.toString()).ok();
+        RootCa root = root(seen);
+        Instant then = Instant.now().minus(Duration.ofMinutes(30));
+        for (int node : nodes) {
+            Identity old = identity(cluster.node(node));
+            Certificate ended = root.sign(SigningRequest.make(old.key(), RANDOM), old.node(),
+                    Duration.ofMinutes(10), then, RANDOM);
+            Files.writeString(cluster.node(node).state().resolve("node.crt"), ended.pem());
+        }
+    }
+
+    /// The current identity of a node: its certificate and key.
+    static Identity identity(Lab lab) throws IOException {
+        try {
+            return Identity.fromPem(Files.readString(lab.state().resolve("node.crt")),
+                    SigningKey.fromPem(Files.readString(lab.state().resolve("node.key"))));
+        } catch (MalformedException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /// The swarm's root CA, from the first manager's log.
+    private static RootCa root(Path state) throws IOException, JsonException, MalformedException {
+        try (StateDir dir = StateDir.open(state)) {
+            Wal.Opened log = Wal.open(dir.log(), new Seal(dir.dataKey(RANDOM), RANDOM),
+                    Wal.SEGMENT_BYTES, SnapshotMeta.NONE);
+            log.wal().close();
+            Entry founding = log.recovered().entries().stream()
+                    .filter(entry -> entry.kind() == Entry.Kind.COMMAND).findFirst().orElseThrow();
+            View view = Store.apply(View.empty(), founding.index(),
+                    Command.fromBytes(founding.data())).view();
+            Cluster cluster = view.cluster().orElseThrow();
+            return RootCa.fromPem(cluster.tlsInfo().trustRoot(), cluster.signer().key());
+        }
+    }
+}

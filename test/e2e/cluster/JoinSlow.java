@@ -1,0 +1,150 @@
+package e2e.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A join that cannot succeed reports the cause and leaves nothing behind: the next correct one
+/// works without `leave`, and the node has one record.
+class JoinSlow {
+    @Test
+    void refusedJoinNamesItsCauseAndLeavesNoState() throws IOException {
+        try (TestCluster cluster = TestCluster.onHosts(1, 2)) {
+            String manager = cluster.token("manager");
+            String token = cluster.token("worker");
+            cluster.node(1).swarm("leave").ok();
+            refused(join(cluster, token, cluster.address(2)),
+                    "nothing listens at 10.77.0.3:2377 (connection refused)");
+            cluster.net().isolate(2);
+            refused(join(cluster, token, cluster.address(2)), "no answer from 10.77.0.3:2377: the "
+                    + "machine is off, or a firewall drops the connection");
+            cluster.net().heal(2);
+            refused(join(cluster, token, "nobody.invalid"),
+                    "cannot connect to nobody.invalid:2377: "
+                    + "no such host");
+            String secret = token.substring(token.length() - 25);
+            refused(join(cluster, token.replace(secret, "0".repeat(25)), "10.77.0.1"),
+                    "A valid join token is necessary to join this cluster");
+            refused(join(cluster, "SWMTKN-1-" + "0".repeat(50) + "-" + secret, "10.77.0.1"),
+                    "remote CA does not match fingerprint");
+            refused(join(cluster, "nonsense", "10.77.0.1"), "invalid join token");
+            refused(join(cluster, manager, "10.77.0.1", "--advertise-addr", "10.77.0.77"),
+                    "a manager must be reached by the others, and this one is not: "
+                    + "not at 10.77.0.77:2377: ");
+            assertEquals("down", cluster.states(0).get(cluster.id(1)));
+
+            cluster.net().blockIncomingConnections(1);
+            join(cluster, token, "10.77.0.1", "--availability", "pause").ok();
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(3, cluster.list(0, "/nodes").size());
+            assertEquals("Pause", cluster.node(0).swarm("node", "ls", "--filter", "name=node2",
+                    "--format", "{{.Availability}}").ok().text());
+            refused(join(cluster, token, "10.77.0.1"), "This node is already part of a swarm");
+        }
+    }
+
+    /// Joins the second node with a token that its user has written to a file.
+    private static CommandResult join(TestCluster cluster, String token, String manager,
+            String... flags)
+            throws IOException {
+        Path file = Files.writeString(cluster.node(1).dir().resolve("token"), token + "\n");
+        List<String> words = new ArrayList<>(List.of("join", "--token-file", file.toString()));
+        words.addAll(List.of(flags));
+        words.add(manager);
+        return cluster.node(1).swarm(words.toArray(String[]::new));
+    }
+
+    @Test
+    void secondOfTwoConcurrentInitsIsRefused() throws Exception {
+        try (Lab lab = Lab.ofProcesses()) {
+            String here = "127.0.0.1:" + Lab.freePort();
+            Callable<CommandResult> init = () ->
+                    lab.swarm("init", "--advertise-addr", here, "--listen-addr", here);
+            try (ExecutorService both = Executors.newVirtualThreadPerTaskExecutor()) {
+                Future<CommandResult> other = both.submit(init);
+                CommandResult one = init.call();
+                CommandResult loser = one.status() == 0 ? other.get() : one;
+                assertEquals(1, one.status() + other.get().status(), one.err() + loser.err());
+                refused(loser, "This node is already part of a swarm");
+            }
+        }
+    }
+
+    private static void refused(CommandResult result, String why) {
+        assertEquals(1, result.status());
+        assertTrue(result.err().contains(why), result.err());
+    }
+
+    @Test
+    void joinReportsAServerThatRefusesIt() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 2);
+                ServerSocket garbage = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+            String token = cluster.token("worker");
+            cluster.node(2).swarm("leave").ok();
+            Thread.ofVirtual().start(() -> babble(garbage));
+            String there = "127.0.0.1:" + garbage.getLocalPort();
+            refused(cluster.node(2).swarm("join", "--token", token, there),
+                    there + " is not a swarm port: something else answers there");
+            cluster.node(1).kill();
+            Lab.await("no leader is known", () -> cluster.leader(0).isEmpty());
+            refused(cluster.join(2, token), "the swarm has no leader now");
+            refused(cluster.join(3, token), "cannot bring this node back into its swarm: the swarm "
+                    + "has no leader now");
+            cluster.start(1);
+            Lab.await("there is one again", () -> cluster.leader(0).isPresent());
+            cluster.join(2, token).ok();
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(4, cluster.list(0, "/nodes").size());
+        }
+    }
+
+    private static void babble(ServerSocket port) {
+        while (!port.isClosed()) {
+            try (Socket socket = port.accept()) {
+                socket.getOutputStream().write("220 mail ready\r\n".repeat(9)
+                        .getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException over) {
+                continue;
+            }
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void managerMustBeReachedByEveryOtherManager() throws IOException {
+        try (TestCluster cluster = TestCluster.onHosts(3, 1)) {
+            String token = cluster.token("manager");
+            cluster.node(3).swarm("leave").ok();
+            int follower = (cluster.leader(0).orElseThrow() + 1) % 3;
+            cluster.net().dropBetween(follower, 3);
+            refused(cluster.join(3, token), "a manager must be reached by the others, and this one "
+                    + "is not: from the manager at " + cluster.address(follower)
+                    + ": not at 10.77.0.4:2377: no answer from 10.77.0.4:2377");
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(3, "down")));
+            cluster.net().heal(follower);
+            cluster.join(3, token).ok();
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(4, cluster.list(0, "/nodes").size());
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package e2e.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.ApiClient;
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.ClusterSpec;
+
+/// A swarm of several nodes: they join by token, any manager answers, and the tasks of a lost node
+/// are moved to other nodes.
+class ManySlow {
+    @Test
+    void nodesJoinByTokenAndEveryManagerListsThem() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 2)) {
+            for (int i = 0; i < 3; i++) {
+                List<String> rows = cluster.node(i).swarm("node", "ls", "--format",
+                        "{{.Hostname}} {{.Status}} {{.Availability}} {{.ManagerStatus}}")
+                        .ok().lines().stream().sorted().toList();
+                assertEquals(List.of("node1 Ready Active Leader",
+                        "node2 Ready Active Reachable", "node3 Ready Active Reachable",
+                        "node4 Ready Active", "node5 Ready Active"),
+                        rows.stream().map(String::strip).toList(), cluster.logs());
+            }
+            for (int i = 3; i < 5; i++) {
+                CommandResult worker = cluster.node(i).swarm("node", "ls");
+                assertEquals(1, worker.status());
+                assertTrue(worker.err().contains("Worker nodes can't be used to view or modify "
+                        + "cluster state"), worker.err());
+                assertTrue(!TestCluster.info(cluster.node(i)).bool("ControlAvailable"));
+            }
+        }
+    }
+
+    @Test
+    void writesThroughAFollowerAreSeenThroughEveryManager() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 0)) {
+            cluster.node(1).swarm("service", "create", "--detach", "--name", "one", "x", "sleep",
+                    "1000001").ok();
+            for (int i = 0; i < 3; i++) {
+                assertTrue(cluster.node(i).swarm("service", "ls").ok().out().contains("one"));
+            }
+            cluster.node(2).swarm("service", "rm", "one").ok();
+            for (int i = 0; i < 3; i++) {
+                assertEquals(List.of(), cluster.list(i, "/services"));
+            }
+        }
+    }
+
+    @Test
+    void killedLeaderIsReplacedAndOnlyItsTasksAreRescheduled() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, 2)) {
+            cluster.createWeb(1);
+            TreeMap<String, String> before = cluster.runningTasks(1);
+            int leader = cluster.leader(1).orElseThrow();
+            int other = (leader + 1) % 3;
+            FutureTask<CommandResult> waiting =
+                    new FutureTask<>(() -> cluster.node(other).swarm("service",
+                            "update", "--label-add", "a=b", "web"));
+            Thread.ofVirtual().start(waiting);
+            Lab.await("the update is done, and its client waits for the tasks", () ->
+                    cluster.list(other, "/services").getFirst().asObj().obj("Spec").obj("Labels")
+                    .str("a").equals("b"));
+            cluster.node(leader).killWithTasks();
+            cluster.awaitOtherLeader(other, leader);
+            TreeMap<String, String> after = cluster.awaitRescheduled(other, leader);
+            assertTrue(waiting.get().ok().out().contains("Service web converged"));
+            before.forEach((task, node) -> assertTrue(node.equals(cluster.id(leader))
+                    || node.equals(after.get(task)), task + " was disturbed: " + after));
+            cluster.start(leader);
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    @Test
+    void tasksOfALostWorkerAreRescheduled() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            cluster.createWeb(0);
+            cluster.node(2).killWithTasks();
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down")));
+            cluster.awaitRescheduled(0, 2);
+            cluster.start(2);
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(new TreeSet<>(List.of(cluster.id(0), cluster.id(1))),
+                    new TreeSet<>(cluster.runningTasks(0).values()));
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void rejoinedNodeKeepsItsRecord() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            for (int round = 0; round < 3; round++) {
+                cluster.node(3).swarm("leave").ok();
+                cluster.node(2).swarm("leave", "--force").ok();
+                cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down", 3, "down")));
+                for (int i = 2; i < 4; i++) {
+                    assertEquals("down node left the swarm", cluster.node(0)
+                            .swarm("node", "inspect",
+                            "--format", "{{.Status.State}} {{.Status.Message}}", cluster.id(i))
+                            .ok().text());
+                }
+                cluster.join(3, cluster.token("worker")).ok();
+                cluster.join(2, cluster.token("manager")).ok();
+                cluster.awaitStates(TreeMap::new);
+                assertEquals(4, cluster.list(0, "/nodes").size(), cluster.logs());
+            }
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void managersFindEachOtherAfterAFullStop() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            cluster.unhurried();
+            cluster.createWeb(0);
+            TreeMap<String, String> before = cluster.runningTasks(0);
+            for (Lab lab : cluster.nodes()) {
+                lab.kill();
+            }
+            for (int i = 0; i < 4; i++) {
+                cluster.start(i);
+            }
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(before, cluster.runningTasks(1), cluster.logs());
+        }
+    }
+
+    /// The leader's log then begins after the manager's last entry, so only a snapshot
+    /// can bring it up to date.
+    @Test
+    void managerThatMissedCompactedEntriesGetsASnapshot() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 0); ApiClient api =
+                new ApiClient(cluster.node(0))) {
+            cluster.node(0).swarm("update", "--snapshot-interval", "50").ok();
+            int away = 1;
+            cluster.node(away).kill();
+            long writes = ClusterSpec.initial().raft().logEntriesForSlowFollowers() + 100;
+            for (long i = 0; i < writes; i++) {
+                api.ask("POST", "/services/create", "{\"Name\":\"s" + i + "\",\"TaskTemplate\":{"
+                        + "\"ContainerSpec\":{\"Image\":\"x\"}},\"Mode\":{\"Replicated\":"
+                        + "{\"Replicas\":0}}}").ok();
+            }
+            cluster.start(away);
+            cluster.awaitStates(TreeMap::new);
+            cluster.node(2).kill();
+            Lab.await("the two that are left hold everything",
+                    () -> cluster.list(away, "/services").size() == writes);
+        }
+    }
+}

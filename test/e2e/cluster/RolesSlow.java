@@ -1,0 +1,410 @@
+package e2e.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.ApiClient;
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import swarm.ca.Certificate;
+import swarm.ca.NodeSubject;
+import swarm.ca.SigningRequest;
+import swarm.ca.Tls;
+import swarm.core.model.Epoch;
+import swarm.core.model.HostPort;
+import swarm.core.model.Node;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.roles.SavedEpoch;
+import swarm.io.transport.RpcClient;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.EpochTracker;
+import swarm.io.wire.HandshakeConfig;
+import swarm.io.wire.Link;
+import swarm.io.wire.Protocol;
+import swarm.json.Json;
+import swarm.json.RecordCodec;
+
+/// Changes of roles while the daemons run: workers become managers and managers become workers,
+/// while their containers keep running. Nodes that are removed notice it.
+class RolesSlow {
+    private static final int REPLICAS = 6;
+    private static final long DIAL_MS = 60_000;
+
+    @Test
+    void workerBecomesAManagerAndAWorkerAgainWhileItsTasksRun() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            TreeMap<String, Long> before = create(cluster);
+            cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
+            for (int i = 0; i < 3; i++) {
+                assertEquals(3, managers(cluster, i).size(), cluster.logs());
+            }
+            assertEquals(NodeSubject.Role.MANAGER, certified(cluster, 1));
+            cluster.node(1).swarm("node", "demote", "node1").ok();
+            awaitManagers(cluster, 1, 1, 2);
+            cluster.node(2).swarm("node", "demote", "node2").ok();
+            awaitManagers(cluster, 2, 2);
+            awaitWorker(cluster, 0);
+            awaitWorker(cluster, 1);
+            Lab.await("its certificate follows",
+                    () -> certified(cluster, 1) == NodeSubject.Role.WORKER);
+            assertEquals(before, pids(cluster, 2), cluster.logs());
+        }
+    }
+
+    @Test
+    void failedPromotionIsReportedWithItsReason() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            HostPort port = HostPort.of(cluster.address(1), 0).orElseThrow();
+            try (ServerSocket _ = new ServerSocket(port.port(), 1,
+                    InetAddress.ofLiteral(port.host()))) {
+                CommandResult promoted = cluster.node(0).swarm("node", "promote", "node2");
+                assertEquals(1, promoted.status());
+                assertTrue(promoted.err().contains("this node cannot become a manager: "),
+                        promoted.err());
+            }
+            awaitManagers(cluster, 0, 0, 1);
+            Lab.await("nothing is wrong any more", () -> cluster.node(0).swarm("node", "inspect",
+                    "--format", "{{.Status.Message}}", "node2").ok().text().isEmpty());
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void leaderDemotesItselfAndTheOtherManagerLeads() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 0)) {
+            for (int round = 0; round < 2; round++) {
+                int leader = cluster.leader(0).orElseThrow();
+                int other = 1 - leader;
+                cluster.node(leader).swarm("node", "demote", cluster.id(leader)).ok();
+                awaitManagers(cluster, other, other);
+                awaitWorker(cluster, leader);
+                CommandResult promoted = cluster.node(other)
+                        .swarm("node", "promote", cluster.id(leader)).ok();
+                assertTrue(promoted.err().contains("Warning: 2 managers tolerate no failure"),
+                        promoted.err());
+                awaitManagers(cluster, leader, 0, 1);
+            }
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void rapidRoleChangesDoNotDisturbTasks() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            TreeMap<String, Long> before = create(cluster);
+            for (int round = 0; round < 5; round++) {
+                cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
+                cluster.node(0).swarm("node", "demote", "node2", "node3").ok();
+            }
+            awaitManagers(cluster, 0, 0);
+            awaitWorker(cluster, 1);
+            awaitWorker(cluster, 2);
+            cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
+            awaitManagers(cluster, 0, 0, 1, 2);
+            assertEquals(before, pids(cluster, 0), cluster.logs());
+        }
+    }
+
+    @Test
+    void newManagerCanLeave() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            cluster.node(0).swarm("node", "update", "--role", "manager", "node2").ok();
+            cluster.node(1).swarm("leave", "--force").ok();
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(1, "down")));
+            awaitManagers(cluster, 0, 0);
+            cluster.node(0).swarm("node", "promote", "node3").ok();
+            cluster.node(2).swarm("leave", "--force").ok();
+            awaitManagers(cluster, 0, 0);
+            cluster.join(1, cluster.token("manager")).ok();
+            awaitManagers(cluster, 0, 0, 1);
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void roleSetWhileANodeWasOfflineAppliesWhenItReturns() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            cluster.node(2).kill();
+            cluster.node(3).kill();
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down", 3, "down")));
+            CommandResult refused = cluster.node(0).swarm("node", "demote", "node2");
+            assertTrue(refused.err().contains("this would result in a loss of quorum"),
+                    refused.err());
+            cluster.node(0).swarm("node", "demote", "node3").ok();
+            cluster.node(0).swarm("node", "update", "--role", "manager", "node4").ok();
+            cluster.node(2).start("--hostname", "node3");
+            cluster.node(3).start("--hostname", "node4");
+            awaitManagers(cluster, 0, 0, 1, 3);
+            awaitWorker(cluster, 2);
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void roleChangeContinuesAfterAKill() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            cluster.unhurried();
+            TreeMap<String, Long> before = create(cluster);
+            for (int round = 0; round < 3; round++) {
+                cluster.node(0).swarm("node", "update", "--role", "manager", "node2").ok();
+                again(cluster, 1);
+                awaitManagers(cluster, 0, 0, 1);
+                cluster.node(0).swarm("node", "demote", "node2").ok();
+                again(cluster, 1);
+                awaitWorker(cluster, 1);
+                awaitManagers(cluster, 0, 0);
+            }
+            Lab.await("its tasks are known", () -> before.equals(pids(cluster, 0)));
+        }
+    }
+
+    private static void again(TestCluster cluster, int node) throws IOException {
+        cluster.node(node).kill();
+        cluster.node(node).start("--hostname", "node" + (node + 1));
+    }
+
+    @Tag("soak")
+    @Test
+    void interruptedManagerJoinCanBeRepeated() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            cluster.node(1).swarm("leave").ok();
+            String token = cluster.token("manager");
+            for (Lab.Condition killed : List.<Lab.Condition>of(
+                    () -> true, () -> managers(cluster, 0, "").size() == 2,
+                    () -> Files.exists(cluster.node(1).state().resolve("node.json")))) {
+                Thread join = Thread.ofVirtual().start(() -> join(cluster, token));
+                Lab.await("the join is as far as wanted", killed);
+                again(cluster, 1);
+                join.join();
+                if (TestCluster.info(cluster.node(1)).str("LocalNodeState").equals("inactive")) {
+                    cluster.join(1, token).ok();
+                }
+                awaitManagers(cluster, 0, 0, 1);
+                assertEquals(2, cluster.list(0, "/nodes").size());
+                cluster.node(1).swarm("leave", "--force").ok();
+                awaitManagers(cluster, 0, 0);
+            }
+        }
+    }
+
+    /// Joins as a manager. Ignores errors, because the daemon may be killed meanwhile.
+    private static void join(TestCluster cluster, String token) {
+        try (ApiClient api = new ApiClient(cluster.node(1))) {
+            api.ask("POST", "/swarm/join", "{\"JoinToken\":\"" + token
+                    + "\",\"AdvertiseAddr\":\"" + cluster.address(1) + "\",\"ListenAddr\":\""
+                    + cluster.address(1) + "\",\"RemoteAddrs\":[\"" + cluster.address(0) + "\"]}");
+        } catch (IOException killed) {
+            // The test checks the state of the node, not the result of the command.
+            return;
+        }
+    }
+
+    @Test
+    void removedNodeStopsItsTasksAndForgetsTheSwarm() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            create(cluster);
+            List<Long> there = pids(cluster, 0).entrySet().stream()
+                    .filter(each -> each.getKey().startsWith(cluster.id(1)))
+                    .map(Map.Entry::getValue).toList();
+            refused(cluster, "is not down and can't be removed", "rm", "node2");
+            refused(cluster, "must be demoted to worker before removal", "rm", "-f", "node1");
+            refused(cluster, "must be demoted to worker before removal", "rm", "node1");
+            refused(cluster, "attempting to demote the last manager of the swarm", "demote",
+                    "node1");
+            Dialer dialer = dialer(cluster.node(1), 0);
+            dialer.dial(cluster.address(0), Protocol.AGENT, DIAL_MS).close();
+            cluster.node(0).swarm("node", "rm", "--force", "node2").ok();
+            Lab.await("it is in no swarm", () -> TestCluster.info(cluster.node(1))
+                    .str("LocalNodeState").equals("inactive"));
+            Lab.await("its tasks are gone", () -> there.stream().noneMatch(pid ->
+                    ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent()));
+            assertTrue(assertThrows(IOException.class, () -> dialer.dial(cluster.address(0),
+                    Protocol.AGENT, DIAL_MS)).getMessage().contains("is not part of the swarm"));
+            cluster.node(2).kill();
+            cluster.node(0).swarm("node", "rm", "--force", "node3").ok();
+            cluster.node(2).start("--hostname", "node3");
+            Lab.await("who was off learns it too", () -> TestCluster.info(cluster.node(2))
+                    .str("LocalNodeState").equals("inactive"));
+            cluster.join(1, cluster.token("worker")).ok();
+            cluster.join(2, cluster.token("manager")).ok();
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    /// Simulates a power failure after the managers removed the node and
+    /// before it deleted its state.
+    @Test
+    void interruptedLeaveIsFinishedAtTheNextStart() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab left = cluster.node(1);
+            Path before = left.state().resolveSibling("before");
+            CommandResult.run("cp", "-a", left.state().toString(), before.toString()).ok();
+            left.swarm("leave").ok();
+            left.kill();
+            CommandResult.run("rm", "-r", left.state().toString()).ok();
+            CommandResult.run("mv", before.toString(), left.state().toString()).ok();
+            cluster.start(1);
+            Lab.await("it is in no swarm", () ->
+                    TestCluster.info(left).str("LocalNodeState").equals("inactive"));
+            cluster.join(1, cluster.token("worker")).ok();
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    /// The removed manager still has its certificate, and claims to have started a new epoch.
+    @Test
+    void removedManagerEndsNoEpoch() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, 0)) {
+            Dialer honest = dialer(cluster.node(2), 0);
+            Dialer liar = dialer(cluster.node(2), 1);
+            cluster.node(0).swarm("node", "demote", "node3").ok();
+            awaitManagers(cluster, 0, 0, 1);
+            cluster.node(0).swarm("node", "rm", "--force", "node3").ok();
+            for (int there = 0; there < 2; there++) {
+                String asked = cluster.address(there);
+                Lab.await("node3 is unknown there", () -> assertThrows(IOException.class, () ->
+                        honest.dial(asked, Protocol.AGENT, DIAL_MS)).getMessage()
+                        .contains("is not part of the swarm"));
+                assertThrows(IOException.class, () -> liar.dial(asked, Protocol.ASK, DIAL_MS));
+            }
+            for (int there = 0; there < 2; there++) {
+                assertEquals("", TestCluster.info(cluster.node(there)).str("Error"));
+            }
+            cluster.node(0).swarm("service", "create", "--detach", "--name", "after", "x").ok();
+        }
+    }
+
+    @Test
+    void leaderDialsNoAddressForANodeThatMayNotBecomeAManager() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, 1);
+                ServerSocketChannel port = ServerSocketChannel.open()
+                        .bind(new InetSocketAddress("127.0.0.1", 0));
+                Link link = dialer(cluster.node(1), 0).dial(cluster.address(0), Protocol.ASK,
+                        DIAL_MS)) {
+            String request = SigningRequest.make(IdentitySlow.identity(cluster.node(1)).key(),
+                    new SecureRandom()).pem();
+            Node.Manager member = new Node.Manager(7, "127.0.0.1:" + port.socket().getLocalPort());
+            RpcReply reply = RpcClient.ask(link, new RpcRequest.JoinRaft(cluster.token("worker"),
+                    request, member, Node.Availability.ACTIVE, 0), DIAL_MS);
+            port.configureBlocking(false);
+            assertNull(port.accept());
+            assertEquals(400, ((RpcReply.Result) reply).response().status());
+        }
+    }
+
+    /// A dialer with the node's current certificate, which claims an epoch number
+    /// that is higher by `later`.
+    private static Dialer dialer(Lab lab, int later) throws Exception {
+        Certificate root = Certificate.listFromPem(Files.readString(
+                lab.state().resolve("root.crt"))).getFirst();
+        Tls tls = Tls.of(IdentitySlow.identity(lab), root, InstantSource.system(),
+                new SecureRandom());
+        Epoch now = RecordCodec.fromBytes(SavedEpoch.class,
+                Files.readAllBytes(lab.state().resolve("epoch.json"))).epoch();
+        Epoch output = new Epoch(now.number() + later, now.lineage(), now.by(), now.since());
+        return new Dialer(new HandshakeConfig(() -> tls,
+                new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
+    }
+
+    private static void refused(TestCluster cluster, String why, String... args)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of("node"));
+        command.addAll(List.of(args));
+        CommandResult result = cluster.node(0).swarm(command.toArray(String[]::new));
+        assertEquals(1, result.status());
+        assertTrue(result.err().contains(why), result.err());
+    }
+
+    /// Creates a service on all nodes, and returns its tasks' processes.
+    private static TreeMap<String, Long> create(TestCluster cluster) throws IOException {
+        cluster.node(0).swarm("service", "create", "--name", "web", "--replicas", "" + REPLICAS,
+                "x", "sleep", "1000001").ok();
+        TreeMap<String, Long> pids = pids(cluster, 0);
+        assertEquals(REPLICAS, pids.size());
+        return pids;
+    }
+
+    /// The pid of each running task, by node and task.
+    private static TreeMap<String, Long> pids(TestCluster cluster, int asked) throws IOException {
+        TreeMap<String, Long> pids = new TreeMap<>();
+        for (Json task : cluster.list(asked, "/tasks")) {
+            Json.Obj status = task.asObj().obj("Status");
+            if (status.str("State").equals("running")) {
+                pids.put(task.asObj().str("NodeID") + " " + task.asObj().str("ID"),
+                        status.obj("ContainerStatus").num("PID"));
+            }
+        }
+        return pids;
+    }
+
+    /// The reachable managers, as one of them shows them.
+    private static TreeSet<String> managers(TestCluster cluster, int asked) throws IOException {
+        return managers(cluster, asked, "reachable");
+    }
+
+    /// The raft members whose reachability contains `reached`; all members for "".
+    private static TreeSet<String> managers(TestCluster cluster, int asked, String reached)
+            throws IOException {
+        TreeSet<String> managers = new TreeSet<>();
+        for (Json node : cluster.list(asked, "/nodes")) {
+            String output = node.asObj().obj("ManagerStatus").str("Reachability");
+            if (!output.isEmpty() && output.contains(reached)) {
+                managers.add(node.asObj().str("ID"));
+            }
+        }
+        return managers;
+    }
+
+    private static void awaitManagers(TestCluster cluster, int asked, int... expected)
+            throws IOException {
+        TreeSet<String> ids = new TreeSet<>();
+        for (int node : expected) {
+            ids.add(cluster.id(node));
+        }
+        try {
+            Lab.await("the managers are " + ids, () -> managers(cluster, asked).equals(ids));
+        } catch (AssertionError late) {
+            throw new AssertionError(late.getMessage() + "\n" + cluster.list(asked, "/nodes")
+                    + cluster.logs(), late);
+        }
+    }
+
+    /// Waits until a node's own daemon reports that it is a worker of the swarm.
+    private static void awaitWorker(TestCluster cluster, int node) throws IOException {
+        try {
+            Lab.await("node" + (node + 1) + " is a worker", () -> {
+                Json.Obj info = TestCluster.info(cluster.node(node));
+                return info.str("LocalNodeState").equals("active")
+                        && !info.bool("ControlAvailable");
+            });
+        } catch (AssertionError late) {
+            throw new AssertionError(late.getMessage() + "\n" + cluster.logs(), late);
+        }
+    }
+
+    /// The role in the certificate of a node.
+    private static NodeSubject.Role certified(TestCluster cluster, int node) throws IOException {
+        return IdentitySlow.identity(cluster.node(node)).node().role();
+    }
+}

@@ -1,0 +1,37 @@
+package e2e.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What `make lab` leaves when it cannot start. Its Java is a script that logs a line and fails.
+class LabFailureTest {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+
+    @Test
+    void labThatFailsIsRemovedAndKeepsItsLogs(@TempDir Path dir) throws IOException {
+        Path java = Files.writeString(dir.resolve("java"), """
+                #!/bin/sh
+                [ -n "$SWARM_DATA_DIR" ] && mkdir "$SWARM_DATA_DIR" || exit 1
+                echo why > "$SWARM_DATA_DIR/swarm.log"
+                exit 3
+                """);
+        assertTrue(java.toFile().setExecutable(true));
+        CommandResult up = CommandResult.run(Map.of("JAVA", java.toString(), "SWARM_DATA_DIR", "",
+                "SWARM_LAB", dir + "/lab", "DOCKER_HOST", "unix://" + dir + "/none"),
+                List.of("sh", ROOT + "/examples/lab.sh", "up"));
+        assertEquals(3, up.status(), up.err());
+        Path kept = Path.of(up.err().replaceFirst("(?s).* are kept in (\\S+).*", "$1"));
+        assertEquals("why\n", Files.readString(kept.resolve("node1.log")));
+        assertFalse(Files.exists(dir.resolve("lab")));
+    }
+}

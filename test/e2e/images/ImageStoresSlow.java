@@ -1,0 +1,176 @@
+package e2e.images;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestEngine;
+import e2e.TestRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// The image that a service runs, on engines with both kinds of image store. All nodes share the
+/// loopback interface, so that they reach one registry. Each image has its version in a label.
+class ImageStoresSlow {
+    private static final int CONTAINERD = 0;
+    private static final int CLASSIC = 1;
+    /// The two others are managers. It has the classic store.
+    private static final int WORKER = 2;
+    private static final String SCRIPT = System.getProperty("test.dir") + "/e2e/engine.sh";
+
+    private static final List<Path> ENGINES = new ArrayList<>();
+    private static final List<Lab> NODES = new ArrayList<>();
+
+    @BeforeAll static void formSwarm() throws IOException {
+        TestEngine.need("root".equals(System.getProperty("user.name")), "engines need root");
+        String containerd = Arrays.stream(System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "")
+                .split(" ")).filter(kind -> kind.endsWith("+containerd")).findFirst()
+                .orElse("trixie+containerd");
+        String first = "127.0.0.1:" + Lab.freePort();
+        for (int node = 0; node <= WORKER; node++) {
+            ENGINES.add(TempDirectory.make("swe"));
+            CommandResult engine = CommandResult.run(
+                    Map.of("SWARM_TEST_DOCKERD", node == CONTAINERD ? containerd : "installed"),
+                    List.of("sh", SCRIPT, "start", ENGINES.getLast().toString()));
+            TestEngine.need(!engine.err().contains("there is no"), engine.err());
+            NODES.add(Lab.ofContainers(engine.ok().text()));
+            Lab lab = NODES.getLast().start("--hostname", "node" + node);
+            String addr = node == 0 ? first : "127.0.0." + (node + 1) + ":" + Lab.freePort();
+            if (node == 0) {
+                lab.swarm("init", "--advertise-addr", addr, "--listen-addr", addr).ok();
+                lab.swarm("update", "--dispatcher-heartbeat", "10s").ok();
+            } else {
+                lab.swarm("join", "--advertise-addr", addr, "--listen-addr", addr, "--token",
+                        NODES.getFirst().swarm("join-token", "-q",
+                                node == WORKER ? "worker" : "manager").ok().text(), first).ok();
+            }
+        }
+    }
+
+    @AfterAll static void close() throws IOException {
+        for (Lab node : NODES) {
+            node.close();
+        }
+        for (Path engine : ENGINES) {
+            CommandResult.run("sh", SCRIPT, "stop", engine.toString()).ok();
+        }
+    }
+
+    /// Runs a line of the shell in which `docker` is the client of a node's engine.
+    private static String sh(int node, String line) throws IOException {
+        return CommandResult.run(Map.of("DOCKER_BUILDKIT", "0", "DOCKER_HOST",
+                "unix://" + ENGINES.get(node) + "/docker.sock"), List.of("sh", "-euc", line))
+                .ok().text();
+    }
+
+    private static void build(int node, String image, String version) throws IOException {
+        sh(node, "printf 'FROM busybox:lab\\nLABEL version=" + version + "' | docker build -t "
+                + image + " -");
+    }
+
+    private static CommandResult service(int node, String words) throws IOException {
+        return NODES.get(node).swarm(("service " + words).split(" ")).ok();
+    }
+
+    private static void create(int node, String name, String flagsAndImage) throws IOException {
+        service(node, "create -d --mode global --stop-signal KILL --update-parallelism 0 "
+                + "--restart-delay 1s --name " + name + " " + flagsAndImage + " sleep 1d");
+    }
+
+    private static String spec(String name, String field) throws IOException {
+        return service(CLASSIC, "inspect -f {{.Spec.TaskTemplate." + field + "}} " + name).text();
+    }
+
+    private static String versions(int node, String name) throws IOException {
+        return sh(node, "docker ps --format '{{.Label \"version\"}}' -f name=^" + name + "[.]");
+    }
+
+    private static void awaitEverywhere(String name, String version) throws IOException {
+        for (int node = 0; node <= WORKER; node++) {
+            int asked = node;
+            Lab.await("node" + node + " runs version " + version,
+                    () -> versions(asked, name).equals(version));
+        }
+    }
+
+    @Test
+    void aBuildRunsOnBothStoresAndAForcedUpdateRunsTheNextOne() throws IOException {
+        build(CLASSIC, "app", "1");
+        create(CLASSIC, "app", "app");
+        awaitEverywhere("app", "1");
+        assertTrue(spec("app", "Placement.Platforms").contains("linux"));
+
+        build(CONTAINERD, "app", "2");
+        NODES.get(CONTAINERD).docker("service", "update", "-d", "--force", "app").ok();
+        awaitEverywhere("app", "2");
+
+        String second = spec("app", "ContainerSpec.Image");
+        service(CLASSIC, "update -d --force app");
+        assertEquals(second, spec("app", "ContainerSpec.Image"), "the older build is not taken");
+        service(CLASSIC, "rm app");
+    }
+
+    @Test
+    void aWorkerSuppliesOnlyAnImageWithARecordedDigest() throws IOException {
+        build(WORKER, "foreign", "1");
+        create(CLASSIC, "foreign", "--restart-condition none --constraint node.role==manager "
+                + "foreign");
+        Lab.await("both tasks end or run", () -> service(CLASSIC, "ps --format {{.CurrentState}} "
+                + "foreign").lines().stream().filter(state -> state.matches("(Rejected|Running).*"))
+                .count() == 2);
+        assertEquals("", versions(CONTAINERD, "foreign") + versions(CLASSIC, "foreign"));
+
+        build(CONTAINERD, "moved", "1");
+        create(CONTAINERD, "moved", "--constraint node.role==worker moved");
+        Lab.await("the worker runs it", () -> versions(WORKER, "moved").equals("1"));
+        sh(CONTAINERD, "docker rmi moved");
+        service(CLASSIC, "update -d --constraint-rm node.role==worker moved");
+        awaitEverywhere("moved", "1");
+        service(CLASSIC, "rm foreign moved");
+    }
+
+    @Test
+    void anUpdateRunsWhatWasPushedLastAndNeverGoesBack() throws IOException {
+        String image;
+        try (TestRegistry registry = TestRegistry.open()) {
+            image = registry.address() + "/web:latest";
+            build(WORKER, image, "1");
+            sh(WORKER, "docker push " + image);
+            sh(CONTAINERD, "docker pull " + image);
+            create(CONTAINERD, "pinned", image);
+            create(CONTAINERD, "plain", "--no-resolve-image " + image);
+            awaitEverywhere("pinned", "1");
+            awaitEverywhere("plain", "1");
+
+            build(WORKER, image, "2");
+            sh(WORKER, "docker push " + image);
+            service(CONTAINERD, "update -d --force --image " + image + " pinned");
+            awaitEverywhere("pinned", "2");
+            service(CLASSIC, "update -d --force plain");
+            awaitEverywhere("plain", "2");
+
+            build(WORKER, image, "3");
+            sh(WORKER, "docker push " + image);
+            service(CLASSIC, "update -d --constraint-add node.role==worker --image " + image
+                    + " pinned");
+        }
+        String third = spec("pinned", "ContainerSpec.Image");
+        assertTrue(service(CONTAINERD, "update -d --image " + image + " pinned").err()
+                .contains("keeps " + third));
+        assertEquals(third, spec("pinned", "ContainerSpec.Image"));
+        assertTrue(service(CONTAINERD, "create -d --replicas 0 --name idle " + image).err()
+                .contains("could not be accessed on a registry"));
+        assertFalse(spec("idle", "ContainerSpec.Image").contains("@"), "it was not built here");
+        service(CLASSIC, "rm pinned plain idle");
+    }
+}

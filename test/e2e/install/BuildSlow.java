@@ -1,0 +1,115 @@
+package e2e.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import swarm.Program;
+
+/// The jar, the launcher and the installation that `make` promises.
+class BuildSlow {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final String JAR = System.getProperty("swarm.jar");
+
+    @TempDir
+    private Path scratch;
+
+    @Test
+    void sameSourcesGiveTheSameBytes() throws IOException {
+        Path copy = scratch.resolve("elsewhere");
+        Files.createDirectories(copy);
+        CommandResult.run("cp", "-r", ROOT + "/Makefile", ROOT + "/src", copy.toString()).ok();
+        CommandResult.run(Map.of("TZ", "Asia/Tokyo", "LC_ALL", "C"),
+                List.of("make", "-C", copy.toString())).ok();
+        try (JarFile jar = new JarFile(copy.resolve("swarm.jar").toFile())) {
+            assertEquals(Program.VERSION,
+                    jar.getManifest().getMainAttributes().getValue("Implementation-Version"));
+        }
+        assertEquals(-1, Files.mismatch(Path.of(JAR), copy.resolve("swarm.jar")));
+    }
+
+    @Test
+    void oldJavaStartsTheProgramWithANewerOne() throws IOException {
+        String old = CommandResult.run("sh", "-c", "for home in /usr/lib/jvm/*; do"
+                + " grep -qsE 'JAVA_VERSION=\"(1\\.8|[89]|1[0-9]|2[0-4])[.\"]' $home/release"
+                + " && [ -x $home/bin/java ] && echo $home/bin/java && break; done; true").text();
+        assumeFalse(old.isEmpty(), "there is no old Java here");
+        assertTrue(CommandResult.run(old, "-jar", JAR, "--version").ok().out()
+                .startsWith("swarm version "));
+        CommandResult wrong = CommandResult.run(old, "-jar", JAR, "nonsense");
+        assertTrue(wrong.status() != 0 && wrong.err().contains("nonsense"), wrong.toString());
+    }
+
+    @Test
+    void installedLauncherRunsAndUninstallRemovesEverything() throws IOException {
+        make("install", "PREFIX=" + scratch);
+        CommandResult result = CommandResult.run(scratch + "/bin/swarm", "--version").ok();
+        assertTrue(result.out().startsWith("swarm version "), result.out());
+        assertTrue(Files.exists(scratch.resolve("lib/swarm/swarm.aot")));
+        assertTrue(Files.exists(scratch.resolve("lib/swarm/daemon.aot")));
+        Files.copy(Path.of(JAR), scratch.resolve("lib/swarm/swarm.jar"),
+                StandardCopyOption.REPLACE_EXISTING);
+        CommandResult other = CommandResult.run(scratch + "/bin/swarm", "--version").ok();
+        assertEquals("", result.err() + other.err());
+        assertEquals(result.out(), other.out());
+        assertTrue(Files.readString(scratch.resolve("lib/systemd/system/swarm.service"))
+                .contains("ExecStart=" + scratch + "/bin/swarm daemon\n"));
+        make("uninstall", "PREFIX=" + scratch);
+        assertEquals("", CommandResult.run("find", scratch.toString(), "-type", "f").text());
+    }
+
+    @Test
+    void interruptedInstallationLeavesNoDaemon() throws IOException {
+        Files.copy(Path.of(JAR), scratch.resolve("swarm.jar"));
+        CommandResult.run(Map.of("TMPDIR", scratch.toString()), List.of("sh", "-c", """
+                sh "$1/src/install/cache.sh" "$2" "$TMPDIR" &
+                until [ -S "$(echo "$TMPDIR"/*/socket)" ]; do sleep 0.1; done
+                kill $!
+                """, "sh", ROOT.toString(), Lab.java())).ok();
+        Lab.await("the daemon has stopped", () -> ProcessHandle.allProcesses().noneMatch(process ->
+                process.info().commandLine().orElse("").contains(scratch.toString())));
+    }
+
+    @Test
+    void missingJavaIsReportedInOneSentence() throws IOException {
+        TestEngine.need("root".equals(System.getProperty("user.name")), "hiding JDKs needs root");
+        CommandResult result = CommandResult.run(Map.of("JAVA_HOME", "", "HOME", "/nonexistent"),
+                List.of("unshare", "-m",
+                        "sh", "-c",
+                        "mount -t tmpfs none /usr/lib/jvm && mount -t tmpfs none /opt && . "
+                        + ROOT + "/src/install/jdk.sh"));
+        assertTrue(result.status() != 0);
+        assertEquals("swarm needs a JDK 25 or newer: none in JAVA_HOME, /usr/lib/jvm, /opt,"
+                + " ~/.sdkman or PATH.\n", result.err());
+    }
+
+    @Test
+    void scriptsPassTheShellsLint() throws IOException {
+        TestEngine.need(CommandResult.run("sh", "-c", "command -v shellcheck").status() == 0,
+                "shellcheck is not here");
+        CommandResult result =
+                CommandResult.run("sh", "-c", "cd " + ROOT
+                + " && shellcheck .ci/run src/install/*.sh"
+                + " test/*/*.sh $(ls examples/*.sh 2>/dev/null)");
+        assertEquals(0, result.status(), result.out());
+    }
+
+    private static void make(String... args) throws IOException {
+        List<String> command = new ArrayList<>(List.of("make", "-C", ROOT.toString()));
+        command.addAll(List.of(args));
+        CommandResult.run(Map.of(), command).ok();
+    }
+}

@@ -1,0 +1,147 @@
+package e2e.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import e2e.CommandResult;
+import e2e.TempDirectory;
+import e2e.TestEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// An installed swarm on a host that systemd has started (`systemd.sh`).
+class InstallSlow {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final String JDK = System.getProperty("java.home");
+    /// What an administrator does first. The unit's daemon does not see the shell's variables.
+    private static final String INSTALL = """
+            set -eux
+            export JAVA_HOME='%s' SWARM_HOSTNAME=
+            mkdir /etc/default
+            printf 'SWARM_ENGINE=process\\nJAVA_HOME=%%s\\n' "$JAVA_HOME" > /etc/default/swarm
+            make -C '%s' install > /installed
+            main() { systemctl show --property=MainPID --value swarm; }
+            """.formatted(JDK, ROOT);
+
+    /// An engine with the units of Docker's package, but without networks.
+    private static final String DOCKER = """
+            sed -i /SWARM_ENGINE/d /etc/default/swarm
+            no_networks='--bridge none --iptables=false --ip-forward=false'
+            cd /etc/systemd/system
+            printf '%s\n' '[Socket]' ListenStream=/run/docker.sock SocketMode=0660 \
+                    '[Install]' WantedBy=sockets.target > docker.socket
+            printf '%s\n' '[Unit]' After=docker.socket Requires=docker.socket '[Service]' \
+                    Type=notify KillMode=process Delegate=yes \
+                    "ExecStart=/usr/sbin/dockerd -H fd:// $no_networks" \
+                    '[Install]' WantedBy=multi-user.target > docker.service
+            systemctl enable --now docker.socket docker swarm
+            """;
+
+    @Test
+    void initStartsTheUnitAndARestartReturnsWhenTheDaemonAnswers() throws IOException {
+        run("""
+            grep -F 'Next: `systemctl enable --now swarm`' /installed
+            swarm init --advertise-addr 127.0.0.1
+            [ "$(main)" = "$(cat /var/lib/swarm/lock)" ]
+            systemctl enable --now swarm
+            systemctl restart swarm
+            swarm node ls
+            kill -KILL "$(main)"
+            until [ "$(systemctl show --property=NRestarts --value swarm)" = 1 ]; do sleep 0.1; done
+            systemctl start swarm
+            swarm node ls
+            [ "$(systemctl show --property=StartLimitIntervalUSec --value swarm)" = 0 ]
+            """);
+    }
+
+    @Tag("soak")
+    @Test
+    void unitReplacesADaemonThatRunsOutsideIt() throws IOException {
+        run("""
+            SWARM_ENGINE=process swarm init --advertise-addr 127.0.0.1
+            [ "$(main)" = 0 ]
+            swarm service create --name web x sleep 1d
+            task=$(cat /var/lib/swarm/tasks/*/pid)
+            systemctl enable --now swarm
+            [ "$(main)" = "$(cat /var/lib/swarm/lock)" ]
+            swarm node ls
+            [ "$task" = "$(cat /var/lib/swarm/tasks/*/pid)" ]
+            swarm daemon --stop
+            [ "$(systemctl show --property=ActiveState --value swarm)" = inactive ]
+            """);
+    }
+
+    @Tag("soak")
+    @Test
+    void uninstallStopsTheUnitAndNamesWhatKeepsRunning() throws IOException {
+        run("""
+            systemctl enable --now swarm
+            swarm init --advertise-addr 127.0.0.1
+            swarm --data-dir /tmp/other --host unix:///tmp/other.sock --engine none \\
+                    init --advertise-addr 127.0.0.2
+            main=$(main)
+            make -C '%s' uninstall > /removed
+            ! kill -0 "$main"
+            grep -F 'its tasks keep running' /removed
+            grep -Fx "The daemon of user root keeps running; stop it with: kill $(
+                    cat /tmp/other/lock)" /removed
+            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
+            """.formatted(ROOT));
+    }
+
+    @Test
+    void daemonTakesDockersSocketAndGivesItBack() throws IOException {
+        run(DOCKER + """
+            engine=$(systemctl show --property=MainPID --value docker)
+            swarm docker-socket on
+            docker swarm init --advertise-addr 127.0.0.1
+            docker node ls
+            systemctl restart swarm
+            docker node ls
+            swarm node ls
+            [ "$(docker info --format '{{.Swarm.ControlAvailable}}')" = true ]
+            [ "$engine" = "$(systemctl show --property=MainPID --value docker)" ]
+            systemctl restart docker
+            docker ps
+            """, """
+            set -eux
+            systemctl start sockets.target multi-user.target
+            docker node ls
+            make -C '%s' install
+            systemctl restart swarm docker.socket docker
+            docker node ls
+            swarm docker-socket off
+            [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" = inactive ]
+            swarm node ls
+            systemctl restart docker
+            docker ps
+            : 'a switch that was cut short'
+            touch /etc/systemd/system/swarm.socket
+            swarm docker-socket on
+            docker node ls
+            make -C '%s' uninstall
+            docker info
+            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
+            """.formatted(ROOT, ROOT));
+    }
+
+    /// Runs an installation and the first script on a new host, and each other script after
+    /// another start of the host.
+    private static void run(String... scripts) throws IOException {
+        boolean root = "root".equals(System.getProperty("user.name"));
+        TestEngine.need(root && Files.exists(Path.of("/usr/lib/systemd/systemd")),
+                "this needs root and systemd");
+        Path dir = TempDirectory.make("swi");
+        String before = INSTALL;
+        for (String script : scripts) {
+            Path file = Files.writeString(dir.resolve("script"), before + script);
+            CommandResult result = CommandResult.run("sh", ROOT + "/test/e2e/systemd.sh",
+                    dir.toString(), file.toString(), ROOT.toString(), JDK);
+            assertEquals(0, result.status(), result.out() + result.err());
+            before = "";
+        }
+        TempDirectory.remove(dir);
+    }
+}

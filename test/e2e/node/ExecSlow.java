@@ -1,0 +1,154 @@
+package e2e.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import swarm.core.agent.ContainerLabels;
+import swarm.http.ByteStream;
+import swarm.http.Endpoint;
+import swarm.io.engine.docker.DockerEngine;
+import swarm.node.exec.ContainerServer;
+
+/// The docker client on two managers, one of which follows, and a task on a worker that accepts no
+/// connections, as behind a NAT. Each host has an engine of its own.
+class ExecSlow {
+    private static final int WORKER = 2;
+    private static final Path TERMINAL = Path.of(System.getProperty("test.dir"), "e2e/terminal.py");
+
+    private static TestCluster cluster;
+    /// The id of the container of `web.1`.
+    private static String id;
+
+    @BeforeAll static void start() throws IOException {
+        cluster = TestCluster.onEngines(2, 1);
+        cluster.unhurried();
+        cluster.net().blockIncomingConnections(WORKER);
+        cluster.node(0).docker("service", "create", "--detach", "--no-resolve-image", "--name",
+                "web", "--constraint", "node.role==worker", "busybox:lab", "sh", "-c",
+                "echo said; exec sleep 1000003").ok();
+        for (Lab manager : managers()) {
+            Lab.await("the manager knows that the task runs", () -> manager.docker("inspect",
+                    "--format", "{{.State.Running}}", "web.1").text().equals("true"));
+        }
+        id = cluster.engine(WORKER).docker("ps", "--quiet", "--no-trunc").ok().text();
+    }
+
+    @AfterAll static void end() throws IOException {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private static List<Lab> managers() {
+        return cluster.nodes().subList(0, WORKER);
+    }
+
+    private static CommandResult shell(Lab lab, String script) throws IOException {
+        return lab.shell("export DOCKER_HOST=" + lab.host() + "\n" + script);
+    }
+
+    @Test void shellHasItsTerminalSizeExitCodeAndEndOfInput() throws IOException {
+        for (Lab manager : managers()) {
+            assertEquals(List.of("31 97", "40 120", "7", "0"), CommandResult.run("python3",
+                    TERMINAL.toString(), "docker", "-H", manager.host(), "exec", "-it", "web.1",
+                    "sh").ok().lines());
+            CommandResult piped = shell(manager, "echo abc | docker exec -i web.1 sh -c "
+                    + "'wc -c; echo late >&2; exit 3'");
+            assertEquals("3 4\n late\n", piped.status() + " " + piped.out() + " " + piped.err());
+        }
+        String log = Files.readString(cluster.node(WORKER).log());
+        assertTrue(log.contains("manager node2 asks for POST exec of task web.1."), log);
+    }
+
+    @Test void otherCommandsTakeTheNameOrTheId(@TempDir Path dir) throws IOException {
+        Lab manager = cluster.node(1);
+        assertEquals(id, manager.docker("inspect", "--format", "{{.Id}}", id.substring(0, 12))
+                .ok().text());
+        Lab.await("the task has written", () ->
+                manager.docker("logs", "web.1").ok().text().equals("said"));
+        assertTrue(manager.docker("top", id).ok().out().contains("sleep 1000003"));
+        assertTrue(manager.docker("stats", "--no-stream", "--format", "{{.Name}}", "web.1").ok()
+                .out().contains("web.1."));
+        shell(manager, "cd " + dir + "; head -c 1000000 /dev/urandom > sent\n"
+                + "docker cp sent web.1:/file; docker cp web.1:/file back; cmp sent back").ok();
+        assertTrue(manager.docker("exec", "web.2", "true").err().contains("No such container"));
+    }
+
+    @Test void clientThatLeavesEndsItsStreamOnEveryNode() throws IOException {
+        Process client = new ProcessBuilder("docker", "-H", cluster.node(1).host(), "logs", "-f",
+                "web.1").start();
+        try {
+            assertEquals("said", client.inputReader().readLine());
+        } finally {
+            client.destroyForcibly();
+        }
+        for (Lab lab : cluster.nodes()) {
+            Lab.await("no thread copies", () -> lab.threads().noneMatch(line ->
+                    line.contains("\"stream-") || line.contains("\"exec-")));
+        }
+    }
+
+    @Test void localContainerOfThatNameComesFirst() throws IOException {
+        String local = cluster.engine(0).docker("create", "--name", "web.1", "busybox:lab", "true")
+                .ok().text();
+        try {
+            assertEquals(local,
+                    cluster.node(0).docker("inspect", "--format", "{{.Id}}", "web.1").ok().text());
+        } finally {
+            cluster.engine(0).docker("rm", local).ok();
+        }
+    }
+
+    @Test void nodeServesOnlyTheContainersOfItsTasks(@TempDir Path dir) throws IOException {
+        String other = cluster.engine(WORKER).docker("create", "busybox:lab", "true").ok().text();
+        try (DockerEngine engine = new DockerEngine(Endpoint.parse(cluster.engine(WORKER).host()),
+                ContainerLabels.LABEL, dir.resolve("tasks"), dir.resolve("socket"))) {
+            ContainerServer server = new ContainerServer(Optional.of(engine), _ -> true, _ -> { });
+            assertEquals(403, status(server, "GET /containers/" + other + "/json"));
+            assertEquals(403, status(server, "POST /containers/" + id + "/kill"));
+            assertEquals(403, status(server, "GET /containers/json"));
+            assertEquals(404, status(server, "GET /exec/" + "0".repeat(64) + id + "/json"));
+            assertEquals(403, status(new ContainerServer(Optional.of(engine), _ -> false, _ -> { }),
+                    "GET /containers/" + id + "/json"));
+        }
+        assertFalse(cluster.engine(WORKER).container("web").isEmpty());
+    }
+
+    /// Returns the status of the server's response to a request line.
+    private static int status(ContainerServer server, String request) throws IOException {
+        InputStream in = new ByteArrayInputStream(
+                (request + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        server.serve(new ByteStream() {
+            @Override public int read(byte[] into, int offset, int length) throws IOException {
+                return in.read(into, offset, length);
+            }
+
+            @Override public void write(byte[] bytes, int offset, int length) {
+                out.write(bytes, offset, length);
+            }
+
+            @Override public void shutdownOutput() { }
+
+            @Override public void close() { }
+        }, "node1");
+        return Integer.parseInt(out.toString(StandardCharsets.US_ASCII).split(" ")[1]);
+    }
+}

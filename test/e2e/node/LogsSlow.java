@@ -1,0 +1,278 @@
+package e2e.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.ApiClient;
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import swarm.http.ClientResponse;
+import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// The output of all tasks, on whatever node they run, read through any manager.
+class LogsSlow {
+    private static final String BOTH = "?stdout=1&stderr=1";
+    /// Prints its node on both streams and keeps running.
+    private static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
+    private static final String INCOMPLETE = "error from daemon in stream: Error grabbing logs: "
+            + "warning: incomplete log stream. some logs could not be retrieved for the following "
+            + "reasons: ";
+    private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
+
+    @Tag("soak")
+    @Test
+    void everyManagerReturnsTheLogsOfAllNodes() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 2)) {
+            global(cluster, SAY);
+            TreeSet<String> out = new TreeSet<>();
+            TreeSet<String> err = new TreeSet<>();
+            for (int i = 0; i < 5; i++) {
+                out.add("out-" + cluster.id(i));
+                err.add("err-" + cluster.id(i));
+            }
+            for (int i = 0; i < 3; i++) {
+                int asked = i;
+                Lab.await("manager " + i + " has it all", () -> {
+                    CommandResult result = cluster.node(asked)
+                            .swarm("service", "logs", "--raw", "all").ok();
+                    return out.equals(lines(result.out())) && err.equals(lines(result.err()));
+                });
+            }
+            CommandResult worker = cluster.node(4).swarm("service", "logs", "all");
+            assertEquals(1, worker.status(), worker.out());
+        }
+    }
+
+    @Test
+    void linesAreNamedTimedAndCountedForTasksOfOtherNodes() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 1)) {
+            cluster.node(0).swarm("service", "create", "--detach", "--name", "far", "--constraint",
+                    "node.hostname==node3", "x", "sh", "-c",
+                    "echo first; echo second; exec sleep 1000002").ok();
+            String task = task(cluster, "far");
+            for (int asked = 0; asked < 2; asked++) {
+                Lab lab = cluster.node(asked);
+                String title = "far.1." + task.substring(0, 12) + "@node3    | ";
+                Lab.await("both lines are written", () -> lab.swarm("service", "logs", "far")
+                        .ok().out().equals(title + "first\n" + title + "second\n"));
+                assertEquals(title + "second\n",
+                        lab.swarm("service", "logs", "--tail", "1", "far").ok().out());
+                for (String name : List.of(task, task.substring(0, 10), "far.1." + task)) {
+                    assertEquals("first\nsecond\n",
+                            lab.swarm("service", "logs", "--raw", name).ok().out(), name);
+                    assertEquals(200, status(lab, "/tasks/" + name + "/logs" + BOTH));
+                }
+                assertEquals(404, status(lab, "/tasks/nope/logs" + BOTH));
+                assertEquals(404, status(lab, "/services/nope/logs" + BOTH));
+                assertEquals(500, status(lab, "/services/far/logs" + BOTH + "&since=yesterday"));
+            }
+        }
+    }
+
+    @Test
+    void followedServiceShowsNewTasksAndLeavesNothingWhenTheClientGoes() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 1)) {
+            global(cluster, SAY);
+            for (int asked = 0; asked < 2; asked++) {
+                follow(cluster, asked);
+            }
+        }
+    }
+
+    /// Follows a service's output through one manager while a task is replaced repeatedly.
+    private static void follow(TestCluster cluster, int asked) throws IOException {
+        Lab.await("nobody copies", () -> copiers(cluster).isEmpty());
+        for (int round = 0; round < 3; round++) {
+            try (Followed followed = new Followed(cluster.node(asked), "all")) {
+                Lab.await("output of all nodes", () -> followed.count("out-") >= 3);
+                long before = followed.count("out-" + cluster.id(2));
+                kill(cluster.node(2));
+                Lab.await("output of the new task",
+                        () -> followed.count("out-" + cluster.id(2)) > before);
+                assertTrue(copiers(cluster).size() >= 3, "" + copiers(cluster));
+            }
+            Lab.await("nobody copies for a client that has gone",
+                    () -> copiers(cluster).isEmpty());
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void nodeThatIsDownIsNamedAfterTheOutputOfTheOthers() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 2)) {
+            global(cluster, SAY);
+            cluster.node(3).killWithTasks();
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(3, "down")));
+            for (int i = 0; i < 2; i++) {
+                int asked = i;
+                Lab.await("the others' output, and then the node", () -> {
+                    CommandResult result = cluster.node(asked)
+                            .swarm("service", "logs", "--raw", "all");
+                    boolean all = List.of(0, 1, 2).stream()
+                            .allMatch(node -> result.out().contains("out-" + cluster.id(node)));
+                    return all && result.status() == 1 && result.err().endsWith(INCOMPLETE + "node "
+                            + cluster.id(3) + " is not available\n");
+                });
+            }
+        }
+    }
+
+    @Test
+    void missingContainerDoesNotHideTheLogsOfOthers() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            global(cluster, SAY);
+            remove(cluster.node(1));
+            Lab.await("the other's output, and then the task", () -> {
+                CommandResult result = cluster.node(0).swarm("service", "logs", "--raw", "all");
+                return result.status() == 1 && result.out().contains("out-" + cluster.id(0))
+                        && result.err().contains(INCOMPLETE + "task ")
+                        && result.err().contains(": No such container: ");
+            });
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void clientThatDoesNotReadStopsTheTaskAndNotTheManager() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 1)) {
+            global(cluster, "yes out-$NODE | head -c 300000000; exec sleep 1000002");
+            try (Followed still = new Followed(cluster.node(1), "all", false)) {
+                for (int i = 0; i < 3; i++) {
+                    assertTrue(cluster.node(1).swarm("service", "ls").ok().out().contains("all"));
+                }
+                assertTrue(still.count("") <= 1);
+            }
+            Lab.await("nobody copies for a client that has gone",
+                    () -> copiers(cluster).isEmpty());
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    /// A client that follows a stream until it is closed. It may also not read.
+    private static final class Followed implements AutoCloseable {
+        private final HttpClient http;
+        private final ClientResponse call;
+        private final Thread reader;
+        private final StringBuffer read = new StringBuffer();
+
+        Followed(Lab lab, String service) throws IOException {
+            this(lab, service, true);
+        }
+
+        Followed(Lab lab, String service, boolean reads) throws IOException {
+            http = new HttpClient(Endpoint.unix(lab.host().substring("unix://".length())),
+                    new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS), 0);
+            call = http.send(new Request("GET", "/services/" + service + "/logs" + BOTH
+                    + "&follow=1", Headers.NONE), new byte[0]);
+            assertEquals(200, call.status());
+            reader = Thread.ofVirtual().unstarted(this::read);
+            if (reads) {
+                reader.start();
+            }
+        }
+
+        private void read() {
+            byte[] buffer = new byte[4_096];
+            try {
+                for (int n = call.body().read(buffer, 0, buffer.length); n > 0;
+                        n = call.body().read(buffer, 0, buffer.length)) {
+                    read.append(new String(buffer, 0, n, StandardCharsets.ISO_8859_1));
+                }
+            } catch (IOException closed) {
+                read.append("closed");
+            }
+        }
+
+        long count(String text) {
+            return read.toString().lines().filter(line -> line.contains(text)).count();
+        }
+
+        @Override public void close() throws IOException {
+            call.close();
+            http.close();
+        }
+    }
+
+    /// Creates a task on every node and waits until all run.
+    private static void global(TestCluster cluster, String script) throws IOException {
+        cluster.node(0).swarm("service", "create", "--detach", "--name", "all", "--mode", "global",
+                "--restart-delay", "0s", "--env", "NODE={{.Node.ID}}", "x", "sh", "-c",
+                script).ok();
+        Lab.await("a task runs on every node", () -> running(cluster) == cluster.nodes().size());
+    }
+
+    private static long running(TestCluster cluster) throws IOException {
+        return cluster.list(0, "/tasks").stream().map(Json::asObj)
+                .filter(task -> task.obj("Status").str("State").equals("running")).count();
+    }
+
+    private static String task(TestCluster cluster, String service) throws IOException {
+        return cluster.list(0, "/tasks").stream().map(Json::asObj)
+                .filter(task -> task.str("DesiredState").equals("running"))
+                .map(task -> task.str("ID")).findFirst().orElseThrow();
+    }
+
+    private static TreeSet<String> lines(String text) {
+        return new TreeSet<>(text.lines().toList());
+    }
+
+    private static int status(Lab lab, String target) throws IOException {
+        try (ApiClient api = new ApiClient(lab)) {
+            return api.read(target).status();
+        }
+    }
+
+    /// Kills the tasks of a node, which are then replaced.
+    private static void kill(Lab lab) throws IOException {
+        for (Path directory : containerDirectories(lab)) {
+            if (Files.exists(directory.resolve("pid"))) {
+                long pid = Long.parseLong(Files.readString(directory.resolve("pid")).split(" ")[0]);
+                ProcessHandle.of(pid).filter(task -> task.info().commandLine().orElse("")
+                        .contains("1000002")).ifPresent(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    /// Removes all data that a node's engine keeps of its tasks.
+    private static void remove(Lab lab) throws IOException {
+        for (Path directory : containerDirectories(lab)) {
+            TempDirectory.remove(directory);
+        }
+    }
+
+    private static List<Path> containerDirectories(Lab lab) throws IOException {
+        try (Stream<Path> found = Files.list(lab.state().resolve("tasks"))) {
+            return found.toList();
+        }
+    }
+
+    /// The threads of all daemons that copy output.
+    private static List<String> copiers(TestCluster cluster) throws IOException {
+        List<String> copiers = new ArrayList<>();
+        for (Lab lab : cluster.nodes()) {
+            if (lab.alive()) {
+                lab.threads().filter(line -> line.contains("\"logs-")).forEach(copiers::add);
+            }
+        }
+        return copiers;
+    }
+}

@@ -1,0 +1,166 @@
+package e2e.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import e2e.ApiClient;
+import e2e.Lab;
+import e2e.node.AutolockTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// The state that earlier releases have stored is opened without loss. The directories in
+/// `golden/state` were left by daemons that were stopped, killed or locked; the file beside each
+/// has what the API showed before. Tasks that were processes are gone: each is replaced. Tasks
+/// that were containers are opened without an engine, and stay as they were.
+@Tag("e2e")
+class OldStateTest {
+    private static final String NETWORKS = "023258c-networks";
+    private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
+            .resolve("golden/state");
+
+    @Test
+    void stoppedNodeOfTheFirstReleaseContinues() throws IOException {
+        try (Lab lab = lab("e5d232d-stopped", 1)) {
+            assertWhole(lab.start("--hostname", "n1"), "e5d232d-stopped");
+            lab.swarm("ca", "--rotate", "-q").ok();
+            lab.swarm("update", "--task-history-limit", "2").ok();
+            assertEquals("active", AutolockTest.state(lab));
+        }
+    }
+
+    @Test
+    void killedNodeOfTheFirstReleaseContinues() throws IOException {
+        try (Lab lab = lab("e5d232d-killed", 1)) {
+            assertWhole(lab.start("--hostname", "n1"), "e5d232d-killed");
+        }
+    }
+
+    @Test
+    void killedNodeOfTheSecondReleaseContinues() throws IOException {
+        try (Lab lab = lab("eb74e20-killed", 1)) {
+            assertWhole(lab.start("--hostname", "n1"), "eb74e20-killed");
+        }
+    }
+
+    @Test
+    void lockedNodeOfTheSecondReleaseTakesItsKey() throws IOException {
+        try (Lab lab = lab("eb74e20-locked", 1).start("--hostname", "n1")) {
+            assertEquals("locked", AutolockTest.state(lab));
+            AutolockTest.unlock(lab, shown("eb74e20-locked").obj("unlockkey").str("UnlockKey"))
+                    .ok();
+            assertWhole(lab, "eb74e20-locked");
+        }
+    }
+
+    @Test
+    void fourNodesOfTheSecondReleaseFindEachOther() throws IOException {
+        try (Lab first = lab("eb74e20-four", 1); Lab second = lab("eb74e20-four", 2);
+                Lab third = lab("eb74e20-four", 3); Lab worker = lab("eb74e20-four", 4)) {
+            worker.start("--hostname", "n4");
+            third.start("--hostname", "n3");
+            second.start("--hostname", "n2");
+            assertWhole(first.start("--hostname", "n1"), "eb74e20-four");
+        }
+    }
+
+    @Test
+    void killedNodeOfTheThirdReleaseHasItsNetworksAndTasks() throws IOException {
+        try (Lab lab = lab(NETWORKS, 1).start("--hostname", "n1", "--engine", "none");
+                ApiClient client = new ApiClient(lab)) {
+            assertObjects(client, shown(NETWORKS), "nodes", "services", "secrets", "configs");
+            assertNetworksAndTasks(client, "Status", "DesiredState");
+        }
+    }
+
+    /// The restored swarm has one more node, and the recorded one is lost.
+    @Test
+    void backupOfTheThirdReleaseIsRestored() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start("--engine", "none");
+                ApiClient client = new ApiClient(lab)) {
+            String address = "127.0.0.2:" + Lab.freePort();
+            String warnings = lab.shell("echo correct horse | swarm restore --advertise-addr "
+                    + address + " --listen-addr " + address + " '"
+                    + GOLDEN.resolve(NETWORKS + ".backup") + "'").ok().err();
+            assertFalse(warnings.contains("passphrase"), warnings);
+            assertObjects(client, shown(NETWORKS), "services", "secrets", "configs");
+            assertNetworksAndTasks(client);
+        }
+    }
+
+    private static void assertNetworksAndTasks(ApiClient client, String... more)
+            throws IOException {
+        Json.Obj before = shown(NETWORKS);
+        assertEquals(before.arr("networks"), client.list("/networks").stream()
+                .filter(network -> network.str("Scope").equals("swarm")).toList());
+        for (Json task : before.arr("tasks")) {
+            Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();
+            assertSame(task.asObj(), now, "ServiceID", "Slot", "NodeID", "Spec",
+                    "NetworksAttachments", "GenericResources", "JobIteration");
+            assertSame(task.asObj(), now, more);
+        }
+    }
+
+    /// A lab with the state directory of one of the recorded nodes.
+    private static Lab lab(String recorded, int node) throws IOException {
+        Lab lab = Lab.ofProcesses();
+        Files.createDirectory(lab.state());
+        lab.with("tar", "-xzf", GOLDEN.resolve(recorded + ".tar.gz").toString(), "-C",
+                lab.state().toString(), "--strip-components=1", "n" + node).ok();
+        return lab;
+    }
+
+    private static Json.Obj shown(String recorded) throws IOException {
+        try {
+            return Json.parse(Files.readAllBytes(GOLDEN.resolve(recorded + ".json"))).asObj();
+        } catch (JsonException damaged) {
+            throw new AssertionError(recorded, damaged);
+        }
+    }
+
+    private static void assertWhole(Lab lab, String recorded) throws IOException {
+        Json.Obj before = shown(recorded);
+        try (ApiClient client = new ApiClient(lab)) {
+            assertObjects(client, before, "nodes", "services", "secrets", "configs");
+            for (Json task : before.arr("tasks")) {
+                if (task.asObj().obj("Status").str("State").equals("running")) {
+                    Lab.await("it runs again: " + task.text(), () -> client.list("/tasks").stream()
+                            .anyMatch(now -> runsFor(now, task.asObj())));
+                }
+            }
+        }
+    }
+
+    /// Checks the swarm's settings and its objects of these kinds.
+    private static void assertObjects(ApiClient client, Json.Obj before, String... kinds)
+            throws IOException {
+        Lab.await("the swarm answers", () -> client.read("/services").status() == 200);
+        assertSame(before.obj("swarm"), client.read("/swarm").ok().json().asObj(), "ID",
+                "CreatedAt", "Spec", "TLSInfo", "JoinTokens");
+        for (String kind : kinds) {
+            assertEquals(before.arr(kind).size(), client.list("/" + kind).size(), kind);
+            for (Json object : before.arr(kind)) {
+                String id = object.asObj().str("ID");
+                assertSame(object.asObj(), client.read("/" + kind + "/" + id).ok().json()
+                        .asObj(), "ID", "CreatedAt", "Spec", "Endpoint");
+            }
+        }
+    }
+
+    private static void assertSame(Json.Obj before, Json.Obj now, String... members) {
+        for (String member : members) {
+            assertEquals(before.find(member), now.find(member), before.str("ID") + " " + member);
+        }
+    }
+
+    private static boolean runsFor(Json.Obj now, Json.Obj before) {
+        return now.obj("Status").str("State").equals("running")
+                && now.str("ServiceID").equals(before.str("ServiceID"))
+                && now.num("Slot") == before.num("Slot");
+    }
+}

@@ -1,0 +1,141 @@
+package swarm.core.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.model.Backend;
+import swarm.core.model.DataPath;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.PortConfig;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.RouteTables;
+import swarm.json.JsonException;
+
+/// Where node 1 leads port 8080, whose tasks run on nodes 2 and 3: by its kernel or its proxy.
+class RoutesTest {
+    private static final NodeId N1 = new NodeId("n1");
+    private static final NodeId N2 = new NodeId("n2");
+    private static final NodeId N3 = new NodeId("n3");
+
+    private Routes routes = routes();
+    private long now = 1_000;
+    /// The last outputs.
+    private List<Backend> proxied = List.of();
+    private Optional<AgentOutput.SetRoutes> set = Optional.empty();
+
+    private static Routes routes() {
+        Routes routes = new Routes(N1);
+        routes.onDataPath(new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
+        return routes;
+    }
+
+    private static Backend backend(int node) {
+        return new Backend(new TaskId("t" + node), "web." + node, "10.77.0." + node, List.of(
+                new PortConfig("", "tcp", 40_000 + node, 8_080, Optional.empty())))
+                .on(Optional.of(new NodeId("n" + node)), Optional.empty());
+    }
+
+    private void send(boolean forwarding, Peer third) {
+        routes.onPeers(new AgentMessage.Peers(true, List.of(TestObjects.peer(1, false),
+                TestObjects.peer(2, false), third), List.of(), forwarding));
+        routes.onBackends(
+                new AgentMessage.PortBackends(true, List.of(backend(2), backend(3)), List.of()));
+        routes.onNetworks(new AgentMessage.Networks(true, 4_789, List.of()));
+    }
+
+    /// Lets seconds pass in which these nodes answer probes.
+    private void pass(int seconds, NodeId... answering) {
+        for (long end = now + 1_000L * seconds; now < end; now += 500) {
+            List<AgentOutput> out = new ArrayList<>();
+            routes.tick(now, out);
+            for (AgentOutput output : out) {
+                switch (output) {
+                    case AgentOutput.SetPorts ports -> proxied = ports.backends();
+                    case AgentOutput.SetRoutes tables -> set = Optional.of(tables);
+                    case AgentOutput.Probe probe -> routes.onProbed(probe.peers().stream()
+                            .map(Peer::node).filter(List.of(answering)::contains).toList());
+                    case AgentOutput _ -> { }
+                }
+            }
+        }
+    }
+
+    private List<NodeId> inKernel() {
+        return set.orElseThrow().tables().forwarding().orElseThrow().ports().stream()
+                .flatMap(port -> port.destinations().stream()).map(RouteTables.Destination::node)
+                .toList();
+    }
+
+    private List<String> inProxy() {
+        return proxied.stream().map(Backend::address).toList();
+    }
+
+    @Test void portStaysWithTheProxyUntilAllItsNodesHaveAnswered() {
+        send(true, TestObjects.peer(3, false));
+        pass(7, N2);
+        assertEquals(List.of(), inKernel());
+        assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());
+        assertEquals("cannot reach the containers on node3: no answer from 10.77.0.3 on 4789/udp; "
+                + "open this port between the nodes, see swarm-net(7)", routes.problem());
+        pass(2, N2, N3);
+        assertEquals(List.of(N2, N3), inKernel());
+        assertEquals("", routes.problem());
+    }
+
+    @Test void nodeThatIsSilentTwiceIsLeftOutUntilItAnswers() {
+        send(true, TestObjects.peer(3, false));
+        pass(2, N2, N3);
+        pass(1, N2);
+        assertEquals(List.of(N2, N3), inKernel());
+        pass(1, N2);
+        assertEquals(List.of(N2), inKernel());
+        pass(1, N2, N3);
+        assertEquals(List.of(N2, N3), inKernel());
+    }
+
+    @Test void taskOnAnOlderNodeKeepsItsPortInTheProxy() {
+        send(true, new Peer(N3, "node3", 0, "10.9.9.9", "10.9.9.9", List.of(), 0, false, false,
+                true));
+        pass(2, N2, N3);
+        assertEquals(List.of(), inKernel());
+        assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());
+    }
+
+    @Test void swarmWithTheProxyHasATunnelOnlyForTasksBehindANat() {
+        send(false, TestObjects.peer(3, true));
+        pass(2, N2, N3);
+        assertEquals(List.of(), inKernel());
+        assertEquals("240.0.48.1", inProxy().getLast());
+        send(false, TestObjects.peer(3, false));
+        pass(4, N2, N3);
+        assertEquals(Optional.empty(), set.orElseThrow().tables().forwarding());
+        assertEquals(List.of("10.77.0.2", "10.77.0.3"), inProxy());
+    }
+
+    @Test void restartedDaemonHasTheSameTablesAtOnce() throws JsonException {
+        send(true, TestObjects.peer(3, false));
+        pass(2, N2, N3);
+        AgentOutput.SetRoutes before = set.orElseThrow();
+        routes = routes();
+        List<AgentOutput> out = new ArrayList<>();
+        routes.tick(now, out);
+        assertEquals(List.of(), out, "without tables the kernel is left alone");
+        routes.restore(SavedRoutes.fromBytes(before.saved().toBytes()));
+        routes.tick(now, out);
+        assertTrue(out.contains(before), out.toString());
+    }
+
+    @Test void ownTaskIsReachedWhereNoInterfaceHasTheNodesAddress() {
+        routes.onDataPath(new DataPath("10.77.0.1", true, List.of("172.31.0.1"), 1_500, false));
+        routes.onBackends(new AgentMessage.PortBackends(true, List.of(backend(1)), List.of()));
+        pass(1);
+        assertEquals(List.of("127.0.0.1"), inProxy());
+    }
+}

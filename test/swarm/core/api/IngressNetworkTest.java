@@ -1,0 +1,54 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.TaskState;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// What Prometheus reads to find a service that has only a published port.
+class IngressNetworkTest {
+    private final TestSwarm swarm = new TestSwarm();
+
+    private List<Json.Obj> list(String target) throws JsonException {
+        return Json.parse(swarm.ask("GET", target, "", "").body()).asArr().stream()
+                .map(Json::asObj).toList();
+    }
+
+    private void create(String name, String mode) {
+        assertEquals(201, swarm.ask("POST", "/services/create", "", """
+                {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"i"}},
+                "EndpointSpec":{"Ports":[{"TargetPort":80,"PublishMode":"%s"}]}}"""
+                .formatted(name, mode)).status());
+    }
+
+    @Test
+    void runningTaskHasTheAddressOfItsNode() throws JsonException {
+        Node node = swarm.view().nodes().getFirst();
+        create("web", "ingress");
+        assertEquals(List.of(), list("/networks"), "no address works yet");
+        swarm.task("web", 1, node.key(), TaskState.RUNNING);
+        swarm.task("web", 2, node.key(), TaskState.FAILED);
+        Json.Obj network = list("/networks").getFirst();
+        assertEquals("ingress", network.str("Name"));
+        assertEquals(200, swarm.ask("GET", "/networks/" + network.str("Id"), "", "").status());
+        Json.Obj attached = list("/tasks").getFirst().arr("NetworksAttachments").getFirst().asObj();
+        assertEquals(network.str("Id"), attached.obj("Network").str("ID"));
+        assertEquals(Json.arr(List.of(node.status().addr() + "/32")).text(),
+                new Json.Arr(attached.arr("Addresses")).text());
+        assertEquals(List.of(), list("/tasks").getLast().arr("NetworksAttachments"));
+        assertEquals(network.str("Id"), list("/services").getFirst().obj("Endpoint")
+                .arr("VirtualIPs").getFirst().asObj().str("NetworkID"));
+    }
+
+    @Test
+    void portOfModeHostNeedsNoNetwork() throws JsonException {
+        create("web", "host");
+        swarm.task("web", 1, swarm.view().nodes().getFirst().key(), TaskState.RUNNING);
+        assertEquals(List.of(), list("/networks"));
+        assertEquals(List.of(), list("/tasks").getFirst().arr("NetworksAttachments"));
+    }
+}

@@ -1,0 +1,32 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Node;
+import swarm.core.model.TaskState;
+import swarm.core.store.Change;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// What the API adds to a stored task.
+final class TaskApiTest {
+    @Test void taskAwayFromItsDataSaysWhereThatIs() throws JsonException {
+        TestSwarm swarm = new TestSwarm();
+        swarm.ask("POST", "/services/create", "", """
+                {"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":
+                [{"Type":"volume","Source":"rows","Target":"/a"},{"Source":"/srv","Target":"/b"}]}}}
+                """);
+        swarm.task("db", 1, "node1", TaskState.RUNNING);
+        swarm.task("db", 2, "node1", TaskState.RUNNING);
+        Node old = Lookup.node(swarm.view(), "node2").fold(node -> node, Node.class::cast);
+        swarm.apply(new Change.Create(
+                DataLocation.of(swarm.view().tasks().getFirst(), old, Optional.empty())));
+        assertEquals(List.of("old data is on node2 (volume rows, path /srv)", ""),
+                Json.parse(swarm.ask("GET", "/tasks", "", "").body()).asArr().stream()
+                        .map(task -> task.asObj().obj("Status").str("Err")).toList());
+    }
+}

@@ -1,0 +1,90 @@
+package swarm.core.dispatcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.protocol.AgentMessage;
+
+/// The state of a node after it returns, and how long it has that state.
+class FlapDampingTest extends DispatcherFixture {
+    private Node.State state() {
+        return node(latestView).status().state();
+    }
+
+    /// Sends heartbeats for this time, then none until the node is down.
+    private void heartbeatFor(String session, long seconds) {
+        for (long second = 0; second < seconds; second++) {
+            receive(N1, new AgentMessage.Heartbeat(session));
+            settle();
+            pass(1_000);
+        }
+    }
+
+    private void lose() {
+        pass(4_000);
+        assertEquals(Node.State.DOWN, state());
+        commit();
+    }
+
+    @Test
+    void leaderThatIsShortOfProcessorTimeWaitsLonger() {
+        register();
+        dispatcher.setSlack(5_000);
+        pass(8_400);
+        assertEquals(Node.State.READY, state());
+        pass(1_000);
+        assertEquals(Node.State.DOWN, state());
+    }
+
+    @Test
+    void nodesLearnHowMuchLongerTheLeaderWaits() {
+        String session = register();
+        settle();
+        dispatcher.setSlack(5_000);
+        receive(N1, new AgentMessage.Heartbeat(session));
+        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 5_000)), settle());
+    }
+
+    @Test
+    void nodeThatWasLostOnceIsReadyAtItsFirstHeartbeat() {
+        register();
+        lose();
+        register();
+        assertEquals(Node.State.READY, state());
+    }
+
+    @Test
+    void flappingNodeIsReadyOnlyOnceItIsStable() {
+        register();
+        for (int i = 0; i < 4; i++) {
+            lose();
+            register();
+        }
+        assertEquals(Node.State.UNKNOWN, state());
+        String session = register();
+        heartbeatFor(session, 12);
+        assertEquals(Node.State.UNKNOWN, state(), "12 s after the fourth loss");
+        heartbeatFor(session, 2);
+        assertEquals(Node.State.READY, state());
+        register();
+        assertEquals(Node.State.READY, state(), "a new session is no loss");
+    }
+
+    @Test
+    void oldLossesDoNotCount() {
+        register();
+        for (int i = 0; i < 4; i++) {
+            lose();
+            register();
+        }
+        lose();
+        pass(5 * 60_000);
+        heartbeatFor(register(), 31);
+        assertEquals(Node.State.READY, state());
+        lose();
+        register();
+        assertEquals(Node.State.READY, state());
+    }
+}

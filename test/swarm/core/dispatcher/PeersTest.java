@@ -1,0 +1,100 @@
+package swarm.core.dispatcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.model.Backend;
+import swarm.core.model.DataPath;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.PortConfig;
+import swarm.core.model.Subnet;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskNetwork;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.Change;
+import swarm.json.JsonException;
+
+/// The numbers and addresses of nodes, and what agents are sent about them.
+class PeersTest extends DispatcherFixture {
+    private static final NodeId N2 = new NodeId("n2");
+
+    private void register(NodeId node, String source, String address, boolean fixed,
+            String... own) {
+        dispatcher.onMessage(agent(node), source, new AgentMessage.Register(new Node.Description(
+                node.text(), DESCRIPTION.platform(), DESCRIPTION.resources(), DESCRIPTION.engine(),
+                DESCRIPTION.tlsInfo(), "", false, Optional.of(
+                        new DataPath(address, fixed, List.of(own), 1_500, true)))), now);
+    }
+
+    private AgentMessage.Peers sent() {
+        return settle().stream().filter(AgentMessage.Peers.class::isInstance)
+                .map(AgentMessage.Peers.class::cast).findFirst().orElseThrow();
+    }
+
+    private String host(String source, String address, boolean fixed, String... own) {
+        register(N1, source, address, fixed, own);
+        settle();
+        return node(committed).host();
+    }
+
+    @Test void nodesGetNumbersOfTheirOwnAndLearnOnlyTheChanges() {
+        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        register(N2, "10.0.0.2", "10.0.0.2", false, "10.0.0.2");
+        AgentMessage.Peers all = sent();
+        assertTrue(all.all());
+        assertEquals(List.of(1L, 2L), all.peers().stream().map(Peer::number).toList());
+        register(N2, "10.0.0.9", "10.0.0.2", false, "10.0.0.9");
+        AgentMessage.Peers change = sent();
+        assertFalse(change.all());
+        assertEquals(List.of("2 at 10.0.0.9"), change.peers().stream()
+                .map(peer -> peer.number() + " at " + peer.address()).toList());
+    }
+
+    @Test void oneRuleGivesTheAddressOfANode() {
+        assertEquals("10.1.0.1", host("10.0.0.1", "10.1.0.1", false, "10.0.0.1", "10.1.0.1"),
+                "the advertised address, not the source");
+        assertEquals("10.0.0.7", host("10.0.0.7", "10.1.0.1", false, "10.0.0.7"),
+                "the host has lost that address");
+        assertEquals("203.0.113.1", host("10.0.0.1", "203.0.113.1", true, "10.0.0.1"),
+                "an elastic address");
+        assertEquals("203.0.113.1", host("203.0.113.1", "203.0.113.1", false, "10.0.0.1"));
+        assertEquals("10.8.0.1", host("203.0.113.1", "10.8.0.1", true, "10.8.0.1"),
+                "--data-path-addr in a VPN");
+        assertEquals("241.0.0.1", host("203.0.113.1", "192.168.1.4", false, "192.168.1.4"),
+                "behind a NAT");
+    }
+
+    @Test void nodesOnOneMachineHaveNoTunnel() {
+        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        register(N2, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        assertEquals(List.of(false, false), sent().peers().stream().map(Peer::tunnel).toList());
+    }
+
+    @Test void downgradedNodeIsNotSentAnEncryptedNetwork() {
+        change(new Change.Create(TestObjects.task("t1", "n1", "run").withNetworks(List.of(
+                new TaskNetwork(TestObjects.encrypted(TestObjects.network("front", 1, false)),
+                        List.of("10.0.1.11/24"))))));
+        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        AgentMessage.ToAgent none = new AgentMessage.Networks(true, 4_789, List.of());
+        assertFalse(settle().contains(none));
+        receive(N1, new AgentMessage.Register(DESCRIPTION));
+        assertTrue(settle().contains(none));
+    }
+
+    @Test void olderNodeOpensNoPortThatIsLimitedToSomeAddresses() throws JsonException {
+        Backend limited = new Backend(new TaskId("t"), "t", "10.0.0.1", List.of(new PortConfig("",
+                "tcp", 40_001, 80, Optional.empty()))).on(Optional.of(N1),
+                        Subnet.parse("127.0.0.0/8"));
+        assertEquals(1, limited.published().size());
+        assertEquals(List.of(), ((AgentMessage.PortBackends) AgentMessage.ToAgent.fromBytes(
+                new AgentMessage.PortBackends(true, List.of(limited), List.of()).toBytes(2)))
+                .backends().getFirst().published());
+    }
+}

@@ -1,0 +1,89 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
+
+/// A leader with a service `db` whose one task has a volume on `home`. The node `spare` joins
+/// afterwards and wins every tie, so a task that is placed without regard to its data goes there.
+final class DataFixture {
+    static final ServiceId DB = new ServiceId("db");
+    static final String START_FIRST = "'UpdateConfig':{'Order':'start-first'}";
+
+    final LeaderFixture leader = LeaderFixtures.all();
+    final NodeId home = leader.node("n9");
+    final NodeId spare;
+    /// The task that ran first.
+    final Task first;
+
+    /// `template` and `more` are added to the JSON of the task template and of the spec.
+    DataFixture(String template, String more) {
+        leader.service("db", spec(1, "i", template, more));
+        leader.runAgents();
+        first = leader.desired(DB).getFirst();
+        spare = leader.node("n1");
+    }
+
+    static ServiceSpec spec(long replicas, String image, String template, String more) {
+        return LeaderFixture.replicated("db", replicas, "'ContainerSpec':{'Image':'" + image
+                + "','Mounts':[{'Type':'volume','Source':'rows{{.Task.Slot}}','Target':'/d'}]}"
+                + (template.isEmpty() ? "" : "," + template), more);
+    }
+
+    /// Lets time pass while the agents work. Tasks of the image `bad` fail.
+    void run(long ms) {
+        for (long passed = 0; passed < ms; passed += 500) {
+            leader.runAgents("bad");
+            leader.pass(500);
+        }
+        leader.runAgents("bad");
+    }
+
+    /// Returns the tasks of `db` that run and should, on nodes that are not down.
+    List<Task> running() {
+        return leader.desired(DB).stream().filter(task -> task.state() == TaskState.RUNNING
+                && task.nodeId().flatMap(leader.view::node).orElseThrow().status().state()
+                        != Node.State.DOWN).toList();
+    }
+
+    /// Returns the node of each running task, by slot.
+    TreeMap<Long, NodeId> nodesBySlot() {
+        TreeMap<Long, NodeId> nodes = new TreeMap<>();
+        running().forEach(task -> nodes.put(task.slot(), task.nodeId().orElseThrow()));
+        return nodes;
+    }
+
+    /// Checks that one task is wanted and runs on this node, and returns it.
+    Task assertRunsOn(NodeId node) {
+        assertEquals(List.of(Optional.of(node)), running().stream().map(Task::nodeId).toList());
+        assertEquals(running(), leader.desired(DB));
+        return running().getFirst();
+    }
+
+    /// Returns the only wanted task without a node.
+    Task pending() {
+        List<Task> pending =
+                leader.desired(DB).stream().filter(task -> task.nodeId().isEmpty()).toList();
+        assertEquals(1, pending.size(), leader.desired(DB).toString());
+        return pending.getFirst();
+    }
+
+    /// Changes what `home` reports about its engine.
+    void describeEngine(UnaryOperator<Node.Engine> change) {
+        Node node = leader.view.node(home).orElseThrow();
+        Node.Description said = node.description();
+        leader.write(new Change.Update(node.withDescription(new Node.Description(said.hostname(),
+                said.platform(), said.resources(), change.apply(said.engine()), said.tlsInfo()))));
+    }
+}

@@ -1,0 +1,84 @@
+package swarm.io.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.Messages;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.manager.WriteAnswers;
+import swarm.core.protocol.RpcReply;
+
+/// What a manager does next with a client's request.
+class ProxiedRequestTest {
+    private static final ManagerOutput.NotLeader OTHER_LEADS =
+            new ManagerOutput.NotLeader(1, "10.0.0.2:2377");
+    private static final ManagerOutput.NoLeader NO_LEADER =
+            new ManagerOutput.NoLeader(1, ApiResponse.error(503, Messages.NO_LEADER));
+
+    private final ProxiedRequest write = new ProxiedRequest("id", true);
+
+    private String message(RpcReply reply) {
+        return write.response(Optional.of(reply)).message();
+    }
+
+    @Test void requestGoesToTheLeaderThatTheOwnManagerNames() {
+        LeaderSearch search = LeaderSearch.forClient(10_000);
+        for (long pauseMs : new long[] {0, 5, 10, 20, 40, 50, 50}) {
+            assertEquals(new LeaderSearch.Attempt(pauseMs, "", 1_500, 0),
+                    search.next(0).get());
+            search.onReply(write.fromOwn(OTHER_LEADS));
+            assertEquals(new LeaderSearch.Attempt(0, "10.0.0.2:2377", 1_500, 0),
+                    search.next(0).get());
+            search.onReply(write.fromOther(Optional.of(new RpcReply.NotLeader("10.0.0.3:2377"))));
+        }
+        assertEquals(Optional.empty(), search.next(10_000));
+        ApiResponse done = ApiResponse.empty(200);
+        search.onReply(write.fromOther(Optional.of(new RpcReply.Result(done))));
+        assertEquals(Optional.empty(), search.next(0));
+        assertEquals(done, write.response(search.result()));
+    }
+
+    @Test void leaderThatRepliesTooLateGetsMoreTime() {
+        LeaderSearch search = LeaderSearch.forClient(10_000);
+        long now = 0;
+        for (long replyMs : new long[] {1_500, 3_000, 5_500}) {
+            search.next(now);
+            search.onReply(write.fromOwn(OTHER_LEADS));
+            assertEquals(replyMs, search.next(now).orElseThrow().replyMs());
+            search.onReply(write.fromOther(Optional.empty()));
+            now += replyMs;
+        }
+        assertEquals(Optional.empty(), search.next(now));
+    }
+
+    @Test void allAttemptsHaveOneId() {
+        write.fromOther(Optional.empty());
+        assertEquals("id", write.id());
+    }
+
+    @Test void writeIsRefusedOnlyIfNoManagerCanStillPerformIt() {
+        assertEquals(Messages.NO_LEADER, message(write.fromOwn(NO_LEADER)));
+        assertEquals(Messages.NO_LEADER, write.response(Optional.empty()).message());
+        write.fromOther(Optional.empty());
+        assertEquals(WriteAnswers.outcomeUnknown(Messages.NO_LEADER).message(),
+                message(write.fromOwn(NO_LEADER)));
+        assertEquals(WriteAnswers.outcomeUnknown("").message(),
+                write.response(Optional.empty()).message());
+    }
+
+    @Test void writeOfADemotedManagerMayHaveBeenPerformed() {
+        RpcReply refused = new RpcReply.Result(ApiResponse.error(403, "not a manager"));
+        assertEquals("not a manager", message(write.fromOther(Optional.of(refused))));
+        write.fromOther(Optional.empty());
+        assertEquals(WriteAnswers.outcomeUnknown("not a manager").message(),
+                message(write.fromOther(Optional.of(refused))));
+    }
+
+    @Test void readThatGotNoReplyHasChangedNothing() {
+        ProxiedRequest read = new ProxiedRequest("id", false);
+        read.fromOther(Optional.empty());
+        assertEquals(Messages.NO_LEADER, read.response(Optional.empty()).message());
+    }
+}

@@ -1,0 +1,21 @@
+package swarm.net.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// A program that hangs does not block the networks for ever.
+class CommandTest {
+    @Test void programThatHangsIsKilledAndNamed() throws Exception {
+        assertEquals("cannot configure the networks: sleep did not end within 1 s and was killed; "
+                + "it is tried again", assertThrows(IOException.class,
+                        () -> Command.run("", 1, "sleep", "100")).getMessage());
+        for (ProcessHandle child : ProcessHandle.current().children().filter(each ->
+                each.info().commandLine().orElse("").endsWith("sleep 100")).toList()) {
+            child.onExit().get(60, TimeUnit.SECONDS);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package swarm.node.exec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import swarm.core.api.ApiResponse;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.RpcRequest;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.io.transport.AgentLinks;
+import swarm.io.transport.StreamBroker;
+import swarm.io.wire.AccessRules;
+import swarm.io.wire.FrameChannel;
+import swarm.io.wire.Protocol;
+import swarm.node.membership.RpcDecision;
+
+/// Why the leader does not connect a client to a task's container.
+final class ContainerForwarderTest {
+    private final LeaderFixture leader = new LeaderFixture(List::of);
+    private final NodeId node = leader.node("n1");
+    private final AgentLinks agents = new AgentLinks(_ -> { });
+
+    private String refusal() throws IOException {
+        ApiResponse answer =
+                new ContainerForwarder(new StreamBroker(() -> "", agents, new Random(1)),
+                agents).connect(leader.view, node, node, _ -> { });
+        return answer.status() + " " + answer.message();
+    }
+
+    @Test void nodeWithoutALinkIsNamed() throws IOException {
+        assertEquals("503 cannot reach the task's container: node n1 is not available; see "
+                + "`swarm node ls`", refusal());
+    }
+
+    @Test void nodeOfAnEarlierReleaseIsNamed() throws IOException {
+        List<String> refusals = new ArrayList<>();
+        agents.serve(node, new FrameChannel() {
+            private boolean greeted;
+
+            /// The agent is connected while its second frame is awaited.
+            @Override public byte[] receive() throws IOException {
+                if (greeted) {
+                    refusals.add(refusal());
+                }
+                greeted = true;
+                return new byte[0];
+            }
+
+            @Override public int release() {
+                return 2;
+            }
+
+            @Override public String remoteAddress() {
+                return "";
+            }
+
+            @Override public void send(byte[] frame) { }
+
+            @Override public void goodbye() { }
+
+            @Override public void close() { }
+        });
+        assertEquals(List.of("501 cannot reach the task's container: node n1 runs an older "
+                + "version; upgrade it, or run the command there"), refusals);
+    }
+
+    @Test void onlyAManagerMayAsk() {
+        for (AccessRules.PeerStatus status : AccessRules.PeerStatus.values()) {
+            assertEquals(status == AccessRules.PeerStatus.MANAGER, RpcDecision.refusal(Protocol.ASK,
+                    new RpcRequest.ReachContainer(node), status).isEmpty(), status.name());
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package swarm.node.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import sim.SimDisk;
+import swarm.ca.SeededRandom;
+import swarm.core.api.Route;
+import swarm.core.manager.LastKnownView;
+import swarm.core.model.Cluster;
+import swarm.core.model.HostPort;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.raft.SnapshotMeta;
+import swarm.core.store.View;
+import swarm.io.disk.Seal;
+import swarm.io.disk.Snapshots;
+import swarm.io.disk.StateFiles;
+import swarm.io.disk.Wal;
+import swarm.io.transport.SnapshotTransfer;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.SwarmInit;
+
+/// A swarm continues from a backup on another machine, as a new epoch.
+class SwarmRestoreTest {
+    private static final Instant NOW = Instant.parse("2026-11-22T20:00:00Z");
+    private static final Route.Init INIT = new Route.Init("", "", "", 0, true, Optional.empty(),
+            false, Optional.empty(), List.of(), 0);
+    private static final Seal SEAL = new Seal(new byte[Seal.KEY_BYTES], new Random(1));
+
+    /// Returns the state of a new swarm.
+    private static View founded() throws IOException {
+        SimDisk log = new SimDisk(1);
+        try (Wal wal = Wal.create(log, SEAL, 64 << 10)) {
+            new SwarmInit(new SeededRandom(3), NOW).found(INIT, new HostPort("10.0.0.1", 2377),
+                    "10.0.0.1:2377", wal, new StateFiles(new SimDisk(2)));
+        }
+        Wal.Opened opened = Wal.open(log, SEAL, 64 << 10, SnapshotMeta.NONE);
+        opened.wal().close();
+        return LastKnownView.replayed(View.empty(), opened.recovered().tail());
+    }
+
+    private static NodeState restore(View backup, Instant now, SimDisk log, SimDisk files)
+            throws IOException {
+        return new SwarmRestore(new SeededRandom(4), now, log, SEAL, new StateFiles(files))
+                .restore(new Route.Restore(INIT, backup), new HostPort("10.0.0.9", 2377),
+                        "10.0.0.9:2377");
+    }
+
+    private static View restored(SimDisk log) throws IOException {
+        return SnapshotTransfer.view(new Snapshots(log, SEAL).newest());
+    }
+
+    @Test void newMachineIsTheOnlyManagerOfTheSameSwarm() throws IOException {
+        View backup = founded();
+        SimDisk log = new SimDisk(5);
+        NodeState self = restore(backup, NOW, log, new SimDisk(6));
+        View view = restored(log);
+        Cluster cluster = view.cluster().orElseThrow();
+        assertEquals(backup.cluster().orElseThrow().joinTokens(), cluster.joinTokens());
+        assertEquals(List.of(self.node()), view.nodes().stream()
+                .filter(node -> node.manager().isPresent()).map(Node::id).toList());
+        NodeId old = backup.nodes().iterator().next().id();
+        assertEquals(Node.Role.WORKER, view.node(old).orElseThrow().spec().role());
+    }
+
+    /// The nodes follow the higher epoch, so the second restore of a backup must begin one.
+    @Test void eachRestoreBeginsAHigherEpoch() throws IOException {
+        View backup = founded();
+        long last = backup.cluster().orElseThrow().epoch().number();
+        for (int day = 0; day < 3; day++) {
+            SimDisk log = new SimDisk(day);
+            restore(backup, NOW.plusSeconds(86_400L * day), log, new SimDisk(6));
+            long next = restored(log).cluster().orElseThrow().epoch().number();
+            assertTrue(next > last);
+            last = next;
+        }
+    }
+
+    @Test void crashAtAnyStepLeavesNoMembershipOrAWholeOne() throws IOException {
+        View backup = founded();
+        boolean done = false;
+        for (int step = 0; !done; step++) {
+            SimDisk files = new SimDisk(step);
+            files.crashAfter(step);
+            done = true;
+            try {
+                restore(backup, NOW, new SimDisk(1), files);
+            } catch (SimDisk.Crashed cut) {
+                done = false;
+            }
+            files.crashAfter(-1);
+            files.crash();
+            Optional<NodeState> state = NodeState.read(new StateFiles(files));
+            if (state.isPresent()) {
+                NodeState.identity(new StateFiles(files));
+            } else {
+                assertFalse(done, "what was done is durable");
+            }
+        }
+    }
+}
