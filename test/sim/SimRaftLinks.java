@@ -1,5 +1,7 @@
 package sim;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +25,6 @@ import swarm.json.Since;
 final class SimRaftLinks {
     private static final int QUEUE_MAX = 4_096;
     private static final long ACK_TIMEOUT_MS = 1_500;
-    private static final long NEVER = Long.MAX_VALUE;
     private static final long RETRY_MS = 50;
     private static final long RETRY_MAX_MS = 400;
 

@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +46,6 @@ public final class Agent {
     /// Minimum time between two saves that only have new statuses. Lost statuses can be observed
     /// again.
     private static final long SAVE_MS = 1_000;
-
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// Replaced when the host's addresses change.
     private AgentConfig self;

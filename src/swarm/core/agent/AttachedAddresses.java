@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,7 +25,6 @@ final class AttachedAddresses {
     private static final long CHECK_MS = 10_000;
     /// Engine 20.10 sends the event of a container's end before its list shows that.
     private static final long SETTLE_MS = 500;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// This node's containers that have an address, as the managers have sent them, and their ids.
     private List<NetworkEndpoint> endpoints = List.of();

@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +30,6 @@ final class EngineMonitor {
     private static final long LIST_MS = 5_000;
     private static final long SILENT_MS = 5_000;
     private static final long PROBE_MS = 1_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// How long a registration waits for the engine. Much shorter than the time after which
     /// a node counts as down: after a second, tasks that run here have been replaced.

@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -49,7 +51,6 @@ final class ManagerSession {
     /// Interval between checks of the standby links. The first check comes after a random part of
     /// it, because all agents come to a new leader at once.
     private static final long RESERVE_MS = 20_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     private final RandomGenerator random;
     private final Backoff redial = new Backoff(250, REDIAL_MAX_MS);

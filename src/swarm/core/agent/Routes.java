@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +27,6 @@ final class Routes {
     /// How long the tunnel for published ports stays after its last use, because other nodes learn
     /// of that a little later.
     private static final long LINGER_MS = 3_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     private final NodeId node;
     private final Paths paths = new Paths();

@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,7 +15,6 @@ import swarm.core.protocol.AgentMessage;
 final class StatusReporter {
     private static final int BATCH = 200;
     private static final long RESEND_MS = 2_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// The newest unacknowledged status of each task. Removed when it is stored.
     private final SortedMap<TaskId, TaskStatus> waiting = new TreeMap<>();

@@ -1,5 +1,7 @@
 package swarm.core.dispatcher;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.NodeId;
@@ -16,7 +18,6 @@ final class FlapDamping {
     /// for nodes that work again.
     private static final long HOLD_MS = 3_000;
     private static final long HOLD_MAX_MS = 30_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     private final SortedMap<NodeId, Losses> losses = new TreeMap<>();
 

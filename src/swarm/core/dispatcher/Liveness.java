@@ -1,5 +1,7 @@
 package swarm.core.dispatcher;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,7 +26,6 @@ final class Liveness {
     private static final long RESTART_MS = 30_000;
 
     private static final long ORPHANED_MS = 24 * 3_600_000L;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// When each node will be marked down, in monotonic ms. Every heartbeat moves it. Nodes
     /// that are down have none.

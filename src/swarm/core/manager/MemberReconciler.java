@@ -1,5 +1,7 @@
 package swarm.core.manager;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +106,7 @@ final class MemberReconciler implements ControlLoop {
         List<Configuration.Change> before = wanted;
         wanted = wanted(committed, raftMembers);
         released = released(committed, raftMembers.configuration());
-        nextMs = wanted.isEmpty() ? ControlLoop.NEVER : raftMembers.now() + RETRY_MS;
+        nextMs = wanted.isEmpty() ? NEVER : raftMembers.now() + RETRY_MS;
         if (!wanted.equals(before) || raftMembers.now() - sinceMs >= HEARD_MS) {
             sinceMs = raftMembers.now();
         }

@@ -1,5 +1,7 @@
 package swarm.core.manager;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +134,7 @@ public final class Restarter {
 
     /// Returns the earliest time at which a start may be due.
     long deadline() {
-        return queue.isEmpty() ? ControlLoop.NEVER : queue.first().at();
+        return queue.isEmpty() ? NEVER : queue.first().at();
     }
 
     /// Returns whether a start need not wait for its old task. The end of a task will not be

@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,7 +56,7 @@ final class RollingUpdate {
     /// End of the monitoring time of the last new task that began to run. MIN_VALUE before that.
     private long monitoredUntil = Long.MIN_VALUE;
     /// End of the monitoring after the last slot. NEVER while a slot is left to replace.
-    private long completeAt = ControlLoop.NEVER;
+    private long completeAt = NEVER;
     /// Whether nothing is left to do for this spec.
     private boolean over;
 
@@ -126,7 +128,7 @@ final class RollingUpdate {
         return failures.contains(Slot.of(task)) && !context.service.rollingBack()
                 && config.actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
                 && (failures.size() + 1.0) / all.size() > config.maxFailureRatio()
-                && (startingSlots.containsValue(ControlLoop.NEVER)
+                && (startingSlots.containsValue(NEVER)
                         || moment.nowMs() < monitoredUntil);
     }
 
@@ -236,7 +238,7 @@ final class RollingUpdate {
             if (SlotOrder.wanted(task) && task.specVersion().equals(spec)) {
                 all.add(slot);
                 newTasks.merge(task.id(), task.state() == TaskState.RUNNING ? now
-                        : ControlLoop.NEVER, Math::min);
+                        : NEVER, Math::min);
             }
             long since = newTasks.getOrDefault(task.id(), Long.MIN_VALUE);
             if (task.state().finished() && since >= now - context.watchMs() && failures.add(slot)) {
@@ -271,8 +273,8 @@ final class RollingUpdate {
         boolean coming = !failures.contains(slot) && present.stream().anyMatch(task ->
                 task.specVersion().equals(spec) && task.state().before(TaskState.RUNNING));
         if (coming) {
-            startingSlots.putIfAbsent(slot, ControlLoop.NEVER);
-        } else if (startingSlots.replace(slot, ControlLoop.NEVER, context.moment.nowMs()
+            startingSlots.putIfAbsent(slot, NEVER);
+        } else if (startingSlots.replace(slot, NEVER, context.moment.nowMs()
                 + context.delayMs())) {
             settlingSlots.add(slot);
             if (!failures.contains(slot)) {
@@ -337,8 +339,8 @@ final class RollingUpdate {
         if (stopFirst) {
             restarter.startAfter(id, old.getLast().id(), context.moment);
         }
-        newTasks.put(id, ControlLoop.NEVER);
-        startingSlots.put(slot, ControlLoop.NEVER);
+        newTasks.put(id, NEVER);
+        startingSlots.put(slot, NEVER);
         return Transaction.of(changes);
     }
 
@@ -358,10 +360,10 @@ final class RollingUpdate {
     /// nothing is not monitored.
     private List<Transaction> complete(Context context) {
         if (!outdatedSlots.isEmpty() || !startingSlots.isEmpty()) {
-            completeAt = ControlLoop.NEVER;
+            completeAt = NEVER;
             return List.of();
         }
-        if (completeAt == ControlLoop.NEVER) {
+        if (completeAt == NEVER) {
             completeAt = context.moment.nowMs() + (newTasks.isEmpty() ? 0 : context.watchMs());
         }
         over = context.moment.nowMs() >= completeAt;

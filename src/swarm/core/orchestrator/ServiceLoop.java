@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.TreeSet;
 import swarm.core.model.Node;

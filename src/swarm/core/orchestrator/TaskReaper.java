@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,13 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.store.ControlLoop;
 
 /// Measures how long tasks have been waited for, and tells when to check their slots again. A new
 /// leader begins each wait again.
@@ -39,6 +40,6 @@ final class TaskTimers {
     }
 
     long deadline() {
-        return due.isEmpty() ? ControlLoop.NEVER : due.firstKey();
+        return due.isEmpty() ? NEVER : due.firstKey();
     }
 }

@@ -1,5 +1,7 @@
 package swarm.core.roles;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,6 @@ final class EpochCheck {
     /// The interval of surveys while a decision is open, and while there are only rivals to watch.
     private static final long OPEN_MS = 500;
     private static final long WATCH_MS = 3_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// The addresses that are greeted, and the writes that they are asked about. `writes` is empty
     /// unless this node's manager is paused.

@@ -1,5 +1,7 @@
 package swarm.core.roles;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +25,6 @@ public final class RoleMachine {
     private static final long ALONE_MS = 10_000;
     /// How often the age of the certificate is checked.
     private static final long CERTIFICATE_MS = 60_000;
-    private static final long NEVER = Long.MAX_VALUE;
 
     /// The node at the time of a step.
     ///

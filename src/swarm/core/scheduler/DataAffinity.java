@@ -1,5 +1,7 @@
 package swarm.core.scheduler;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,7 +18,6 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.UpdateConfig;
-import swarm.core.store.ControlLoop;
 import swarm.core.store.View;
 
 /// Decides whether a pending task returns to the node that has its slot's data.
@@ -58,7 +59,7 @@ final class DataAffinity {
     /// Otherwise another task could take the room that the old one leaves.
     private final TreeMap<TaskId, Task> reserved = new TreeMap<>();
     /// The earliest end of a wait, in monotonic ms. Reset by [#takeDue].
-    private long deadline = ControlLoop.NEVER;
+    private long deadline = NEVER;
 
     DataAffinity(DataLocations locations, SortedMap<NodeId, NodeInfo> nodes) {
         this.locations = locations;
@@ -88,7 +89,7 @@ final class DataAffinity {
     /// Returns whether a wait is over. The caller must then ask about all waiting tasks again.
     boolean takeDue(long now) {
         boolean due = deadline <= now;
-        deadline = due ? ControlLoop.NEVER : deadline;
+        deadline = due ? NEVER : deadline;
         return due;
     }
 

@@ -1,5 +1,7 @@
 package swarm.core.scheduler;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +84,7 @@ final class DataLocations {
 
     /// Returns when [#save] is due, in monotonic ms.
     long deadline() {
-        return unsaved.isEmpty() ? ControlLoop.NEVER : Math.max(0, saveAtMs);
+        return unsaved.isEmpty() ? NEVER : Math.max(0, saveAtMs);
     }
 
     private Optional<Change> difference(String key, View view) {

@@ -1,5 +1,7 @@
 package swarm.core.store;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -14,9 +16,6 @@ import swarm.core.model.Task;
 /// a view. The manager calls `onStart` once for the view and once for each of its tasks, and then
 /// passes every event in order before it calls `decide` again.
 public interface ControlLoop {
-    /// A deadline that never comes: nothing is due.
-    long NEVER = Long.MAX_VALUE;
-
     /// Receives the leader's first view. The loop treats every object in it as just created.
     void onStart(View view, Moment moment);
 

@@ -1,5 +1,7 @@
 package swarm.io.transport;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
@@ -32,7 +34,6 @@ final class RaftLink implements AutoCloseable {
     private static final long SILENT_MAX_MS = 12_000;
     private static final long STABLE_MS = 60_000;
     private static final long CHECK_MS = 250;
-    private static final long NEVER = Long.MAX_VALUE;
     private static final long RETRY_MS = 50;
     private static final long RETRY_MAX_MS = 400;
     /// Delay before the next dial if the other end has refused the link.

@@ -1,5 +1,7 @@
 package swarm.io.wire;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +48,7 @@ public final class Link implements FrameChannel {
     private final OutputStream out;
     /// The time at which reads end, whatever timeout the receiver uses, in monotonic ms.
     /// Set by the port before the link is used.
-    private volatile long endsAt = PlainSocket.NEVER;
+    private volatile long endsAt = NEVER;
 
     private Link(PlainSocket plain, SSLSocket tls, Protocol protocol) throws IOException {
         this.plain = plain;

@@ -1,5 +1,7 @@
 package swarm.io.wire;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import swarm.runtime.Time;
 /// The number of handshakes that compute at the same time is limited, because virtual threads are
 /// not time-sliced. While a handshake waits for bytes, others can compute.
 final class PlainSocket extends Socket {
-    static final long NEVER = Long.MAX_VALUE;
     /// Instead of a deadline: reads return what has arrived, however late they begin.
     static final long ARRIVED = Long.MIN_VALUE;
     /// An idle connection is probed at this interval, and closed after this many

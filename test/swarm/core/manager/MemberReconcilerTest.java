@@ -1,6 +1,7 @@
 package swarm.core.manager;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import swarm.core.raft.MemberId;
 import swarm.core.raft.Raft;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
-import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
@@ -86,7 +86,7 @@ final class MemberReconcilerTest {
     @Test void noChangeWhenRaftMatchesTheStore() {
         assertEquals(Optional.empty(), next(nodes(1, 2), new Configuration(members(1, 2),
                 List.of()), live(2)));
-        assertEquals(ControlLoop.NEVER, members.deadline());
+        assertEquals(NEVER, members.deadline());
     }
 
     @Test void newRaftMemberBecomesALearnerAndThenAVoter() {

@@ -1,5 +1,7 @@
 package swarm.core.scheduler;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,7 +149,7 @@ public final class LeaderFixture {
     }
 
     private long deadline() {
-        return loops.stream().mapToLong(ControlLoop::deadline).min().orElse(ControlLoop.NEVER);
+        return loops.stream().mapToLong(ControlLoop::deadline).min().orElse(NEVER);
     }
 
     private Moment moment() {
