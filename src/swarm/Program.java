@@ -5,7 +5,7 @@ package swarm;
 ///
 /// Leaves to others: what nodes can read of each other's data (`json.Since`).
 public final class Program {
-    public static final String VERSION = "0.4.0";
+    public static final String VERSION = "0.5.0";
     /// The version that the first three releases print. They do not send it to other nodes.
     public static final String UNREPORTED_VERSION = "0.1";
 
