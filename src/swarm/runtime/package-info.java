@@ -1,6 +1,6 @@
 /// The tools of code that has threads: clocks, mailboxes, the daemon's log.
 ///
-/// No state machine may use this package.
+/// A state machine may use only its pure classes, such as `Backoff`, `Deadline` and `Invariant`.
 ///
 /// Start with [swarm.runtime.Mailbox].
 /// Next: `core.model`.

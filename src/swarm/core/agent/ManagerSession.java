@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
+import swarm.runtime.Backoff;
 
 /// The agent's session with the managers. Decides when to dial a manager, to request a session and
 /// to send a heartbeat, and detects missing answers.
@@ -36,12 +37,14 @@ final class ManagerSession {
     private static final int LEADERLESS_BEFORE_REDIAL = 3;
 
     /// Waiting times:
-    /// - RETRY_MAX_MS: the longest wait after a refusal. Each request costs the leader work.
+    /// - RETRY_MS, RETRY_MAX_MS: the limit of the wait after the second refusal, and its maximum.
+    ///   Each request costs the leader work.
     /// - LEADERLESS_MIN_MS, LEADERLESS_MAX_MS: the shortest and the longest wait after the answer
     ///   of a manager that does not lead. Such an answer costs little, and several may come at
     ///   once. A longer wait would delay the recovery after an election.
     /// - REDIAL_MAX_MS: the longest wait between two dials.
     /// - SPREAD_MS: the longest random delay after a link was lost.
+    private static final long RETRY_MS = 100;
     private static final long RETRY_MAX_MS = 8_000;
     private static final long LEADERLESS_MIN_MS = 50;
     private static final long LEADERLESS_MAX_MS = 500;
@@ -58,6 +61,10 @@ final class ManagerSession {
     /// Delays between dials to named leaders. The first dial is immediate and the next ones are
     /// slower, because two managers may each name the other as the leader.
     private final Backoff hops = new Backoff(100, 1_000);
+
+    /// The longest waits after refusals, each plus RETRY_MS. The first wait is therefore 0, so that
+    /// a new leader is asked at once.
+    private final Backoff refusals = new Backoff(RETRY_MS, RETRY_MS + RETRY_MAX_MS);
 
     /// The description of this machine; empty until the engine was asked once.
     private Optional<Node.Description> description = Optional.empty();
@@ -82,11 +89,8 @@ final class ManagerSession {
     private long askAt;
     private long askedAt = NEVER;
 
-    /// `leaderless` is the number of answers without a leader since a heartbeat was last answered.
-    /// `waitMs` is the longest wait after the next refusal; 0 at first, so that a new leader is
-    /// asked at once.
+    /// The number of answers without a leader since a heartbeat was last answered.
     private int leaderless;
-    private long waitMs;
 
     /// The interval of heartbeats, when the next one is due, and when the oldest unanswered one was
     /// sent.
@@ -226,7 +230,7 @@ final class ManagerSession {
     void heard(AgentMessage.HeartbeatAck ack, long now) {
         leaderSlackMs = ack.slackMs();
         leaderless = 0;
-        waitMs = 0;
+        refusals.succeeded();
         hops.succeeded();
         answerMs = unansweredSince == NEVER ? answerMs : now - unansweredSince;
         answered(ack.heartbeatMs(), now);
@@ -245,6 +249,7 @@ final class ManagerSession {
     /// had a session requests the next one within one heartbeat, whatever was refused before.
     /// Otherwise it would count as down.
     void refused(boolean again, long now) {
+        long waitMs = refusals.nextDelayMs() - RETRY_MS;
         long mostMs = id.isEmpty() ? waitMs : Math.min(waitMs, periodMs);
         unwanted = id.isEmpty() || !again;
         id = "";
@@ -253,7 +258,6 @@ final class ManagerSession {
         unansweredSince = NEVER;
         askedAt = NEVER;
         askAt = again ? now + random.nextLong(mostMs + 1) : NEVER;
-        waitMs = Math.min(100 + 2 * waitMs, RETRY_MAX_MS);
     }
 
     /// Handles the answer of a manager that does not lead. Such a manager answers every message in

@@ -14,6 +14,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
+import swarm.runtime.Backoff;
 import swarm.runtime.Invariant;
 
 /// Runs one task on its node, one legal step at a time. [#advance] takes the steps that need no

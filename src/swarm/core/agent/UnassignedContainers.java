@@ -9,6 +9,7 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
+import swarm.runtime.Backoff;
 
 /// Removes containers of this node that have no assigned task. Their tasks were removed while this
 /// node was away. Each container is stopped with the default grace period and then removed.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.protocol.RpcReply;
+import swarm.runtime.Backoff;
 
 /// Decides which manager to ask next, and when, until the leader has answered a request. A manager
 /// that does not lead names the leader, if it knows it; otherwise the managers of the list are
@@ -62,8 +63,8 @@ public final class LeaderSearch {
     /// The next turn in the list. A named leader uses up no turn, because it may have moved to
     /// another address.
     private int turn;
-    /// The pause before the next turn.
-    private long pauseMs;
+    /// The pauses before all turns but the first.
+    private final Backoff pauses;
     /// The address of the last attempt, and why it has not ended the search.
     private String asked = "";
     private Optional<IOException> failure = Optional.empty();
@@ -73,6 +74,7 @@ public final class LeaderSearch {
     private LeaderSearch(List<String> managers, Pace pace, long deadline) {
         this.managers = managers;
         this.pace = pace;
+        this.pauses = new Backoff(pace.pauseMs, pace.pauseMsMax);
         this.deadline = deadline;
     }
 
@@ -114,9 +116,9 @@ public final class LeaderSearch {
         overAt = hint.isEmpty() ? Long.MAX_VALUE : now + replyMs;
         Attempt attempt = new Attempt(0, hint, replyMs, timeouts);
         if (hint.isEmpty()) {
+            long pauseMs = turn == 0 ? 0 : pauses.nextDelayMs();
             attempt = new Attempt(pauseMs, managers.get(turn++ % managers.size()), replyMs,
                     timeouts);
-            pauseMs = Math.clamp(2 * pauseMs, pace.pauseMs, pace.pauseMsMax);
         }
         hint = "";
         asked = attempt.addr;

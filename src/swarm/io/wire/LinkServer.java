@@ -17,6 +17,7 @@ import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.protocol.Greeting;
+import swarm.runtime.Backoff;
 import swarm.runtime.Time;
 
 /// Accepts connections on the node's port. For each one it performs the TLS handshake, checks the
@@ -159,27 +160,27 @@ public final class LinkServer implements AutoCloseable {
     }
 
     private void acceptAll() {
-        long backoffMs = 0;
+        Backoff backoff = new Backoff(BACKOFF_MIN_MS, BACKOFF_MAX_MS);
         for (long number = 1; !closed; number++) {
             try {
                 admit((PlainSocket) listener.accept(), number);
-                backoffMs = 0;
+                backoff.succeeded();
             } catch (Exception | Error e) {
-                backoffMs = closed ? 0 : backOff(e, backoffMs);
+                if (!closed) {
+                    backOff(e, backoff.nextDelayMs());
+                }
             }
         }
     }
 
     /// Waits after a failed accept. The thread must survive every failure, even a lack of memory,
     /// because nobody could connect without it.
-    private long backOff(Throwable failure, long lastMs) {
-        if (lastMs == 0) {
+    private void backOff(Throwable failure, long ms) {
+        if (ms == BACKOFF_MIN_MS) {
             callbacks.onError().accept(new IOException("cannot accept connections: " + failure,
                     failure));
         }
-        long ms = Math.clamp(2 * lastMs, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
         LockSupport.parkNanos(ms * 1_000_000);
-        return ms;
     }
 
     private void admit(PlainSocket plain, long number) throws IOException {

@@ -10,6 +10,7 @@ import swarm.http.ClientResponse;
 import swarm.http.Request;
 import swarm.io.engine.Engine;
 import swarm.json.Json;
+import swarm.runtime.Backoff;
 
 /// Reads an engine's event stream. Each time the stream starts, it first reports a `Resync`.
 /// Earlier events are not replayed, so nothing depends on the engine's memory of them.
@@ -26,9 +27,9 @@ final class EngineEvents implements Engine.Watch {
     private final Consumer<EngineEvent> listener;
     /// The current stream, if there is one. Guarded by this.
     private Optional<ClientResponse> stream = Optional.empty();
-    /// The pause before the next stream in ms. Grows each time until an event arrives. Used
+    /// The pause before the next stream. Grows each time until an event arrives. Used
     /// only by the reading thread.
-    private long wait = RETRY_MIN_MS;
+    private final Backoff retry = new Backoff(RETRY_MIN_MS, RETRY_MAX_MS);
     /// Whether the engine has opened a stream and not ended it. Used only by the reading thread.
     private boolean connected;
     /// Set when the watch is closed, so that no new stream is opened. Guarded by this.
@@ -68,8 +69,7 @@ final class EngineEvents implements Engine.Watch {
             connected = false;
             api.forget();
             first = false;
-            pause(wait);
-            wait = Math.min(RETRY_MAX_MS, 2 * wait);
+            pause(retry.nextDelayMs());
         }
     }
 
@@ -101,7 +101,7 @@ final class EngineEvents implements Engine.Watch {
 
     private void report(JsonLines lines) throws IOException {
         for (Optional<Json.Obj> line = lines.next(); line.isPresent(); line = lines.next()) {
-            wait = RETRY_MIN_MS;
+            retry.succeeded();
             Json.Obj actor = line.get().obj("Actor");
             Json.Obj labels = actor.obj("Attributes");
             if (labels.find(label).isPresent()) {

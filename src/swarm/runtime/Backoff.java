@@ -1,8 +1,10 @@
-package swarm.core.agent;
+package swarm.runtime;
+
+import static swarm.runtime.Deadline.NEVER;
 
 /// Decides when to try again: at once, then after a delay that doubles with each failure, up to a
-/// maximum.
-final class Backoff {
+/// maximum. A machine uses `failed` and `due`; a thread that sleeps uses `nextDelayMs`.
+public final class Backoff {
     private final long firstMs;
     private final long maxMs;
 
@@ -12,38 +14,44 @@ final class Backoff {
     /// The delay after the next failure, in ms. A success resets it.
     private long nextMs;
 
-    Backoff(long firstMs, long maxMs) {
+    public Backoff(long firstMs, long maxMs) {
         this.firstMs = firstMs;
         this.maxMs = maxMs;
         this.nextMs = firstMs;
     }
 
-    boolean due(long now) {
+    public boolean due(long now) {
         return now >= notBefore;
     }
 
-    void failed(long now) {
-        notBefore = now + nextMs;
+    public void failed(long now) {
+        notBefore = now + nextDelayMs();
+    }
+
+    /// Counts a failure, and returns the delay after it.
+    public long nextDelayMs() {
+        long delayMs = nextMs;
         nextMs = Math.min(2 * nextMs, maxMs);
+        return delayMs;
     }
 
     /// Has nothing tried before this time.
-    void defer(long until) {
+    public void defer(long until) {
         notBefore = until;
     }
 
-    void succeeded() {
+    public void succeeded() {
         notBefore = 0;
         nextMs = firstMs;
     }
 
     /// Returns the time before which nothing is tried.
-    long notBefore() {
+    public long notBefore() {
         return notBefore;
     }
 
-    /// Returns the time of the next try, or `Long.MAX_VALUE` if it is already due.
-    long deadline(long now) {
-        return due(now) ? Long.MAX_VALUE : notBefore;
+    /// Returns the time of the next try, or NEVER if it is already due.
+    public long deadline(long now) {
+        return due(now) ? NEVER : notBefore;
     }
 }
