@@ -13,6 +13,7 @@ import swarm.core.api.Membership;
 import swarm.core.api.NetworkAttachments;
 import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
+import swarm.core.links.LeaderSearch;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
@@ -22,14 +23,13 @@ import swarm.core.model.TlsInfo;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
-import swarm.io.transport.LeaderSearch;
 import swarm.io.transport.ProxiedRequest;
 import swarm.io.wire.Protocol;
 import swarm.node.membership.RpcDecision;
 
 /// Requests to managers, from clients and from other hosts. The daemon's own classes decide:
 /// `io.transport.ProxiedRequest` what a client is answered, `node.membership.RpcDecision` what the
-/// leader answers to another host, and `io.transport.LeaderSearch` which manager is asked next.
+/// leader answers to another host, and `core.links.LeaderSearch` which manager is asked next.
 /// Only the links and the threads are simulated.
 final class SimRpc {
     static final String VERSION = "1.41";

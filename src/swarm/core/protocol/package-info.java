@@ -2,5 +2,5 @@
 /// greeting that begins a link. They are only data. The packages of `io` carry them.
 ///
 /// Start with [swarm.core.protocol.AgentMessage].
-/// Next: `core.agent`.
+/// Next: `core.links`.
 package swarm.core.protocol;

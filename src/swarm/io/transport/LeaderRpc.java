@@ -3,6 +3,7 @@ package swarm.io.transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import swarm.core.links.LeaderSearch;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.http.HttpException;

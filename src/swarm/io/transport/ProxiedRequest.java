@@ -9,7 +9,7 @@ import swarm.core.protocol.RpcReply;
 
 /// A client's request that this node's manager performs itself or passes on to the leader, also if
 /// the leader changes in the meantime. This class turns the managers' replies into those that a
-/// [LeaderSearch] takes, and its result into the client's response.
+/// `LeaderSearch` takes, and its result into the client's response.
 ///
 /// All attempts of a write have the same id, so it is performed only once. It is reported as
 /// refused only if no manager can still perform it. Once it was sent to a manager that has not

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
+import swarm.core.links.LeaderSearch;
 import swarm.core.model.Node;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
+import swarm.core.links.LeaderSearch;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.WriteAnswers;
 import swarm.core.protocol.RpcReply;

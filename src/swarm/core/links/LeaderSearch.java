@@ -1,4 +1,4 @@
-package swarm.io.transport;
+package swarm.core.links;
 
 import java.io.IOException;
 import java.util.List;
@@ -9,7 +9,7 @@ import swarm.runtime.Backoff;
 /// Decides which manager to ask next, and when, until the leader has answered a request. A manager
 /// that does not lead names the leader, if it knows it; otherwise the managers of the list are
 /// asked in turn. The search fails at its deadline, or when every manager has failed to reply.
-/// [LeaderRpc] makes the attempts in the daemon, and the simulator makes them on its own network.
+/// `LeaderRpc` makes the attempts in the daemon, and the simulator makes them on its own network.
 public final class LeaderSearch {
     /// The status of a leader that has started the request and must be asked again.
     private static final int NOT_YET = 202;
@@ -164,12 +164,12 @@ public final class LeaderSearch {
     }
 
     /// Returns the address of the leader, if there is a result.
-    String leader() {
+    public String leader() {
         return asked;
     }
 
     /// Returns why there is no result.
-    IOException failure() {
+    public IOException failure() {
         return failure.orElseGet(() -> new IOException("no manager to ask"));
     }
 }
