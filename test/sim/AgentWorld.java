@@ -16,6 +16,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.RouteOutput;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.dispatcher.Dispatcher;
@@ -364,16 +365,15 @@ public final class AgentWorld {
                     }
                 });
             }
-            case AgentOutput.OpenStandbyLinks _, AgentOutput.SetPorts _,
-                    AgentOutput.SetRoutes _, AgentOutput.Probe _,
-                    AgentOutput.ReleaseAddresses _, AgentOutput.ReportAttached _ -> { }
-            case AgentOutput.AwaitNetworks(long number) -> {
+            case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();
                 scheduled.add(now + host.kernelMs, () -> {
                     connect.run();
                     step(host, new AgentInput.NetworksApplied(number));
                 });
             }
+            case AgentOutput.OpenStandbyLinks _, AgentOutput.Traffic _,
+                    AgentOutput.ReleaseAddresses _, AgentOutput.ReportAttached _ -> { }
             case AgentOutput.RoleAndManagers roleAndManagers ->
                 host.rolesAndManagers.add(roleAndManagers);
             case AgentOutput.Event event -> host.events.add(event.event());

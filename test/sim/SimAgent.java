@@ -9,6 +9,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.RouteOutput;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Backend;
@@ -169,13 +170,13 @@ final class SimAgent {
                 askLeader(new RpcRequest.DetachContainers(ids, ""), () -> { });
             case AgentOutput.ReportAttached(var statuses) ->
                 askLeader(new RpcRequest.UpdateContainers(statuses), () -> { });
-            case AgentOutput.SetPorts set -> backends = set.backends();
-            case AgentOutput.SetRoutes set -> {
+            case AgentOutput.Traffic(RouteOutput.SetPorts set) -> backends = set.backends();
+            case AgentOutput.Traffic(RouteOutput.SetRoutes set) -> {
                 tables = Optional.of(set.tables());
                 host.savedRoutes = Optional.of(set.saved());
             }
-            case AgentOutput.Probe probe -> probe(probe.peers());
-            case AgentOutput.AwaitNetworks(long number) -> {
+            case AgentOutput.Traffic(RouteOutput.Probe probe) -> probe(probe.peers());
+            case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();
                 host.later(host.random.nextLong(APPLY_US), () -> {
                     connect.run();

@@ -8,6 +8,7 @@ import swarm.core.agent.Agent;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.RouteOutput;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.protocol.RpcRequest;
@@ -146,12 +147,7 @@ final class AgentLoop implements AutoCloseable {
                 case AgentOutput.OpenStandbyLinks _ -> node.link.openStandbyLinks();
                 case AgentOutput.RoleAndManagers roleAndManagers ->
                     node.roles.onRoleAndManagers(roleAndManagers);
-                case AgentOutput.SetPorts set -> node.traffic.mesh.set(set.backends());
-                case AgentOutput.SetRoutes set -> node.traffic.set(set);
-                case AgentOutput.Probe probe ->
-                    Thread.ofVirtual().name("probe").start(() -> perform(probe));
-                case AgentOutput.AwaitNetworks await ->
-                    Thread.ofVirtual().name("await-networks").start(() -> perform(await));
+                case AgentOutput.Traffic(RouteOutput traffic) -> perform(traffic);
                 case AgentOutput.ReleaseAddresses(List<String> ids) -> Thread.ofVirtual()
                         .name("release-addresses")
                         .start(() -> node.ask(new RpcRequest.DetachContainers(ids, "")));
@@ -207,11 +203,22 @@ final class AgentLoop implements AutoCloseable {
         }
     }
 
-    private void perform(AgentOutput.Probe probe) {
+    private void perform(RouteOutput output) {
+        switch (output) {
+            case RouteOutput.SetPorts set -> node.traffic.mesh.set(set.backends());
+            case RouteOutput.SetRoutes set -> node.traffic.set(set);
+            case RouteOutput.Probe probe ->
+                Thread.ofVirtual().name("probe").start(() -> perform(probe));
+            case RouteOutput.AwaitNetworks await ->
+                Thread.ofVirtual().name("await-networks").start(() -> perform(await));
+        }
+    }
+
+    private void perform(RouteOutput.Probe probe) {
         mailbox.put(new AgentInput.Probed(node.traffic.overlay.probe(probe.self(), probe.peers())));
     }
 
-    private void perform(AgentOutput.AwaitNetworks await) {
+    private void perform(RouteOutput.AwaitNetworks await) {
         if (node.traffic.overlay.awaitApplied()) {
             mailbox.put(new AgentInput.NetworksApplied(await.number()));
         }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import swarm.core.agent.AgentOutput;
+import swarm.core.agent.RouteOutput;
 import swarm.core.agent.SavedRoutes;
 import swarm.core.model.DataPath;
 import swarm.io.disk.StateDir;
@@ -76,7 +76,7 @@ final class NodeTraffic implements AutoCloseable {
         return saved;
     }
 
-    void set(AgentOutput.SetRoutes routes) {
+    void set(RouteOutput.SetRoutes routes) {
         overlay.set(routes.tables(), () -> {
             relay.set(routes.tables());
             save(Optional.of(routes.saved()).filter(tables -> !tables.isEmpty()));

@@ -204,9 +204,8 @@ final class SimulatedAgents implements AutoCloseable {
                     case AgentOutput.RoleAndManagers roleAndManagers ->
                         managers = roleAndManagers.managers();
                     case AgentOutput.Event event -> onEvent(event.event());
-                    case AgentOutput.SetPorts _, AgentOutput.SetRoutes _,
-                            AgentOutput.Probe _, AgentOutput.ReportAttached _,
-                            AgentOutput.AwaitNetworks _, AgentOutput.ReleaseAddresses _ -> { }
+                    case AgentOutput.Traffic _, AgentOutput.ReportAttached _,
+                            AgentOutput.ReleaseAddresses _ -> { }
                     case AgentOutput.Save _ -> { }
                 }
             }

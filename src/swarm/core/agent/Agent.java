@@ -26,7 +26,7 @@ import swarm.core.protocol.AgentMessage;
 
 /// A node's agent as a machine. It keeps the tasks that a manager assigned, advances the
 /// [TaskMachine] of each one, makes the engine calls that they need, within limits, and reports the
-/// observed statuses. It also decides where the node leads traffic, see [Routes].
+/// observed statuses. It also decides where the node routes traffic, see [NodeRoutes].
 ///
 /// Two rules protect running containers:
 /// - Before the first full set of assignments in a session, the agent removes nothing. After it,
@@ -55,9 +55,7 @@ public final class Agent {
     private final EngineMonitor watch;
     private final UnassignedContainers unassigned = new UnassignedContainers();
     private final DependencyStore held = new DependencyStore();
-    private final RouteConfirmations confirmations = new RouteConfirmations();
-    private final Routes routes;
-    private final KernelWaits kernel = new KernelWaits();
+    private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
 
     /// By task. Added by assignments; removed when the task is no longer assigned and its container
@@ -94,7 +92,7 @@ public final class Agent {
     public Agent(AgentConfig config, SavedTasks saved, RandomGenerator random, long now) {
         self = config;
         promised = now;
-        routes = new Routes(config.node());
+        routes = new NodeRoutes(config.node());
         session = new ManagerSession(random, now);
         watch = new EngineMonitor(config, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
@@ -113,11 +111,10 @@ public final class Agent {
         checkManagers(now, out);
         watch.checkSilence(now, out);
         List<AgentOutput> made = advance(now, wallClock);
-        routes.tick(now, out);
-        kernel.tick(out);
+        routes.tick(now).forEach(output -> out.add(new AgentOutput.Traffic(output)));
         collect(now, out);
         saveStatuses(now, out);
-        watch.description(now, routes.dataPath(), problem()).ifPresent(session::describe);
+        watch.description(now, routes.tables().dataPath(), problem()).ifPresent(session::describe);
         session.tick(now, out);
         if (session.live()) {
             reporter.tick(session.id(), now, out);
@@ -135,7 +132,7 @@ public final class Agent {
 
     /// Returns the node's problems other than those of its engine, as the managers receive them.
     public String problem() {
-        String unreached = routes.problem();
+        String unreached = routes.tables().problem();
         return problem + (problem.isEmpty() || unreached.isEmpty() ? "" : "; ") + unreached;
     }
 
@@ -148,12 +145,10 @@ public final class Agent {
             case AgentInput.FromManager from -> onMessage(from.message(), now, out);
             case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
                     call -> onAnswer(call, callFinished, now, wallClock, out));
-            case AgentInput.NetworksApplied(long number) -> {
-                kernel.onApplied(number);
-                confirmations.onApplied(number, out);
-            }
-            case AgentInput.Probed(List<NodeId> answered) -> routes.onProbed(answered);
-            case AgentInput.RoutesRestored(SavedRoutes saved) -> routes.restore(saved);
+            case AgentInput.NetworksApplied(long number) -> routes.onApplied(number)
+                    .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
+            case AgentInput.Probed(List<NodeId> answered) -> routes.tables().onProbed(answered);
+            case AgentInput.RoutesRestored(SavedRoutes saved) -> routes.tables().restore(saved);
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
@@ -171,8 +166,8 @@ public final class Agent {
     /// could not read it, so the description is repeated until the node has its number.
     private void onDataPath(DataPath path) {
         self = self.on(path);
-        routes.onDataPath(path);
-        if (!routes.isNumbered()) {
+        routes.tables().onDataPath(path);
+        if (!routes.tables().isNumbered()) {
             session.describeAgain();
         }
     }
@@ -195,7 +190,7 @@ public final class Agent {
             case AgentMessage.Session granted -> {
                 session.granted(granted, now);
                 reporter.resendAll();
-                confirmations.onSession();
+                routes.onSession();
                 settled = false;
                 assigned = 0;
                 out.add(new AgentOutput.Event(
@@ -224,9 +219,9 @@ public final class Agent {
                     assignDependency.session()) ->
                 onNeeded(assignDependency, out);
             case AgentMessage.ConfirmRoutes request when session.holds(request.session()) ->
-                confirmations.onRequest(request, kernel.await());
+                routes.onConfirmRequest(request);
             case AgentMessage.StillRouted routed when session.holds(routed.session()) ->
-                confirmations.onStillRouted(routed.tasks());
+                routes.onStillRouted(routed.tasks());
             case AgentMessage.SessionRefused _, AgentMessage.NotLeader _,
                     AgentMessage.RoleAndManagers _, AgentMessage.ConfirmRoutes _,
                     AgentMessage.HeartbeatAck _, AgentMessage.TaskStatusAck _,
@@ -234,11 +229,11 @@ public final class Agent {
                     AgentMessage.AssignDependency _, AgentMessage.StillRouted _ -> {
                 // The session of this message has ended.
             }
-            case AgentMessage.Peers peers -> routes.onPeers(peers);
-            case AgentMessage.PortBackends backends -> routes.onBackends(backends);
+            case AgentMessage.Peers peers -> routes.tables().onPeers(peers);
+            case AgentMessage.PortBackends backends -> routes.tables().onBackends(backends);
             case AgentMessage.Networks networks -> {
-                routes.onNetworks(networks);
-                attached.onAddressed(routes.attachments(), now);
+                routes.tables().onNetworks(networks);
+                attached.onAddressed(routes.tables().attachments(), now);
             }
             case AgentMessage.SubscribeLogs _, AgentMessage.SendImage _,
                     AgentMessage.ServeContainer _, AgentMessage.RootCertificate _ -> {
@@ -325,7 +320,7 @@ public final class Agent {
             long now, Instant wallClock, List<AgentOutput> out) {
         EngineAnswer answer = callFinished.answer();
         if (ended.call() instanceof EngineCall.Start) {
-            routes.onContainerStarted();
+            routes.tables().onContainerStarted();
         }
         watch.onAnswer(answer, now);
         switch (ended.caller()) {
@@ -422,27 +417,30 @@ public final class Agent {
         unassigned.startCalls(now, calls, made);
         for (TaskMachine machine : machines.values()) {
             machine.abandonPull().ifPresent(calls::end);
-            machine.planStop(confirmations.stillRouted(machine.id()), now);
-            if (routes.observe(machine)) {
-                kernel.await(machine.id());
-            }
-            machine.onHost(self, kernel.isApplied(machine.id()));
+            machine.planStop(routes.stillRouted(machine.id()), now);
+            routes.observe(machine.task(), machine.status().state(), machine.container());
+            machine.onHost(self, routes.isApplied(machine.id()));
             machine.advance(now, wallClock, alone, watch.platform(), held);
-            kernel.prepare(machine);
+            routes.prepare(machine.task(), isStarting(machine));
             machine.nextCall(now)
                     .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
                     .ifPresent(call -> machine.onCallStarted(calls.start(
                             new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
         }
         machines.values().removeIf(TaskMachine::finished);
-        routes.retain(machines.keySet());
+        routes.tables().retain(machines.keySet());
         return made;
+    }
+
+    private static boolean isStarting(TaskMachine machine) {
+        TaskState state = machine.status().state();
+        return !machine.forgotten() && (state == TaskState.READY || state == TaskState.STARTING);
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
     private boolean mustWait(Task task, EngineCall call) {
         return call instanceof EngineCall.Start
-                && (!kernel.isApplied(task.id()) || task.spec().hasData() && mayHaveWriter(task));
+                && (!routes.isApplied(task.id()) || task.spec().hasData() && mayHaveWriter(task));
     }
 
     /// Returns whether an old container may still write to the data of the task's slot. The
@@ -497,7 +495,7 @@ public final class Agent {
         long next = Math.min(session.deadline(), saveAt);
         next = Math.min(next, session.live() ? reporter.deadline() : NEVER);
         next = Math.min(next, alone ? NEVER : session.aloneAt());
-        next = Math.min(next, Math.min(watch.deadline(now), routes.deadline()));
+        next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
         for (TaskMachine machine : machines.values()) {
             next = Math.min(next, machine.deadline(now, alone));

@@ -3,12 +3,9 @@ package swarm.core.agent;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.Backend;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
-import swarm.core.model.Peer;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.routes.RouteTables;
 
 /// The outputs of an agent, to be performed in the given order.
 public sealed interface AgentOutput {
@@ -33,18 +30,8 @@ public sealed interface AgentOutput {
     /// applied.
     record RoleAndManagers(Node.Role role, List<String> managers) implements AgentOutput { }
 
-    /// Open exactly the published ports of these tasks, and have the proxy lead them there.
-    record SetPorts(List<Backend> backends) implements AgentOutput { }
-
-    /// Configure the kernel according to these tables, and then save `saved`.
-    record SetRoutes(RouteTables tables, SavedRoutes saved) implements AgentOutput { }
-
-    /// Find out which of the peers the tunnel reaches, and answer with [AgentInput.Probed].
-    record Probe(Peer self, List<Peer> peers) implements AgentOutput { }
-
-    /// Apply the tables to the bridges that exist now, and answer with
-    /// [AgentInput.NetworksApplied], also if that has failed.
-    record AwaitNetworks(long number) implements AgentOutput { }
+    /// Change how this node routes the traffic of tasks.
+    record Traffic(RouteOutput output) implements AgentOutput { }
 
     /// Ask the leader to release the addresses of these containers of users. Repeated if that is
     /// lost.

@@ -3,8 +3,8 @@ package swarm.core.agent;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskState;
 
 /// The agent's waits for the kernel to apply the tables of [Routes]. A task starts only when its
 /// networks work, because a program often begins with a name. It is RUNNING only when the rules for
@@ -31,12 +31,11 @@ final class KernelWaits {
 
     /// Has the networks applied once a task's container is created: the engine may have created
     /// their bridges with it.
-    void prepare(TaskMachine machine) {
-        TaskState state = machine.status().state();
-        if (machine.forgotten() || state != TaskState.READY && state != TaskState.STARTING) {
-            waits.remove(machine.id());
-        } else if (!waits.containsKey(machine.id()) && !machine.task().networks().isEmpty()) {
-            await(machine.id());
+    void prepare(Task task, boolean starting) {
+        if (!starting) {
+            waits.remove(task.id());
+        } else if (!waits.containsKey(task.id()) && !task.networks().isEmpty()) {
+            await(task.id());
         }
     }
 
@@ -49,10 +48,10 @@ final class KernelWaits {
     }
 
     /// Outputs the wait of this step, if there is one. It must follow the tables.
-    void tick(List<AgentOutput> out) {
+    void tick(List<RouteOutput> out) {
         if (due) {
             due = false;
-            out.add(new AgentOutput.AwaitNetworks(++awaited));
+            out.add(new RouteOutput.AwaitNetworks(++awaited));
         }
     }
 }

@@ -23,10 +23,11 @@ final class RouteConfirmations {
         waiting.put(wait, new AgentMessage.RoutesApplied(request.session(), request.round()));
     }
 
-    void onApplied(long wait, List<AgentOutput> out) {
-        while (!waiting.isEmpty() && waiting.firstKey() <= wait) {
-            out.add(new AgentOutput.ToManager(waiting.pollFirstEntry().getValue()));
-        }
+    /// Returns the confirmations that are due now that this wait has ended.
+    List<AgentMessage.RoutesApplied> onApplied(long wait) {
+        List<AgentMessage.RoutesApplied> due = List.copyOf(waiting.headMap(wait, true).values());
+        waiting.headMap(wait, true).clear();
+        return due;
     }
 
     void onStillRouted(List<TaskId> tasks) {

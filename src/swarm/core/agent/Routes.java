@@ -8,13 +8,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.engine.Container;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
+import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
@@ -132,18 +135,17 @@ final class Routes {
 
     /// Follows the ports of a task's container. Until it has been inspected after a restart of the
     /// daemon, the saved ports count. Returns whether they have changed.
-    boolean observe(TaskMachine machine) {
-        Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(machine.id()));
-        boolean closed = machine.task().spec().host().flatMap(HostSettings::publishSubnet)
-                .isPresent();
-        Optional<RouteTables.LocalTask> now = machine.status().state().terminal() || !isOwner()
-                ? Optional.empty() : machine.container().map(container -> container.addresses()
+    boolean observe(Task task, TaskState state, Optional<Container> inspected) {
+        Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(task.id()));
+        boolean closed = task.spec().host().flatMap(HostSettings::publishSubnet).isPresent();
+        Optional<RouteTables.LocalTask> now = state.terminal() || !isOwner()
+                ? Optional.empty() : inspected.map(container -> container.addresses()
                         .filter(_ -> container.alive()).map(addresses -> new RouteTables.LocalTask(
-                                machine.id(), addresses, container.ports(), closed)))
+                                task.id(), addresses, container.ports(), closed)))
                         .orElse(before);
         if (!now.equals(before)) {
-            now.ifPresentOrElse(task -> local.put(task.task(), task),
-                    () -> local.remove(machine.id()));
+            now.ifPresentOrElse(found -> local.put(task.id(), found),
+                    () -> local.remove(task.id()));
             portsDue = true;
         }
         return !now.equals(before);
@@ -155,20 +157,20 @@ final class Routes {
     }
 
     /// Outputs what has become due in this step.
-    void tick(long now, List<AgentOutput> out) {
+    void tick(long now, List<RouteOutput> out) {
         if (portsDue) {
             PortPlan plan = new PortPlan(node, self().filter(_ -> isTunnelled()), path, peers,
                     local, paths);
-            out.add(new AgentOutput.SetPorts(
+            out.add(new RouteOutput.SetPorts(
                     backends.values().stream().map(plan::forProxy).toList()));
             forwarded = forwarding ? plan.forKernel(backends.values()) : List.of();
         }
         if (tunnelPort > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
-            out.add(new AgentOutput.SetRoutes(tables(now), saved()));
+            out.add(new RouteOutput.SetRoutes(tables(now), saved()));
         }
         List<Peer> probed = paths.startProbe(now);
         if (!probed.isEmpty()) {
-            out.add(new AgentOutput.Probe(peers.get(node), probed));
+            out.add(new RouteOutput.Probe(peers.get(node), probed));
         }
         portsDue = false;
         tablesDue = false;

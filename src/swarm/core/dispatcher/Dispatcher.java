@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import swarm.core.model.Backend;
 import swarm.core.model.Cluster;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
@@ -19,7 +17,6 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
-import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.Change;
@@ -73,15 +70,7 @@ public final class Dispatcher implements ControlLoop {
     private List<NodeId> renewing = List.of();
     private boolean certified = true;
 
-    private final ServingTasks serving = new ServingTasks();
-    private final Withdrawals withdrawals = new Withdrawals();
-    private final Peers peers = new Peers();
-
-    /// The tasks behind published ports.
-    private final TaskIndex<Backend> backends = Backends.index(serving);
-
-    /// The tasks on the swarm's networks.
-    private final NetworkEndpoints endpoints = new NetworkEndpoints(serving);
+    private final RoutePublisher routes = new RoutePublisher();
 
     /// The current heartbeat period in ms, from the cluster's spec.
     private long periodMs = 1_000;
@@ -102,10 +91,7 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public void onStart(View view, Moment moment) {
         liveness.tick(moment.nowMs());
-        serving.onStart(view);
-        withdrawals.onStart(view);
-        backends.onStart(view);
-        endpoints.onStart(view);
+        routes.onStart(view);
         view.cluster().ifPresent(this::follow);
         for (Node node : view.nodes()) {
             if (node.down()) {
@@ -204,11 +190,7 @@ public final class Dispatcher implements ControlLoop {
 
     /// Receives an event of the committed view and records what agents have to be sent.
     public void onCommitted(StoreEvent event) {
-        serving.onCommitted(event);
-        withdrawals.onCommitted(event);
-        peers.onCommitted(event);
-        backends.onCommitted(event);
-        endpoints.onCommitted(event);
+        routes.onCommitted(event);
         switch (event.object()) {
             case Task task -> task.nodeId().filter(_ -> tellsAgent(event, task))
                     .ifPresent(node -> markBusy(node, session -> session.changed(task.id())));
@@ -273,12 +255,11 @@ public final class Dispatcher implements ControlLoop {
             }
         }
         NodeSession.SharedState shared =
-                new NodeSession.SharedState(managers, periodMs, committed.cluster(),
-                        renewing, peers, backends, endpoints, withdrawals);
+                new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
         refreshRoutes(committed);
         tell(committed, shared, moment, told);
-        if (withdrawals.anyHeld() && !liveness.anyUnheard()) {
-            withdrawals.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
+        if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
+            routes.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
                     .min().orElse(Long.MAX_VALUE)).forEach(node -> markBusy(node, _ -> { }));
             tell(committed, shared, moment, told);
         }
@@ -287,22 +268,10 @@ public final class Dispatcher implements ControlLoop {
 
     /// Wakes the sessions whose published ports or networks have changed.
     private void refreshRoutes(View committed) {
-        if (peers.refresh(committed)) {
-            wakeAll(_ -> { });
-        }
-        for (Task task : serving.refresh(committed)) {
-            backends.touch(task);
-            endpoints.touch(task);
-        }
-        List<TaskId> news = backends.refresh(committed).stream().map(TaskIndex.Changed::task)
-                .toList();
-        if (!news.isEmpty()) {
-            wakeAll(session -> session.backendsChanged(news));
-        }
-        SortedMap<String, TreeSet<TaskId>> attached = endpoints.refresh(committed);
-        if (!attached.isEmpty()) {
+        RoutePublisher.Changes changes = routes.refresh(committed);
+        if (!changes.isEmpty()) {
             sessions.forEach((node, session) -> {
-                if (session.endpointsChanged(attached, endpoints, committed)) {
+                if (session.routes.onChanges(changes, committed)) {
                     busy.put(node, session);
                 }
             });
@@ -367,7 +336,7 @@ public final class Dispatcher implements ControlLoop {
                 session.reports(updateTaskStatus);
             case AgentMessage.AssignmentsAck assignmentsAck ->
                 session.acknowledges(assignmentsAck.number(), now);
-            case AgentMessage.RoutesApplied applied -> session.confirms(applied.round());
+            case AgentMessage.RoutesApplied applied -> session.routes.onConfirmed(applied.round());
         }
     }
 
@@ -388,7 +357,7 @@ public final class Dispatcher implements ControlLoop {
                 refused -> replies.add(new Outgoing(waiting.agent(), refused)), () -> {
                     String id = Ids.random(moment.random());
                     sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
-                            waiting.request()));
+                            waiting.request(), routes));
                     liveness.heard(node, moment.nowMs(), periodMs);
                     awaitIfStopping(node, waiting.request().description(), moment.nowMs());
                     damping.heard(node, moment.nowMs());

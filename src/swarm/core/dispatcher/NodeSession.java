@@ -3,12 +3,10 @@ package swarm.core.dispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import swarm.core.model.Backend;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
 import swarm.core.model.Node;
@@ -79,26 +77,20 @@ final class NodeSession {
     private boolean fullDue = true;
     private final SortedSet<TaskId> changed = new TreeSet<>();
 
-    /// Tasks on any node whose published ports changed since the last message.
-    private final SortedSet<TaskId> backendsChanged = new TreeSet<>();
-
-    /// The version of the [Peers] that the agent was sent last; -1 if none.
-    private long peersVersion = -1;
-
-    private final SessionNetworks networks = new SessionNetworks();
-    private final SessionRounds rounds;
+    final SessionRoutes routes;
 
     /// The ids of secrets and configs that the agent has, and of those that it still needs.
     private final SortedSet<String> given = new TreeSet<>();
     private final SortedSet<String> needed = new TreeSet<>();
 
-    NodeSession(String id, AgentId agent, String addr, AgentMessage.Register register) {
+    NodeSession(String id, AgentId agent, String addr, AgentMessage.Register register,
+            RoutePublisher publisher) {
         this.id = id;
         this.agent = agent;
         this.node = agent.node();
         this.addr = addr;
         this.description = register.description();
-        this.rounds = new SessionRounds(!register.version().isEmpty());
+        this.routes = new SessionRoutes(publisher, id, node, register);
     }
 
     String id() {
@@ -161,28 +153,13 @@ final class NodeSession {
         }
     }
 
-    void confirms(long round) {
-        rounds.onConfirmed(round);
-    }
-
-    /// Returns the last round of [Withdrawals] that does not wait for this node.
+    /// Returns the last round of withdrawn routes that does not wait for this node.
     long settledRound() {
-        return granted ? rounds.settled() : 0;
+        return granted ? routes.settledRound() : 0;
     }
 
     void changed(TaskId task) {
         changed.add(task);
-    }
-
-    /// The published ports of these tasks have changed.
-    void backendsChanged(List<TaskId> tasks) {
-        backendsChanged.addAll(tasks);
-    }
-
-    /// These tasks on networks have changed. Returns whether the agent must be told.
-    boolean endpointsChanged(SortedMap<String, TreeSet<TaskId>> tasks, NetworkEndpoints endpoints,
-            View committed) {
-        return networks.changed(tasks, endpoints.networksOf(node, committed));
     }
 
     /// The node's role or the managers' addresses have changed.
@@ -197,8 +174,7 @@ final class NodeSession {
     /// Returns whether there is nothing to send or to wait for until the next event.
     boolean idle() {
         return granted && !pending() && proposed.isEmpty() && sent == acknowledged && !fullDue
-                && !membershipDue && changed.isEmpty() && backendsChanged.isEmpty()
-                && needed.isEmpty() && !networks.pending();
+                && !membershipDue && changed.isEmpty() && needed.isEmpty() && !routes.pending();
     }
 
     /// Returns the node record with this session's data, if that changes
@@ -246,7 +222,7 @@ final class NodeSession {
             proposed = Optional.empty();
         });
         fullDue |= sent > acknowledged && now - movedAt >= LOST_MS;
-        routes(committed, shared, told);
+        told.addAll(routes.messages(committed, description, fullDue));
         assignments(committed, now).ifPresent(message -> {
             told.add(message);
             need(committed);
@@ -255,27 +231,10 @@ final class NodeSession {
         return told;
     }
 
-    private void routes(View committed, SharedState shared, List<AgentMessage.ToAgent> told) {
-        if (description.dataPath().isPresent()) {
-            shared.peers().since(fullDue ? -1 : peersVersion).ifPresent(told::add);
-            peersVersion = shared.peers().version();
-        }
-        int before = told.size();
-        published(shared.backends()).ifPresent(told::add);
-        networks.message(committed, shared.endpoints(),
-                shared.endpoints().networksOf(node, committed), fullDue).ifPresent(told::add);
-        if (told.size() > before) {
-            rounds.ask(id, shared.withdrawals(), fullDue).ifPresent(told::add);
-        }
-        rounds.held(id, shared.withdrawals().heldOn(node), fullDue).ifPresent(told::add);
-    }
-
     /// The data that is the same for all agents: the managers' addresses, the heartbeat period, the
-    /// root certificate, the nodes that should renew their certificates, the key that signs them,
-    /// the backends of published ports, the tasks on networks, and the tasks being withdrawn.
+    /// root certificate, the nodes that should renew their certificates, and the key that signs.
     record SharedState(List<String> managers, long heartbeatMs, Optional<Cluster> cluster,
-            List<NodeId> renewing, Peers peers, TaskIndex<Backend> backends,
-            NetworkEndpoints endpoints, Withdrawals withdrawals) {
+            List<NodeId> renewing) {
         Optional<AgentMessage.RootCertificate> trust(NodeId node) {
             return cluster.map(at -> new AgentMessage.RootCertificate(at.tlsInfo().trustRoot(),
                     at.signer().next().filter(_ -> renewing.contains(node))
@@ -331,20 +290,6 @@ final class NodeSession {
     private long next(long now) {
         movedAt = sent == acknowledged ? now : movedAt;
         return ++sent;
-    }
-
-    private Optional<AgentMessage.ToAgent> published(TaskIndex<Backend> backends) {
-        if (!fullDue && backendsChanged.isEmpty()) {
-            return Optional.empty();
-        }
-        List<TaskId> gone = backendsChanged.stream().filter(task -> backends.find(task).isEmpty())
-                .toList();
-        List<Backend> news = backendsChanged.stream().flatMap(task -> backends.find(task).stream())
-                .toList();
-        backendsChanged.clear();
-        return Optional.of(fullDue
-                ? new AgentMessage.PortBackends(true, backends.all(), List.of())
-                : new AgentMessage.PortBackends(false, news, gone));
     }
 
     private Optional<AgentMessage.ToAgent> assignments(View committed, long now) {

@@ -23,15 +23,13 @@ final class SessionNetworks {
     /// By network id, the tasks to send: of networks that were sent, or that the host now needs.
     private final TreeMap<String, TreeSet<TaskId>> changed = new TreeMap<>();
 
-    /// Records changed endpoints. Returns whether any of them concerns the host, whose tasks are on
-    /// the networks `needed`.
-    boolean changed(SortedMap<String, TreeSet<TaskId>> endpoints, Set<String> needed) {
+    /// Records the changed endpoints that concern a host whose tasks are on the networks `needed`.
+    void changed(SortedMap<String, TreeSet<TaskId>> endpoints, Set<String> needed) {
         endpoints.forEach((network, tasks) -> {
             if (sent.contains(network) || needed.contains(network)) {
                 changed.computeIfAbsent(network, _ -> new TreeSet<>()).addAll(tasks);
             }
         });
-        return pending();
     }
 
     boolean pending() {

@@ -28,7 +28,7 @@ class RoutesTest {
     private long now = 1_000;
     /// The last outputs.
     private List<Backend> proxied = List.of();
-    private Optional<AgentOutput.SetRoutes> set = Optional.empty();
+    private Optional<RouteOutput.SetRoutes> set = Optional.empty();
 
     private static Routes routes() {
         Routes routes = new Routes(N1);
@@ -53,15 +53,15 @@ class RoutesTest {
     /// Lets seconds pass in which these nodes answer probes.
     private void pass(int seconds, NodeId... answering) {
         for (long end = now + 1_000L * seconds; now < end; now += 500) {
-            List<AgentOutput> out = new ArrayList<>();
+            List<RouteOutput> out = new ArrayList<>();
             routes.tick(now, out);
-            for (AgentOutput output : out) {
+            for (RouteOutput output : out) {
                 switch (output) {
-                    case AgentOutput.SetPorts ports -> proxied = ports.backends();
-                    case AgentOutput.SetRoutes tables -> set = Optional.of(tables);
-                    case AgentOutput.Probe probe -> routes.onProbed(probe.peers().stream()
+                    case RouteOutput.SetPorts ports -> proxied = ports.backends();
+                    case RouteOutput.SetRoutes tables -> set = Optional.of(tables);
+                    case RouteOutput.Probe probe -> routes.onProbed(probe.peers().stream()
                             .map(Peer::node).filter(List.of(answering)::contains).toList());
-                    case AgentOutput _ -> { }
+                    case RouteOutput _ -> { }
                 }
             }
         }
@@ -122,9 +122,9 @@ class RoutesTest {
     @Test void restartedDaemonHasTheSameTablesAtOnce() throws JsonException {
         send(true, TestObjects.peer(3, false));
         pass(2, N2, N3);
-        AgentOutput.SetRoutes before = set.orElseThrow();
+        RouteOutput.SetRoutes before = set.orElseThrow();
         routes = routes();
-        List<AgentOutput> out = new ArrayList<>();
+        List<RouteOutput> out = new ArrayList<>();
         routes.tick(now, out);
         assertEquals(List.of(), out, "without tables the kernel is left alone");
         routes.restore(SavedRoutes.fromBytes(before.saved().toBytes()));

@@ -1,0 +1,79 @@
+package swarm.core.agent;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.engine.Container;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.protocol.AgentMessage;
+
+/// The agent's part of the routes: the node's tables ([Routes]), the waits until the kernel has
+/// them ([KernelWaits]), and the confirmations that the leader waits for ([RouteConfirmations]).
+public final class NodeRoutes {
+    private final Routes routes;
+    private final KernelWaits kernel = new KernelWaits();
+    private final RouteConfirmations confirmations = new RouteConfirmations();
+
+    public NodeRoutes(NodeId node) {
+        routes = new Routes(node);
+    }
+
+    /// The tables, for the inputs that change nothing else.
+    public Routes tables() {
+        return routes;
+    }
+
+    /// Drops what belongs to the previous session.
+    public void onSession() {
+        confirmations.onSession();
+    }
+
+    /// Has the tables applied, and the request confirmed after that.
+    public void onConfirmRequest(AgentMessage.ConfirmRoutes request) {
+        confirmations.onRequest(request, kernel.await());
+    }
+
+    /// Ends a wait for the kernel. Returns the confirmations to send to the leader.
+    public List<AgentMessage.RoutesApplied> onApplied(long wait) {
+        kernel.onApplied(wait);
+        return confirmations.onApplied(wait);
+    }
+
+    public void onStillRouted(List<TaskId> tasks) {
+        confirmations.onStillRouted(tasks);
+    }
+
+    /// Returns whether some node may still route clients to a task that should stop.
+    public boolean stillRouted(TaskId task) {
+        return confirmations.stillRouted(task);
+    }
+
+    /// Follows the ports of a task's container. If they have changed, the task waits for the
+    /// kernel.
+    public void observe(Task task, TaskState state, Optional<Container> inspected) {
+        if (routes.observe(task, state, inspected)) {
+            kernel.await(task.id());
+        }
+    }
+
+    /// Has the networks applied for a task that is `starting`, or ends its wait if it is not.
+    public void prepare(Task task, boolean starting) {
+        kernel.prepare(task, starting);
+    }
+
+    /// Returns whether the kernel has all that the task needs for its next step.
+    public boolean isApplied(TaskId task) {
+        return kernel.isApplied(task);
+    }
+
+    /// Returns the outputs that have become due in this step.
+    public List<RouteOutput> tick(long now) {
+        List<RouteOutput> out = new ArrayList<>();
+        routes.tick(now, out);
+        kernel.tick(out);
+        return out;
+    }
+}
