@@ -23,6 +23,8 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.NodeRoutes;
+import swarm.core.routes.SavedRoutes;
 
 /// A node's agent as a machine. It keeps the tasks that a manager assigned, advances the
 /// [TaskMachine] of each one, makes the engine calls that they need, within limits, and reports the

@@ -7,6 +7,7 @@ import swarm.core.model.DataPath;
 import swarm.core.model.NodeId;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.SavedRoutes;
 
 /// The inputs of an agent.
 public sealed interface AgentInput {

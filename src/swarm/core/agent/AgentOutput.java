@@ -6,6 +6,7 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.RouteOutput;
 
 /// The outputs of an agent, to be performed in the given order.
 public sealed interface AgentOutput {

@@ -19,6 +19,8 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.Peers;
+import swarm.core.routes.RoutePublisher;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;

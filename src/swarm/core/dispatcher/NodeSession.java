@@ -15,6 +15,8 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.RoutePublisher;
+import swarm.core.routes.SessionRoutes;
 import swarm.core.store.View;
 
 /// The session of one agent: the node's description, the assignments sent, and the statuses that

@@ -2,6 +2,6 @@
 /// how a node reaches them. It has a part on the leader and a part in each agent. The packages of
 /// `net` apply the resulting tables.
 ///
-/// Start with [swarm.core.routes.RouteTables].
+/// Start with [swarm.core.routes.RoutePublisher] and [swarm.core.routes.NodeRoutes].
 /// Next: `core.engine`.
 package swarm.core.routes;

@@ -24,19 +24,19 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// A dispatcher with two nodes and a latest view. The test decides when changes are committed.
-class DispatcherFixture {
-    static final NodeId N1 = new NodeId("n1");
-    static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
-    static final Node.Description DESCRIPTION = new Node.Description("host",
+public class DispatcherFixture {
+    public static final NodeId N1 = new NodeId("n1");
+    public static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
+    public static final Node.Description DESCRIPTION = new Node.Description("host",
             Node.Description.EMPTY.platform(), Node.Description.EMPTY.resources(),
             Node.Description.EMPTY.engine(), Node.Description.EMPTY.tlsInfo());
 
     final Random random = new Random(1);
     final List<StoreEvent> uncommitted = new ArrayList<>();
-    Dispatcher dispatcher = new Dispatcher();
-    View latestView = View.empty();
-    View committed = View.empty();
-    long now = 1_000_000;
+    public Dispatcher dispatcher = new Dispatcher();
+    public View latestView = View.empty();
+    public View committed = View.empty();
+    public long now = 1_000_000;
 
     @BeforeEach
     void twoNodesAreKnown() {
@@ -46,27 +46,27 @@ class DispatcherFixture {
         startLeader();
     }
 
-    void startLeader() {
+    public void startLeader() {
         dispatcher = new Dispatcher();
         dispatcher.onStart(latestView, moment());
     }
 
-    void receive(NodeId from, AgentMessage.ToManager message) {
+    public void receive(NodeId from, AgentMessage.ToManager message) {
         dispatcher.onMessage(agent(from), "10.0.0.1", message, now);
     }
 
-    static AgentId agent(NodeId node) {
+    public static AgentId agent(NodeId node) {
         return new AgentId(node, "boot");
     }
 
-    String register() {
+    public String register() {
         receive(N1, new AgentMessage.Register(DESCRIPTION));
         String session = ((AgentMessage.Session) settle().getFirst()).session();
         receive(N1, new AgentMessage.AssignmentsAck(session, 1));
         return session;
     }
 
-    List<AgentMessage.ToAgent> settle() {
+    public List<AgentMessage.ToAgent> settle() {
         round();
         commit();
         return nextMessages();
@@ -81,7 +81,7 @@ class DispatcherFixture {
         assertTrue(dispatcher.deadline() > now, "it has decided, yet it asks to be called");
     }
 
-    void change(Change change) {
+    public void change(Change change) {
         propose(List.of(Transaction.of(change)));
     }
 
@@ -95,13 +95,13 @@ class DispatcherFixture {
         uncommitted.addAll(applied.events());
     }
 
-    void commit() {
+    public void commit() {
         committed = latestView;
         uncommitted.forEach(dispatcher::onCommitted);
         uncommitted.clear();
     }
 
-    List<AgentMessage.ToAgent> nextMessages() {
+    public List<AgentMessage.ToAgent> nextMessages() {
         return dispatcher.nextMessages(committed, moment()).stream()
                 .filter(outgoing -> outgoing.to().equals(agent(N1)))
                 .map(Dispatcher.Outgoing::message).toList();
@@ -128,11 +128,11 @@ class DispatcherFixture {
         return new Moment(now, WALL, random);
     }
 
-    Node node(View view) {
+    public Node node(View view) {
         return view.node(N1).orElseThrow();
     }
 
-    Task task(String id) {
+    public Task task(String id) {
         return latestView.task(new TaskId(id)).orElseThrow();
     }
 }

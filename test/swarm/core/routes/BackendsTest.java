@@ -1,4 +1,4 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import swarm.core.store.View;
 
 /// The nodes as the data paths of the others know them, as committed. Each change makes a new
 /// version of the table. An agent that has the previous one gets the difference.
-final class Peers {
+public final class Peers {
     /// Replaced by `refresh`.
     private SortedMap<NodeId, Peer> peers = new TreeMap<>();
     /// Whether the kernel is to forward published ports, and a service has any.
@@ -101,18 +101,18 @@ final class Peers {
     }
 
     /// Gives numbers to the nodes of one transaction.
-    static final class Numbers {
+    public static final class Numbers {
         private final View latestView;
         /// The numbers in use; empty until one is needed.
         private final TreeSet<Long> used = new TreeSet<>();
 
-        Numbers(View latestView) {
+        public Numbers(View latestView) {
             this.latestView = latestView;
         }
 
         /// Returns the node with a number, if it has a data path and a number is free. The next
         /// one after the highest comes first, so that the number of a removed node rests.
-        Node assign(Node node) {
+        public Node assign(Node node) {
             if (node.number() > 0 || node.description().dataPath().isEmpty()) {
                 return node;
             }

@@ -1,9 +1,8 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import java.util.List;
 import swarm.core.model.Backend;
 import swarm.core.model.Peer;
-import swarm.core.routes.RouteTables;
 
 /// The outputs of [NodeRoutes], which the packages of `net` perform in the given order.
 public sealed interface RouteOutput {

@@ -1,10 +1,11 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;

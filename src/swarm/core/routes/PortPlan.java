@@ -1,4 +1,4 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +13,6 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
-import swarm.core.routes.RouteTables;
 
 /// Decides how this node reaches the tasks behind each published port.
 ///

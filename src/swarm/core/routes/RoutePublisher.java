@@ -1,4 +1,4 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import java.util.List;
 import java.util.SortedMap;

@@ -1,9 +1,8 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import java.util.List;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.routes.RouteTables;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;

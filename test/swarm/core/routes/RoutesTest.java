@@ -1,4 +1,4 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +15,6 @@ import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.routes.RouteTables;
 import swarm.json.JsonException;
 
 /// Where node 1 leads port 8080, whose tasks run on nodes 2 and 3: by its kernel or its proxy.

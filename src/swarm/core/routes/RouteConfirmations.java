@@ -1,4 +1,4 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import java.util.List;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.Node;

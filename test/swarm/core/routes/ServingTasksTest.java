@@ -1,4 +1,4 @@
-package swarm.core.dispatcher;
+package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.PortConfig;

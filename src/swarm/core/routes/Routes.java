@@ -1,4 +1,4 @@
-package swarm.core.agent;
+package swarm.core.routes;
 
 import static swarm.runtime.Deadline.NEVER;
 
@@ -19,14 +19,12 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.routes.NetworkTable;
-import swarm.core.routes.RouteTables;
 
 /// Where this node leads traffic: the tasks behind the published ports, and the containers on its
 /// networks. Merges the managers' differences and outputs the whole state, which `mesh` and
 /// `overlay` apply. Without a manager the last state stays, also over a restart. Nothing is output
 /// before there is one, so a daemon that knows nothing leaves the kernel as it is.
-final class Routes {
+public final class Routes {
     /// How long the tunnel for published ports stays after its last use, because other nodes learn
     /// of that a little later.
     private static final long LINGER_MS = 3_000;
@@ -59,7 +57,7 @@ final class Routes {
         this.node = node;
     }
 
-    void restore(SavedRoutes saved) {
+    public void restore(SavedRoutes saved) {
         onPeers(saved.peers());
         onBackends(saved.backends());
         onNetworks(saved.networks());
@@ -67,21 +65,21 @@ final class Routes {
         paths.restore(saved.answered());
     }
 
-    void onDataPath(DataPath now) {
+    public void onDataPath(DataPath now) {
         portsDue |= !backends.isEmpty() && !path.equals(Optional.of(now));
         path = Optional.of(now);
     }
 
-    Optional<DataPath> dataPath() {
+    public Optional<DataPath> dataPath() {
         return path;
     }
 
     /// Whether the managers have given this node its number.
-    boolean isNumbered() {
+    public boolean isNumbered() {
         return peers.containsKey(node) && peers.get(node).number() > 0;
     }
 
-    void onPeers(AgentMessage.Peers message) {
+    public void onPeers(AgentMessage.Peers message) {
         if (message.all()) {
             peers.clear();
         }
@@ -91,11 +89,11 @@ final class Routes {
         portsDue = true;
     }
 
-    void onProbed(List<NodeId> answered) {
+    public void onProbed(List<NodeId> answered) {
         portsDue |= paths.onProbed(answered);
     }
 
-    void onBackends(AgentMessage.PortBackends message) {
+    public void onBackends(AgentMessage.PortBackends message) {
         if (message.all()) {
             backends.clear();
         }
@@ -105,7 +103,7 @@ final class Routes {
     }
 
     /// On a new link, the changes of an unknown network may arrive before the complete state.
-    void onNetworks(AgentMessage.Networks message) {
+    public void onNetworks(AgentMessage.Networks message) {
         if (message.all()) {
             networks.clear();
         }
@@ -124,12 +122,12 @@ final class Routes {
         tablesDue = true;
     }
 
-    List<NetworkEndpoint> attachments() {
+    public List<NetworkEndpoint> attachments() {
         return NetworkTable.attachments(networks.values(), node);
     }
 
     /// Has the networks applied again, because the engine may have added a container's interface.
-    void onContainerStarted() {
+    public void onContainerStarted() {
         tablesDue |= !networks.isEmpty();
     }
 
@@ -152,7 +150,7 @@ final class Routes {
     }
 
     /// Drops the containers of tasks that the agent no longer has.
-    void retain(Set<TaskId> tasks) {
+    public void retain(Set<TaskId> tasks) {
         portsDue |= local.keySet().retainAll(tasks);
     }
 
@@ -176,12 +174,12 @@ final class Routes {
         tablesDue = false;
     }
 
-    long deadline() {
+    public long deadline() {
         return Math.min(paths.deadline(), tunnelUntil == 0 ? NEVER : tunnelUntil);
     }
 
     /// Returns why other nodes' containers cannot be reached; empty if they can.
-    String problem() {
+    public String problem() {
         return !isNumbered() ? "" : peers.get(node).relayed() && !isOwner()
                 && backends.values().stream().anyMatch(its -> its.node().equals(Optional.of(node)))
                 ? "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
