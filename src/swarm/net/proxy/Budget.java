@@ -1,17 +1,13 @@
 package swarm.net.proxy;
 
-import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Map;
+import swarm.runtime.FairShare;
+import swarm.runtime.ProcessLimits;
 
 /// The part of the process's open files and heap that all published ports together may use, so
-/// that traffic cannot end the daemon. A client gets sockets only while it holds fewer than remain
-/// free. One client thus gets half of them at most, and a second one half of the rest.
+/// that traffic cannot end the daemon. Clients get a [FairShare] of the sockets.
 ///
 /// Used only by the proxy's thread.
 public final class Budget {
@@ -25,10 +21,7 @@ public final class Budget {
     private final long filesMax;
     private final long socketsMax;
     private final long heldBytesMax;
-    /// The number of sockets of each client that has any.
-    private final Map<String, Integer> byClient = new HashMap<>();
-    /// The sum of `byClient`.
-    private int sockets;
+    private final FairShare sockets = new FairShare();
     /// The number of sockets that ports are bound with.
     private int listeners;
     /// The data that waits for slow receivers.
@@ -42,17 +35,7 @@ public final class Budget {
     }
 
     static Budget ofProcess() {
-        return new Budget(Runtime.getRuntime().maxMemory(), fileLimit());
-    }
-
-    private static long fileLimit() {
-        try {
-            return Files.readAllLines(Path.of("/proc/self/limits")).stream()
-                    .filter(line -> line.matches("Max open files +\\d+ .*"))
-                    .map(line -> Long.valueOf(line.split(" +")[3])).findAny().orElse(FILES_USUAL);
-        } catch (IOException noProc) {
-            return FILES_USUAL;
-        }
+        return new Budget(ProcessLimits.heapBytes(), ProcessLimits.files(FILES_USUAL));
     }
 
     /// Returns the name of the client with this address.
@@ -64,18 +47,11 @@ public final class Budget {
 
     /// Takes sockets for a client. Returns false if it has used up its share.
     boolean take(String client, int count) {
-        long free = Math.min(socketsMax, filesMax - listeners) - sockets;
-        if (byClient.getOrDefault(client, 0) + count > free) {
-            return false;
-        }
-        byClient.merge(client, count, Integer::sum);
-        sockets += count;
-        return true;
+        return sockets.take(client, count, Math.min(socketsMax, filesMax - listeners));
     }
 
     void release(String client, int count) {
-        byClient.computeIfPresent(client, (_, held) -> held == count ? null : held - count);
-        sockets -= count;
+        sockets.release(client, count);
     }
 
     /// Takes a socket for a port. Clients cannot prevent that, and a quarter of the files is
