@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 
-/// The network interfaces of this machine at one moment.
+/// The kernel's configuration of this machine's links at one moment, as `ip` shows it. Unlike
+/// [swarm.runtime.HostInterface] it has links without an address, their bridges, and their tunnels.
 final class Interfaces {
     /// The bridges that Docker names, and those of the swarm's networks.
     private static final String ENGINE_BRIDGE = "br-(vx[0-9]+|[0-9a-f]{12})";

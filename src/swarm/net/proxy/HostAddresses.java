@@ -3,12 +3,12 @@ package swarm.net.proxy;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Subnet;
+import swarm.runtime.HostInterface;
 
 /// The addresses at which a node binds its published ports: all of the host's, or a single one.
 ///
@@ -46,10 +46,9 @@ final class HostAddresses {
         if (System.nanoTime() - readAt >= FRESH_NS) {
             readAt = System.nanoTime();
             try {
-                known = NetworkInterface.networkInterfaces()
-                        .flatMap(NetworkInterface::inetAddresses)
+                known = HostInterface.readAll().stream().flatMap(each -> each.ips().stream())
                         .filter(address -> !address.isLinkLocalAddress()).distinct().toList();
-            } catch (SocketException interfaceGone) {
+            } catch (SocketException unreadable) {
                 return known;
             }
         }

@@ -6,17 +6,15 @@ import java.net.DatagramSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import swarm.core.model.HostPort;
 import swarm.http.HttpException;
 import swarm.io.wire.IpText;
+import swarm.runtime.HostInterface;
 
 /// Chooses the address by which the other nodes reach this one, as Docker does: the address or
 /// interface that the user named, perhaps with a port, or otherwise the only address of this
@@ -81,8 +79,8 @@ public final class AdvertiseAddress {
         if (address.isLoopbackAddress()) {
             return advertised.text();
         }
-        return NetworkInterface.getByInetAddress(address) == null ? EVERYWHERE
-                : new HostPort(ANY, advertised.port()).text();
+        return HostInterface.anyHas(address) ? new HostPort(ANY, advertised.port()).text()
+                : EVERYWHERE;
     }
 
     /// Returns `listen` if it means every address of this machine; otherwise an empty string.
@@ -152,9 +150,9 @@ public final class AdvertiseAddress {
 
     /// Returns the address of the interface `host`, or `host` itself if it is an address.
     private static String resolve(String host, String otherwise) throws IOException {
-        NetworkInterface network = NetworkInterface.getByName(host);
-        if (network != null) {
-            return singleAddress(addresses(network), host);
+        Optional<HostInterface> network = HostInterface.read(host);
+        if (network.isPresent()) {
+            return singleAddress(addresses(network.get()), host);
         }
         try {
             return IpText.of(InetAddress.ofLiteral(host));
@@ -164,9 +162,16 @@ public final class AdvertiseAddress {
     }
 
     private static String singleAddress() throws IOException {
+        return singleAddress(HostInterface.readAll());
+    }
+
+    /// Returns the only address by which other hosts may reach one with these interfaces. Bridges
+    /// and the devices of containers do not count, but the user can name them.
+    static String singleAddress(List<HostInterface> networks) throws IOException {
         List<Candidate> all = new ArrayList<>();
-        for (NetworkInterface network : NetworkInterface.networkInterfaces().toList()) {
-            if (network.isUp() && !network.isLoopback() && !isContainerBridge(network.getName())) {
+        for (HostInterface network : networks) {
+            if (network.up() && network.kind() == HostInterface.Kind.OTHER
+                    && !network.name().matches("veth.*|swarm[01]")) {
                 all.addAll(addresses(network));
             }
         }
@@ -194,23 +199,9 @@ public final class AdvertiseAddress {
                 + second.address() + " on " + second.network() + ")"));
     }
 
-    private static List<Candidate> addresses(NetworkInterface network) {
-        List<Candidate> found = new ArrayList<>();
-        for (InterfaceAddress bound : network.getInterfaceAddresses()) {
-            InetAddress address = bound.getAddress();
-            if (!(address instanceof Inet6Address)) {
-                found.add(new Candidate(IpText.of(address), network.getName()));
-            }
-        }
-        return found;
-    }
-
-    /// Whether a container engine made the interface, which is hardly the way by which
-    /// others reach this machine. The user can still name it. (Linux: a bridge has a
-    /// folder of that name in sysfs.)
-    private static boolean isContainerBridge(String network) {
-        return network.matches("veth.*|swarm[01]")
-                || Files.isDirectory(Path.of("/sys/class/net", network, "bridge"));
+    private static List<Candidate> addresses(HostInterface network) {
+        return network.ips().stream().filter(ip -> !(ip instanceof Inet6Address))
+                .map(ip -> new Candidate(IpText.of(ip), network.name())).toList();
     }
 
     private static HttpException refused(String why) {

@@ -2,7 +2,6 @@ package swarm.node.membership;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.regex.Pattern;
 import swarm.core.model.DataPath;
 import swarm.core.model.IpAddress;
 import swarm.io.wire.IpText;
+import swarm.runtime.HostInterface;
 
 /// The address at which other nodes reach this node's containers, and the link that it is on.
 public final class DataPathAddress {
@@ -33,28 +33,32 @@ public final class DataPathAddress {
     }
 
     /// Returns what a node reports; empty if it advertises a loopback address, or the interfaces
-    /// cannot be listed now. If no interface has the address, the smallest MTU counts.
+    /// cannot be listed now.
     public static Optional<DataPath> read(NodeState state, boolean tunnel) {
         String address = state.dataPathAddr().isEmpty() ? state.addr() : state.dataPathAddr();
         if (IpAddress.isLoopback(address) || IpAddress.isLoopback(state.addr())) {
             return Optional.empty();
         }
-        TreeMap<String, Integer> mtus = new TreeMap<>();
         try {
-            for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
-                for (InetAddress its : link.inetAddresses().toList()) {
-                    if (IpText.of(its).equals(address) || !its.isLoopbackAddress()
-                            && !its.isLinkLocalAddress()
-                            && !INSIDE.matcher(link.getName()).matches()) {
-                        mtus.put(IpText.of(its), link.getMTU());
-                    }
-                }
-            }
-        } catch (SocketException interfaceGone) {
+            return Optional.of(
+                    of(HostInterface.readAll(), address, !state.dataPathAddr().isEmpty(), tunnel));
+        } catch (SocketException unreadable) {
             return Optional.empty();
         }
-        return Optional.of(new DataPath(address, !state.dataPathAddr().isEmpty(),
-                List.copyOf(mtus.keySet()), mtus.getOrDefault(address,
-                        mtus.values().stream().min(Integer::compare).orElse(0)), tunnel));
+    }
+
+    /// Returns the data path at an address. If no interface has it, the smallest MTU counts.
+    static DataPath of(List<HostInterface> links, String address, boolean fixed, boolean tunnel) {
+        TreeMap<String, Integer> mtus = new TreeMap<>();
+        for (HostInterface link : links) {
+            for (InetAddress its : link.ips()) {
+                if (IpText.of(its).equals(address) || !its.isLoopbackAddress()
+                        && !its.isLinkLocalAddress() && !INSIDE.matcher(link.name()).matches()) {
+                    mtus.put(IpText.of(its), link.mtu());
+                }
+            }
+        }
+        return new DataPath(address, fixed, List.copyOf(mtus.keySet()), mtus.getOrDefault(address,
+                mtus.values().stream().min(Integer::compare).orElse(0)), tunnel);
     }
 }

@@ -2,8 +2,6 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import swarm.core.model.Subnet;
+import swarm.runtime.HostInterface;
 
 /// The subnets that this machine reaches by its interfaces and routes. A network of the swarm must
 /// not overlap one of them, since its bridge would take the traffic.
@@ -36,13 +35,13 @@ final class HostSubnets {
         // Read before and after the interfaces, because our bridges come and go.
         List<Subnet> routes = routes();
         List<Subnet> known = new ArrayList<>();
-        for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
-            for (InterfaceAddress address : each.getInterfaceAddresses()) {
-                Subnet.parse(address.getAddress().getHostAddress() + "/"
-                        + address.getNetworkPrefixLength()).ifPresent(subnet -> {
+        for (HostInterface each : HostInterface.readAll()) {
+            for (HostInterface.Address address : each.addresses()) {
+                Subnet.parse(address.ip().getHostAddress() + "/" + address.prefixBits())
+                        .ifPresent(subnet -> {
                             known.add(subnet);
-                            if (!each.getName().startsWith(OWN) && subnet.reserved().isEmpty()) {
-                                found.put(subnet.toString(), "interface " + each.getName());
+                            if (!each.name().startsWith(OWN) && subnet.reserved().isEmpty()) {
+                                found.put(subnet.toString(), "interface " + each.name());
                             }
                         });
             }
@@ -70,7 +69,7 @@ final class HostSubnets {
 
     /// Returns this machine's addresses in a subnet.
     static List<String> addressesIn(Subnet subnet) throws SocketException {
-        return NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+        return HostInterface.readAll().stream().flatMap(each -> each.ips().stream())
                 .map(InetAddress::getHostAddress).filter(address -> Subnet.parse(address + "/32")
                         .filter(subnet::overlaps).isPresent()).distinct().sorted().toList();
     }
