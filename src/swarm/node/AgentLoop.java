@@ -14,6 +14,7 @@ import swarm.core.protocol.RpcRequest;
 import swarm.core.routes.RouteOutput;
 import swarm.io.disk.StateDir;
 import swarm.io.engine.Engine;
+import swarm.io.transport.ManagerLink;
 import swarm.node.membership.NodeContext;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Problems;
@@ -31,7 +32,8 @@ final class AgentLoop implements AutoCloseable {
     private final Mailbox<AgentInput> mailbox;
     private final Agent agent;
     private final NodeContext host;
-    private final SwarmNode node;
+    private final Problems problems;
+    private final Context node;
     private final Thread thread;
     /// The stream of engine events; open from `start` to `close`.
     private Optional<Engine.Watch> watch = Optional.empty();
@@ -47,11 +49,15 @@ final class AgentLoop implements AutoCloseable {
     /// The node's other problems, as of the agent's last step.
     private volatile String problem = "";
 
-    /// The other parts of `node` perform the agent's outputs.
-    AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, SwarmNode node) {
+    /// The parts of the node that perform the agent's outputs.
+    record Context(ManagerLink link, RoleReconciler roles, NodeTraffic traffic,
+            LeaderRouter router) { }
+
+    AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, Membership self, Context node) {
         this.agent = agent;
         this.mailbox = mailbox;
-        this.host = node.host;
+        this.host = self.host;
+        this.problems = self.problems;
         this.node = node;
         this.file = new RetriedWrite("this node's tasks cannot be saved", host.log());
         this.thread = Thread.ofPlatform().name("agent").unstarted(this::run);
@@ -59,7 +65,7 @@ final class AgentLoop implements AutoCloseable {
 
     void start() {
         reportDataPath();
-        node.traffic.restore().ifPresent(
+        node.traffic().restore().ifPresent(
                 routes -> mailbox.put(new AgentInput.RoutesRestored(routes)));
         mailbox.put(new AgentInput.Tick());
         watch = Optional.of(host.engine().watch(
@@ -69,7 +75,8 @@ final class AgentLoop implements AutoCloseable {
 
     /// Tells the agent the host's addresses and MTU.
     void reportDataPath() {
-        node.traffic.dataPath().ifPresent(path -> mailbox.put(new AgentInput.DataPathRead(path)));
+        node.traffic().dataPath().ifPresent(
+                path -> mailbox.put(new AgentInput.DataPathRead(path)));
     }
 
     boolean inSession() {
@@ -138,22 +145,22 @@ final class AgentLoop implements AutoCloseable {
     private void perform(List<AgentOutput> outputs) {
         for (AgentOutput output : outputs) {
             switch (output) {
-                case AgentOutput.ToManager said -> node.link.send(said.message());
+                case AgentOutput.ToManager said -> node.link().send(said.message());
                 case AgentOutput.Call call -> Thread.ofVirtual().name("engine-" + call.callId())
                         .start(() -> perform(call));
                 case AgentOutput.Save save ->
                     file.run(() -> host.files().replace(StateDir.AGENT, save.state()));
-                case AgentOutput.Redial redial -> node.link.redial(redial.to());
-                case AgentOutput.OpenStandbyLinks _ -> node.link.openStandbyLinks();
+                case AgentOutput.Redial redial -> node.link().redial(redial.to());
+                case AgentOutput.OpenStandbyLinks _ -> node.link().openStandbyLinks();
                 case AgentOutput.RoleAndManagers roleAndManagers ->
-                    node.roles.onRoleAndManagers(roleAndManagers);
+                    node.roles().onRoleAndManagers(roleAndManagers);
                 case AgentOutput.Traffic(RouteOutput traffic) -> perform(traffic);
                 case AgentOutput.ReleaseAddresses(List<String> ids) -> Thread.ofVirtual()
                         .name("release-addresses")
-                        .start(() -> node.ask(new RpcRequest.DetachContainers(ids, "")));
+                        .start(() -> node.router().ask(new RpcRequest.DetachContainers(ids, "")));
                 case AgentOutput.ReportAttached(var statuses) -> Thread.ofVirtual()
                         .name("report-attached")
-                        .start(() -> node.ask(new RpcRequest.UpdateContainers(statuses)));
+                        .start(() -> node.router().ask(new RpcRequest.UpdateContainers(statuses)));
                 case AgentOutput.Event event -> {
                     onEvent(event.event());
                     host.log().event((Record) event.event());
@@ -174,7 +181,7 @@ final class AgentLoop implements AutoCloseable {
                 refusal = Optional.of(refused.reason()).filter(_ -> !inSession || !refused.again());
                 inSession = false;
                 if (!refused.again()) {
-                    node.roles.checkNow();
+                    node.roles().checkNow();
                 }
             }
             case AgentEvent.ReadyToStop _ -> readyToStop.countDown();
@@ -205,8 +212,8 @@ final class AgentLoop implements AutoCloseable {
 
     private void perform(RouteOutput output) {
         switch (output) {
-            case RouteOutput.SetPorts set -> node.traffic.mesh.set(set.backends());
-            case RouteOutput.SetRoutes set -> node.traffic.set(set);
+            case RouteOutput.SetPorts set -> node.traffic().mesh.set(set.backends());
+            case RouteOutput.SetRoutes set -> node.traffic().set(set);
             case RouteOutput.Probe probe ->
                 Thread.ofVirtual().name("probe").start(() -> perform(probe));
             case RouteOutput.AwaitNetworks await ->
@@ -215,11 +222,12 @@ final class AgentLoop implements AutoCloseable {
     }
 
     private void perform(RouteOutput.Probe probe) {
-        mailbox.put(new AgentInput.Probed(node.traffic.overlay.probe(probe.self(), probe.peers())));
+        mailbox.put(new AgentInput.Probed(
+                node.traffic().overlay.probe(probe.self(), probe.peers())));
     }
 
     private void perform(RouteOutput.AwaitNetworks await) {
-        if (node.traffic.overlay.awaitApplied()) {
+        if (node.traffic().overlay.awaitApplied()) {
             mailbox.put(new AgentInput.NetworksApplied(await.number()));
         }
     }
@@ -227,10 +235,10 @@ final class AgentLoop implements AutoCloseable {
     /// Keeps what the creation of a container with secrets or configs says about all of them.
     private void onFiles(EngineAnswer answer) {
         switch (answer) {
-            case EngineAnswer.Created _ -> node.problems.set(Problems.Source.FILES, "");
+            case EngineAnswer.Created _ -> problems.set(Problems.Source.FILES, "");
             case EngineAnswer.Failed(EngineAnswer.Cause cause, String message)
                     when cause == EngineAnswer.Cause.FILES_UNSEEN ->
-                node.problems.set(Problems.Source.FILES, message);
+                problems.set(Problems.Source.FILES, message);
             case EngineAnswer _ -> { }
         }
     }

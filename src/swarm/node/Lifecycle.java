@@ -139,9 +139,10 @@ public final class Lifecycle implements AutoCloseable {
     public void awaitLeader() throws IOException {
         long deadline = Time.now() + Manager.LEADER_MS + Time.slackMs();
         ApiRequest read = ApiRequest.of("GET", "/swarm", new TreeMap<>());
-        Optional<SwarmNode> node = member.filter(its -> its.manager().isPresent());
-        while (node.isPresent() && Time.now() < deadline
-                && node.get().answer(read, (Route.Swarm) ApiRouter.route(read)).status() == 503) {
+        Optional<LeaderRouter> router =
+                member.filter(its -> its.manager().isPresent()).map(SwarmNode::router);
+        while (router.isPresent() && Time.now() < deadline
+                && router.get().answer(read, (Route.Swarm) ApiRouter.route(read)).status() == 503) {
             Time.pause(RETRY_MS);
         }
     }
@@ -291,7 +292,7 @@ public final class Lifecycle implements AutoCloseable {
             old.close();
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
                     host.dir().log(), host.seal(), host.files(), moved,
-                    old.credentials.epochs().newest());
+                    old.membership().credentials.epochs().newest());
             resume(wanted.advertiseAddr(), listen);
             started = true;
         } finally {
@@ -331,7 +332,7 @@ public final class Lifecycle implements AutoCloseable {
 
     private ApiResponse join(Route.Join wanted) throws IOException {
         if (member.isPresent()) {
-            return new SwarmRejoin(member.get(), wanted).rejoin();
+            return new SwarmRejoin(member.get(), member.get().membership(), wanted).rejoin();
         }
         long begun = Time.now();
         begin(() -> {
@@ -349,15 +350,15 @@ public final class Lifecycle implements AutoCloseable {
         }
         SwarmNode leaving = member.get();
         if (!force && leaving.state().manager()) {
-            return ApiResponse.error(503, leaving.roles.superseded().orElseGet(() ->
-                    Messages.leavingManager(leaving.addresses.managers().size(),
-                            leaving.reachableManagers())));
+            return ApiResponse.error(503, leaving.membership().superseded().orElseGet(() ->
+                    Messages.leavingManager(leaving.managerAddresses().size(),
+                            leaving.router().reachableManagers())));
         }
         List<String> attached = leaving.attachments();
         leaving.announceLeave();
         end(leaving, attached);
         deleteMembership(leaving.state());
-        if (leaving.mayBeCopy()) {
+        if (leaving.membership().mayBeCopy()) {
             // This may be a copy of a running node. Without the key it joins as a new node.
             host.files().remove(StateDir.NODE_KEY);
         }

@@ -72,11 +72,15 @@ public final class LocalManager implements AutoCloseable {
     /// The manager's port; open from `start` to `close`.
     private Optional<LinkServer> port = Optional.empty();
 
+    /// The parts of the node that its manager uses. `onLinked` is called when another manager has
+    /// connected.
+    record Context(TaskLogs taskLogs, Relay relay, Runnable onLinked) { }
+
     /// Creates the manager from the state directory. Nothing runs yet.
-    LocalManager(SwarmNode node, NodeState state) throws IOException {
+    LocalManager(Membership node, Context context) throws IOException {
         NodeContext host = node.host;
         this.log = host.log();
-        this.state = state;
+        this.state = node.state();
         this.credentials = node.credentials;
         MemberId member = new MemberId(state.raftId());
         Snapshots snapshots = new Snapshots(host.dir().log(), host.seal());
@@ -90,15 +94,15 @@ public final class LocalManager implements AutoCloseable {
                 host.random().nextLong()), credentials::dialer, node.addresses::of, input -> {
                     mailbox.put(input);
                     if (input instanceof ManagerInput.Linked) {
-                        node.preconnect();
+                        context.onLinked().run();
                     }
                 }, log::info);
         agents = new AgentLinks(input -> onAgent(input, mailbox));
         loop = new ManagerLoop(manager, opened.wal(), mailbox, new ManagerLoop.Context(node, agents,
                 raft, new SnapshotTransfer(snapshots, mailbox::put, raft::send)));
         streams = new StreamBroker(this::addr, agents, host.random());
-        taskLogs = node.taskLogs;
-        relay = node.traffic.relay;
+        taskLogs = context.taskLogs();
+        relay = context.relay();
         images = new ImageForwarder(streams, host.random());
         rpcServer = new RpcServer(this, streams, credentials, host.random());
     }

@@ -45,7 +45,7 @@ final class ManagerLoop implements AutoCloseable {
 
     /// The environment of the loop: the node, the links to agents and to members of raft, and the
     /// snapshots.
-    record Context(SwarmNode node, AgentLinks agents, RaftLinks raft, SnapshotTransfer snapshots) {
+    record Context(Membership node, AgentLinks agents, RaftLinks raft, SnapshotTransfer snapshots) {
         EventLog log() {
             return node.host.log();
         }

@@ -1,10 +1,8 @@
 package swarm.node;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import swarm.core.model.DataPath;
 import swarm.core.routes.RouteOutput;
 import swarm.core.routes.SavedRoutes;
@@ -33,19 +31,18 @@ final class NodeTraffic implements AutoCloseable {
     /// The content of the file; empty if there is none. Used by the thread of the overlay.
     private Optional<SavedRoutes> saved = Optional.empty();
 
-    /// `managers` gives the addresses of the other managers.
-    NodeTraffic(SwarmNode node, NodeState state, Supplier<List<String>> managers) {
+    NodeTraffic(Membership node) {
         this.host = node.host;
-        this.state = state;
+        this.state = node.state();
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
         overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
                 problem -> node.problems.set(Problems.Source.NETWORKS, problem));
-        relay = new Relay(state.node(), node.credentials::dialer, managers,
+        relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
                 problem -> node.problems.set(Problems.Source.RELAY, problem));
     }
 
-    private void onPorts(SwarmNode node, String problem) {
+    private void onPorts(Membership node, String problem) {
         node.problems.set(Problems.Source.PORTS, problem);
         overlay.onPortsBound();
     }

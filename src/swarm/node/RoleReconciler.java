@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import swarm.ca.NodeSubject;
 import swarm.ca.SigningRequest;
 import swarm.core.agent.AgentOutput;
-import swarm.core.api.Messages;
 import swarm.core.api.Route;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
@@ -26,7 +26,6 @@ import swarm.core.roles.RoleInput;
 import swarm.core.roles.RoleMachine;
 import swarm.core.roles.RoleOutput;
 import swarm.io.disk.Wal;
-import swarm.io.wire.EpochTracker;
 import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
 import swarm.node.membership.AdvertiseAddress;
@@ -44,12 +43,15 @@ import swarm.runtime.Time;
 /// `node.json` records whether the node has a manager. It is written after everything that a
 /// manager needs exists, and before any of it is deleted.
 ///
-/// Threads: one thread makes all changes in turn; the others read the published state.
+/// Threads: one thread makes all changes in turn; the others read them from [Membership].
 final class RoleReconciler implements AutoCloseable {
     private static final long TIMEOUT_MS = 15_000;
     private static final String ROOT_UNSAVED = "the new root certificate cannot be saved";
 
-    private final SwarmNode node;
+    private final Membership node;
+    private final LeaderRouter router;
+    private final LocalManager.Context forManager;
+    private final Callbacks callbacks;
     private final NodeContext host;
     private final Credentials credentials;
     private final RoleMachine machine;
@@ -59,9 +61,6 @@ final class RoleReconciler implements AutoCloseable {
     /// The inputs that wait. Equal ones count once, which bounds their number.
     private final SequencedSet<RoleInput> inputs = new LinkedHashSet<>();
 
-    /// The node's membership, and its manager if it has one; set by the thread.
-    private volatile NodeState state;
-    private volatile Optional<LocalManager> manager = Optional.empty();
     /// Set once: the thread must stop.
     private volatile boolean closed;
 
@@ -70,10 +69,19 @@ final class RoleReconciler implements AutoCloseable {
         RoleInput send() throws IOException;
     }
 
-    RoleReconciler(SwarmNode node, NodeState state) {
+    /// The calls to the rest of the node. `inSession` tells whether the agent has a session. The
+    /// others report a new certificate or root certificate, a new epoch, and the node's removal
+    /// from the swarm.
+    record Callbacks(BooleanSupplier inSession, Runnable onCertificate, Runnable onEpoch,
+            Runnable onRemoved) { }
+
+    RoleReconciler(Membership node, LeaderRouter router, LocalManager.Context forManager,
+            Callbacks callbacks) {
         this.node = node;
+        this.router = router;
+        this.forManager = forManager;
+        this.callbacks = callbacks;
         this.host = node.host;
-        this.state = state;
         this.credentials = node.credentials;
         this.machine = new RoleMachine(host.random(), Time.now());
         this.rootFile = new RetriedWrite(ROOT_UNSAVED, host.log());
@@ -85,33 +93,17 @@ final class RoleReconciler implements AutoCloseable {
     /// @throws IOException if the log cannot be read, the port cannot be bound
     /// or raft refuses the node
     void start(Optional<Route.Join> joins) throws IOException {
-        if (!state.manager() && joins.isPresent()) {
+        if (!node.state().manager() && joins.isPresent()) {
             long raftId = RoleMachine.newRaftId(host.random());
             createLog(raftId, joinRaft(self().others(),
-                    new Node.Manager(raftId, state.advertised()), joins));
+                    new Node.Manager(raftId, node.state().advertised()), joins));
         }
-        if (state.manager()) {
+        if (node.state().manager()) {
             startManager();
         } else {
             host.dir().deleteLog();
         }
         thread.start();
-    }
-
-    NodeState state() {
-        return state;
-    }
-
-    Optional<LocalManager> manager() {
-        return manager;
-    }
-
-    /// Returns why this manager no longer counts: its swarm continues without it in another epoch,
-    /// or its log has diverged. It keeps its log. Its agent works for the swarm that goes on.
-    Optional<String> superseded() {
-        return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
-                Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch())))
-                .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));
     }
 
     /// Takes the desired role and the managers from the agent's session.
@@ -124,7 +116,7 @@ final class RoleReconciler implements AutoCloseable {
     void onRootCertificate(AgentMessage.RootCertificate message) {
         rootFile.run(() -> {
             credentials.replaceRoot(message.root());
-            node.reportCertificate();
+            callbacks.onCertificate().run();
         });
         if (rootFile.pending()) {
             // The machine repeats its request until the root is saved.
@@ -184,8 +176,10 @@ final class RoleReconciler implements AutoCloseable {
     }
 
     private RoleMachine.Self self() {
+        NodeState state = node.state();
         return new RoleMachine.Self(new Node.Manager(state.raftId(), state.advertised()),
-                manager.isPresent(), node.agent.inSession(), node.addresses.addresses().stream()
+                node.manager().isPresent(), callbacks.inSession().getAsBoolean(),
+                node.addresses.addresses().stream()
                         .filter(addr -> !addr.equals(state.advertised())).toList(),
                 new RoleMachine.Certificate(credentials.identity().node().manager(),
                         credentials.tlsInfo().certIssuerPublicKey(), credentials.dueForRenewal(),
@@ -197,7 +191,7 @@ final class RoleReconciler implements AutoCloseable {
             case RoleOutput.Greet greet -> send(() -> greet(greet));
             case RoleOutput.Follow(Epoch epoch) -> saveEpoch(() -> {
                 credentials.epochs().follow(epoch);
-                node.epochChanged();
+                callbacks.onEpoch().run();
             });
             case RoleOutput.Refuse(Epoch epoch) ->
                 saveEpoch(() -> credentials.epochs().refuse(epoch));
@@ -206,7 +200,7 @@ final class RoleReconciler implements AutoCloseable {
                 if (rootFile.pending()) {
                     throw new IOException(ROOT_UNSAVED);
                 }
-                send(() -> new RoleInput.NodeRecord(node.ask(managers,
+                send(() -> new RoleInput.NodeRecord(router.ask(managers,
                         new RpcRequest.IssueCertificate(request()),
                         RpcReply.IssuedCertificate.class, TIMEOUT_MS)));
             }
@@ -219,7 +213,8 @@ final class RoleReconciler implements AutoCloseable {
             }
             case RoleOutput.SaveManagers(List<ManagerAddress> managers) -> {
                 node.addresses.replace(managers);
-                host.log().info("the others find this manager at " + state.advertised() + " now");
+                host.log().info("the others find this manager at " + node.state().advertised()
+                        + " now");
             }
             case RoleOutput.CreateLog create -> createLog(create.raftId(), create.joined());
             case RoleOutput.StartManager _ -> startManager();
@@ -270,21 +265,21 @@ final class RoleReconciler implements AutoCloseable {
     /// manager looks for another id.
     private void leave() throws IOException {
         if (!credentials.identity().hasIdOfKey()) {
-            throw new IOException("the managers do not know node " + state.node().text()
+            throw new IOException("the managers do not know node " + node.state().node().text()
                     + "; if it was removed, run `swarm leave --force` here");
         }
-        node.removed.accept(node);
+        callbacks.onRemoved().run();
     }
 
     /// Starts the manager, unless its log is of an epoch that is over.
     private void startManager() throws IOException {
-        LocalManager part = new LocalManager(node, state);
+        LocalManager part = new LocalManager(node, forManager);
         if (credentials.epochs().previous().isPresent()) {
             part.close();
             return;
         }
         part.start();
-        manager = Optional.of(part);
+        node.setManager(Optional.of(part));
     }
 
     /// Asks the leader to join raft or, for a manager, to change its address. The token authorizes
@@ -295,20 +290,20 @@ final class RoleReconciler implements AutoCloseable {
         RpcRequest request = new RpcRequest.JoinRaft(joins.map(Route.Join::joinToken).orElse(""),
                 request(), member,
                 joins.flatMap(Route.Join::availability).orElse(Node.Availability.ACTIVE),
-                state.joinedMs());
-        if (state.manager()) {
-            return node.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
+                node.state().joinedMs());
+        if (node.state().manager()) {
+            return router.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
         }
-        try (LinkServer _ = LinkServer.open(AdvertiseAddress.socket(state.listen()),
+        try (LinkServer _ = LinkServer.open(AdvertiseAddress.socket(node.state().listen()),
                 credentials.handshakeConfig(), this::onlyDialBack, _ -> { },
                 e -> host.log().warn("a connection failed", e))) {
-            return node.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
+            return router.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
         }
     }
 
     private Optional<String> onlyDialBack(Protocol protocol, Optional<NodeSubject> peer) {
         return protocol == Protocol.HELLO && peer.filter(name -> name.manager()
-                && name.clusterId().equals(state.cluster())).isPresent() ? Optional.empty()
+                && name.clusterId().equals(node.state().cluster())).isPresent() ? Optional.empty()
                 : Optional.of("this node is not a manager yet");
     }
 
@@ -318,12 +313,12 @@ final class RoleReconciler implements AutoCloseable {
         node.addresses.replace(joined.managers());
         certify(joined.certificate());
         credentials.epochs().adoptOwn(credentials.epochs().epoch());
-        write(state.withRaftId(raftId));
+        node.saveRaftId(raftId);
         host.log().info("this node is a manager now, member " + raftId);
     }
 
     private void resign() throws IOException {
-        write(state.withRaftId(0));
+        node.saveRaftId(0);
         stopManager();
         host.dir().deleteLog();
         host.log().info("this node is no longer a manager");
@@ -331,18 +326,11 @@ final class RoleReconciler implements AutoCloseable {
 
     /// Stops the manager, if there is one.
     private void stopManager() throws IOException {
-        Optional<LocalManager> part = manager;
-        manager = Optional.empty();
+        Optional<LocalManager> part = node.manager();
+        node.setManager(Optional.empty());
         if (part.isPresent()) {
             part.get().close();
         }
-    }
-
-    /// Saves the membership, then uses it. In the opposite order a restart could delete the log of
-    /// a manager that has already voted.
-    private void write(NodeState next) throws IOException {
-        next.write(host.files());
-        state = next;
     }
 
     private String request() {
@@ -351,6 +339,6 @@ final class RoleReconciler implements AutoCloseable {
 
     private void certify(String certificate) throws IOException {
         credentials.replaceCertificate(certificate);
-        node.reportCertificate();
+        callbacks.onCertificate().run();
     }
 }

@@ -27,7 +27,7 @@ import swarm.runtime.Time;
 ///
 /// The address is saved beside the old ones, after a leader has answered there. A node that stops
 /// before that has changed nothing; one that stops later connects at its next start.
-record SwarmRejoin(SwarmNode node, Route.Join wanted) {
+record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
     /// How long the agent may take to notice that the managers are back or lost.
     private static final long NOTICE_MS = 5_000;
     /// How long the agent may take to connect: it may try every old address first.
@@ -42,11 +42,11 @@ record SwarmRejoin(SwarmNode node, Route.Join wanted) {
             return ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
         }
         String leader = findLeader();
-        node.addresses.replaceAddresses(Stream.concat(Stream.of(leader),
-                node.addresses.addresses().stream()).distinct().toList());
-        Optional<Greeting> greeting = node.credentials.greet(leader, List.of());
+        self.addresses.replaceAddresses(Stream.concat(Stream.of(leader),
+                self.addresses.addresses().stream()).distinct().toList());
+        Optional<Greeting> greeting = self.credentials.greet(leader, List.of());
         if (greeting.isPresent()) {
-            node.credentials.epochs().follow(greeting.get().epoch());
+            self.credentials.epochs().follow(greeting.get().epoch());
         }
         node.epochChanged();
         if (!node.awaitReady(CONNECT_MS)) {
@@ -58,7 +58,7 @@ record SwarmRejoin(SwarmNode node, Route.Join wanted) {
 
     private boolean isOwnSwarm() throws IOException {
         try {
-            return JoinToken.parse(wanted.joinToken()).matches(NodeState.root(node.host.files()));
+            return JoinToken.parse(wanted.joinToken()).matches(NodeState.root(self.host.files()));
         } catch (MalformedException notAToken) {
             return false;
         }
@@ -69,17 +69,17 @@ record SwarmRejoin(SwarmNode node, Route.Join wanted) {
     /// have no leader.
     private boolean isCutOff() {
         Time.poll(Time.now() + NOTICE_MS, RETRY_MS,
-                () -> (node.reachableManagers() > 0) == node.agent.inSession());
-        return !node.agent.inSession();
+                () -> (node.router().reachableManagers() > 0) == node.inSession());
+        return !node.inSession();
     }
 
     /// Returns the address of the leader.
     private String findLeader() throws IOException {
         try {
             LeaderRpc.FromLeader<RpcReply.IssuedCertificate> leader = SwarmJoin.askLeader(
-                    JoinToken.parse(wanted.joinToken()), node.credentials.identity().key(),
-                    SwarmJoin.remotes(wanted), node.host.random());
-            if (leader.reply().role().isEmpty() && node.credentials.identity().hasIdOfKey()) {
+                    JoinToken.parse(wanted.joinToken()), self.credentials.identity().key(),
+                    SwarmJoin.remotes(wanted), self.host.random());
+            if (leader.reply().role().isEmpty() && self.credentials.identity().hasIdOfKey()) {
                 throw new IOException("the swarm has no record of it; run `swarm leave`, then join "
                         + "again");
             }

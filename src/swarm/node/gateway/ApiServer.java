@@ -104,7 +104,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                 Optional<SwarmNode> member = lifecycle.member();
                 respond(exchange, member.isEmpty() ? notInSwarm()
                         : revised.warned(
-                                withVersions(request, member.get().answer(request, asked))));
+                                withVersions(request,
+                                        member.get().router().answer(request, asked))));
             }
             case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
             case Route.Backup backup -> backup(exchange, request, backup.index());
@@ -225,7 +226,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             throws IOException {
         Optional<SwarmNode> member = lifecycle.member();
         ApiResponse leader = member.isEmpty() ? notInSwarm()
-                : member.get().answer(request, index);
+                : member.get().router().answer(request, index);
         String body = new String(leader.body(), StandardCharsets.UTF_8).strip();
         Optional<View> state = leader.status() != 200 ? Optional.empty()
                 : member.flatMap(SwarmNode::manager)
@@ -257,7 +258,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         };
         Optional<SwarmNode> member = lifecycle.member();
         ApiResponse answer = member.isEmpty() ? notInSwarm()
-                : member.get().logs(target, client);
+                : member.get().router().logs(target, client);
         if (answer.status() != 200) {
             respond(exchange, answer);
         }

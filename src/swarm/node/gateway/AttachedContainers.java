@@ -202,7 +202,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     /// image.
     private static ApiResponse attach(SwarmNode node, String network,
             Network.Attachment container) {
-        ApiResponse answer = node.ask(new RpcRequest.AttachContainer(network, container));
+        ApiResponse answer = node.router().ask(new RpcRequest.AttachContainer(network, container));
         return answer.status() != 404 ? answer : ApiResponse.error(400, "Could not attach to "
                 + "network " + network + ": rpc error: code = NotFound desc = network " + network
                 + " not found");
@@ -257,7 +257,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     /// Releases the addresses of containers on a network; on all if it is empty.
     private static void release(SwarmNode node, List<String> ids, String network) {
         if (!ids.isEmpty()) {
-            node.ask(new RpcRequest.DetachContainers(ids, network));
+            node.router().ask(new RpcRequest.DetachContainers(ids, network));
         }
     }
 

@@ -16,6 +16,7 @@ import swarm.core.api.Route;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
+import swarm.node.LeaderRouter;
 import swarm.node.Lifecycle;
 import swarm.node.SwarmNode;
 import swarm.runtime.Time;
@@ -28,7 +29,8 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
 
     /// The answer to a request whose route leads to the swarm; `original` has the target as sent.
     ApiResponse answer(ApiRequest request, Route.Swarm route, Request original) throws IOException {
-        Optional<SwarmNode> manager = lifecycle.member().filter(node -> node.manager().isPresent());
+        Optional<LeaderRouter> manager = lifecycle.member()
+                .filter(node -> node.manager().isPresent()).map(SwarmNode::router);
         return switch (route) {
             case Route.Read(NetworkList asked) ->
                 list(asked, swarm(manager, request, route), original);
@@ -78,8 +80,8 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
 
     /// Removes the engine's unused networks, after the swarm's. A worker cannot remove those, and
     /// its user is not told, as with Docker.
-    private ApiResponse prune(NetworkPrune asked, Optional<SwarmNode> manager, ApiRequest request,
-            Route.Swarm route) throws IOException {
+    private ApiResponse prune(NetworkPrune asked, Optional<LeaderRouter> manager,
+            ApiRequest request, Route.Swarm route) throws IOException {
         new AttachedContainers(lifecycle, engine).releaseRemoved();
         List<String> removed =
                 new ArrayList<>(NetworkPrune.removed(swarm(manager, request, route)));
@@ -92,7 +94,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
     }
 
     /// Shows or removes one network.
-    private ApiResponse existing(Optional<SwarmNode> manager, ApiRequest request,
+    private ApiResponse existing(Optional<LeaderRouter> manager, ApiRequest request,
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
@@ -118,7 +120,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
 
     /// The answer for a network that the client names by the id that this node's engine gave to its
     /// bridge, as containers do which look for themselves.
-    private static ApiResponse byId(SwarmNode manager, ApiRequest request, String id,
+    private static ApiResponse byId(LeaderRouter manager, ApiRequest request, String id,
             ApiResponse ofEngine) throws IOException {
         ApiRequest its = ApiRequest.of(request.method(), "/networks/" + id, request.headers());
         ApiResponse ofSwarm = ApiRouter.route(its) instanceof Route.Swarm route
@@ -127,14 +129,14 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                 : ofSwarm;
     }
 
-    private static ApiResponse swarm(Optional<SwarmNode> manager, ApiRequest request,
+    private static ApiResponse swarm(Optional<LeaderRouter> manager, ApiRequest request,
             Route.Swarm route) throws IOException {
         return manager.isPresent() ? manager.get().answer(request, route)
                 : Messages.notFound("network", "");
     }
 
     /// Has the engine create a network of its own, unless the swarm has one of that name.
-    private ApiResponse createOwn(Optional<SwarmNode> manager, ApiRequest request,
+    private ApiResponse createOwn(Optional<LeaderRouter> manager, ApiRequest request,
             Route.Swarm route, Request original) throws IOException {
         ApiResponse ofSwarm = swarm(manager, request, route);
         return ofSwarm.status() == 409 ? ofSwarm : engine.ask(original, request.body());
@@ -142,8 +144,8 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
 
     /// A network of the swarm cannot have the name of one that this engine has, since it becomes a
     /// bridge of that name here.
-    private ApiResponse create(Optional<SwarmNode> manager, ApiRequest request, Route.Swarm route)
-            throws IOException {
+    private ApiResponse create(Optional<LeaderRouter> manager, ApiRequest request,
+            Route.Swarm route) throws IOException {
         if (manager.isEmpty()) {
             return lifecycle.member().isPresent() ? ApiResponse.error(403, WORKER)
                     : ApiResponse.error(500, Messages.NOT_A_MANAGER);

@@ -31,7 +31,7 @@ record TaskContainers(Optional<SwarmNode> member, EngineGateway gateway) impleme
             gateway.passThrough().handle(exchange);
             return;
         }
-        ApiResponse answer = member.get().reachContainer(node,
+        ApiResponse answer = member.get().router().reachContainer(node,
                 link -> ReverseProxy.forward(exchange, new LinkStream(link)));
         if (answer.status() != 200) {
             throw new HttpException(answer.status(), answer.message());

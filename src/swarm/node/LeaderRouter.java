@@ -1,0 +1,136 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.Messages;
+import swarm.core.api.Route;
+import swarm.core.links.LeaderSearch;
+import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Ids;
+import swarm.core.model.NodeId;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.http.HttpException;
+import swarm.io.transport.LeaderRpc;
+import swarm.io.transport.ProxiedRequest;
+import swarm.io.transport.RpcClient;
+import swarm.io.transport.StreamBroker;
+import swarm.io.wire.Protocol;
+import swarm.node.exec.ContainerForwarder;
+import swarm.node.logs.LogSubscriber;
+import swarm.node.membership.Credentials;
+import swarm.runtime.Time;
+
+/// Routes the requests of this node and of its clients to the leader. A client's request goes to
+/// this node's own manager first, and then to the leader that it names. [LeaderSearch] chooses the
+/// manager to ask.
+///
+/// Threads: any; the caller waits for the reply.
+public final class LeaderRouter implements AutoCloseable {
+    /// How long a request of this node waits for the leader while a user waits for it.
+    static final long ASK_MS = 5_000;
+
+    private final Membership self;
+    private final Credentials credentials;
+    private final RpcClient rpc;
+
+    LeaderRouter(Membership self) {
+        this.self = self;
+        this.credentials = self.credentials;
+        this.rpc = new RpcClient(credentials::dialer);
+    }
+
+    /// Answers a client's read or write: from the leader, or from this manager where possible.
+    public ApiResponse answer(ApiRequest request, Route.Swarm route) throws IOException {
+        ProxiedRequest proxied =
+                new ProxiedRequest(Ids.random(self.host.random()), route instanceof Route.Write);
+        return askLeader((part, deadline) -> part.handle(proxied.id(), route, deadline),
+                (leader, replyMs) -> rpc.ask(leader,
+                        new RpcRequest.Forward(proxied.id(), request), replyMs), proxied);
+    }
+
+    /// Sends the leader a request about this node, which may be a worker.
+    public ApiResponse ask(RpcRequest request) {
+        try {
+            return ask(self.addresses.addresses(), request, RpcReply.Result.class, ASK_MS)
+                    .response();
+        } catch (HttpException refused) {
+            return ApiResponse.error(refused.status(), refused.getMessage());
+        } catch (IOException e) {
+            return ApiResponse.error(503, e.getMessage());
+        }
+    }
+
+    /// Returns the leader's reply to a request of this node. With an expired certificate, the node
+    /// can only ask for a new one.
+    <T extends RpcReply> T ask(List<String> managers, RpcRequest request, Class<T> expected,
+            long timeoutMs) throws IOException {
+        long deadline = Time.now() + timeoutMs;
+        return (credentials.expired() && request instanceof RpcRequest.IssueCertificate
+                ? new LeaderRpc(credentials.renewalDialer(), Protocol.JOIN, deadline)
+                : new LeaderRpc(self.state().own(credentials.dialer()), Protocol.ASK, deadline))
+                .ask(managers, request, expected).reply();
+    }
+
+    /// Sends a client the output of tasks. Returns status 200, or the error.
+    public ApiResponse logs(Route.LogTarget target, LogSubscriber client) throws IOException {
+        return askLeader((part, _) -> part.logs(target, client), (leader, replyMs) ->
+                client.relay(credentials.dialer(), leader, target, replyMs),
+                new ProxiedRequest("", false));
+    }
+
+    /// Passes a link to a node's containers to a client. Returns status 200, or the error.
+    public ApiResponse reachContainer(NodeId node, StreamBroker.Handler client) throws IOException {
+        return askLeader((part, _) -> part.reachContainer(node, self.state().node(), client),
+                (leader, _) -> ContainerForwarder.through(credentials.dialer(), leader, node,
+                client), new ProxiedRequest("", false));
+    }
+
+    /// Returns the number of other managers that accept a connection. Their node records are not
+    /// updated while there is no leader.
+    long reachableManagers() {
+        return rpc.reachable(self.otherManagers());
+    }
+
+    /// Opens links for requests to the other managers in advance, because any of them may lead
+    /// next. Called when a manager has connected: it may have been restarted.
+    void preconnect() {
+        rpc.preconnect(self.otherManagers());
+    }
+
+    @Override public void close() {
+        rpc.close();
+    }
+
+    /// Asks this node's own manager, which may name another manager to ask.
+    private interface LocalCall {
+        ManagerOutput.Reply ask(LocalManager manager, long deadline) throws IOException;
+    }
+
+    /// Asks the manager at an address; empty if the request was sent and no reply came in time.
+    private interface RemoteCall {
+        Optional<RpcReply> ask(String addr, long replyMs) throws IOException;
+    }
+
+    /// Returns the response to a client's request.
+    ///
+    /// @throws IOException if a stream was cut short after its start
+    private ApiResponse askLeader(LocalCall local, RemoteCall remote, ProxiedRequest request)
+            throws IOException {
+        Optional<LocalManager> part = self.manager();
+        if (part.isEmpty() || self.superseded().isPresent()) {
+            return ApiResponse.error(503, self.superseded().orElse(Messages.WORKER));
+        }
+        long deadline = LocalManager.deadline();
+        LeaderSearch search = LeaderSearch.forClient(deadline);
+        LeaderRpc.run(search, attempt -> search.onReply(attempt.toOwnManager()
+                ? request.fromOwn(local.ask(part.get(), deadline))
+                : request.fromOther(remote.ask(attempt.addr(), attempt.replyMs()))));
+        ApiResponse answer = request.response(search.result());
+        return answer.status() != 503 ? answer : credentials.epochs().conflict().map(split ->
+                ApiResponse.error(503, answer.message() + " Also, " + split)).orElse(answer);
+    }
+}

@@ -1,0 +1,83 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.api.Messages;
+import swarm.core.roles.SavedEpoch;
+import swarm.io.wire.EpochTracker;
+import swarm.node.membership.Credentials;
+import swarm.node.membership.NodeContext;
+import swarm.node.membership.NodeState;
+import swarm.node.membership.RemoteManagers;
+import swarm.runtime.Problems;
+
+/// What the parts of a node share while it is in a swarm: its credentials, the managers' addresses,
+/// its problems, and its current role.
+///
+/// Threads: [RoleReconciler] changes the role; any thread reads it.
+final class Membership {
+    final NodeContext host;
+    final Credentials credentials;
+    final RemoteManagers addresses;
+    final Problems problems;
+
+    /// The content of `node.json`.
+    private volatile NodeState state;
+    /// Present while this node's manager runs.
+    private volatile Optional<LocalManager> manager = Optional.empty();
+
+    /// Reads the state directory. `onRival` is called when a peer of another epoch is met.
+    Membership(NodeContext host, NodeState state, Problems problems, Runnable onRival)
+            throws IOException {
+        this.host = host;
+        this.state = state;
+        this.problems = problems;
+        credentials = new Credentials(NodeState.identity(host.files()),
+                NodeState.root(host.files()), NodeState.epochs(host.files(), onRival),
+                host.files(), host.random());
+        addresses = RemoteManagers.open(host.files(), host.log());
+    }
+
+    NodeState state() {
+        return state;
+    }
+
+    Optional<LocalManager> manager() {
+        return manager;
+    }
+
+    /// Returns why this manager no longer counts: its swarm continues without it in another epoch,
+    /// or its log has diverged. It keeps its log. Its agent works for the swarm that goes on.
+    Optional<String> superseded() {
+        return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
+                Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch())))
+                .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));
+    }
+
+    /// Returns the addresses of the other managers.
+    List<String> otherManagers() {
+        return addresses.addresses().stream().filter(addr ->
+                manager.isEmpty() || !addr.equals(state.advertised())).toList();
+    }
+
+    /// Whether this node may be a copy of a manager that is running elsewhere: it has forced a new
+    /// cluster, and has met another side.
+    boolean mayBeCopy() {
+        SavedEpoch saved = credentials.epochs().saved();
+        return saved.epoch().number() > 1 && saved.epoch().by().equals(state.node().text())
+                && !saved.refused().isEmpty();
+    }
+
+    /// Saves the raft id, 0 for a worker, then uses it. In the opposite order a restart could
+    /// delete the log of a manager that has already voted.
+    void saveRaftId(long raftId) throws IOException {
+        NodeState next = state.withRaftId(raftId);
+        next.write(host.files());
+        state = next;
+    }
+
+    void setManager(Optional<LocalManager> running) {
+        manager = running;
+    }
+}
