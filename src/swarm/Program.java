@@ -3,11 +3,9 @@ package swarm;
 /// The version of this program, as users see it. This is the only place that has it: the Makefile
 /// reads it for the jar's manifest, and a test compares the manual with it.
 ///
-/// Leaves to others: what nodes can read of each other's data (`json.Since`).
+/// Leaves to others: the earlier versions, and what their nodes can do (`core.model.Release`).
 public final class Program {
     public static final String VERSION = "0.5.0";
-    /// The version that the first three releases print. They do not send it to other nodes.
-    public static final String UNREPORTED_VERSION = "0.1";
 
     private Program() { }
 }

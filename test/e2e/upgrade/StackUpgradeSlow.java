@@ -28,7 +28,7 @@ import swarm.json.Json;
 class StackUpgradeSlow {
     private static final String RELEASED = "023258c";
     private static final String THIS = System.getProperty("swarm.jar");
-    private static final String OLD = Program.UNREPORTED_VERSION;
+    private static final String OLD = "0.1";
     private static final String NEW = Program.VERSION;
     private static final int HOSTS = 3;
     /// The names of the network and the service end with a parameter, and so does the port.

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.Release;
 
 /// The route table: maps the method and path of a request to a [Route]. A path may begin with an
 /// API version, which both this program and the engine must support. Requests that are not about
@@ -52,11 +53,10 @@ public final class ApiRouter {
                 && parts(request.path()).equals(List.of("containers", "json"));
     }
 
-    /// Whether a service may name an image by its id. Nodes of earlier releases would not find it,
-    /// even if they have it. They do not report their subnets.
+    /// Whether a service may name an image by its id: all nodes that are ready would find it.
     public static boolean findImagesById(List<Node> nodes) {
         return nodes.stream().filter(node -> node.status().state() == Node.State.READY)
-                .noneMatch(node -> node.description().engine().subnets().isEmpty());
+                .allMatch(Release::findsImagesById);
     }
 
     /// Returns the image whose digest a client wants to know, which it asks before it creates or

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import swarm.core.model.Network;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.model.TaskNetwork;
 import swarm.core.scheduler.AddressAllocator;
 import swarm.core.store.Change;
@@ -31,7 +31,7 @@ public final class NetworkAttachments {
                         + " not manually attachable"));
             }
             if (network.encrypted()
-                    && latestView.node(container.node()).filter(Node::encrypts).isEmpty()) {
+                    && latestView.node(container.node()).filter(Release::encrypts).isEmpty()) {
                 return refused(403, name, "it is encrypted, and this node runs an older version; "
                         + "upgrade it first");
             }

@@ -12,6 +12,7 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.RootRotation;
 import swarm.core.model.Node;
+import swarm.core.model.Release;
 import swarm.core.model.Task;
 import swarm.core.orchestrator.ConstraintEnforcer;
 import swarm.core.orchestrator.GlobalLoop;
@@ -100,8 +101,8 @@ final class Leadership {
     void onAgent(ManagerInput.FromAgent said, long now) {
         releases.onAgent(said);
         if (said.message() instanceof AgentMessage.Register register) {
-            // Agents report their version since the release that added settings of the host.
-            scheduler.onRegistered(said.agent().node(), !register.version().isEmpty());
+            scheduler.onRegistered(said.agent().node(),
+                    Release.ofAgent(register.version()).obeysHostSettings());
         }
         releases.readable(latestView, said.message()).ifPresent(message ->
                 dispatcher.onMessage(said.agent(), said.addr(), message, now));

@@ -12,6 +12,7 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -36,9 +37,6 @@ import swarm.json.Since;
 ///
 /// Also keeps the versions that agents report, which are only shown to users.
 final class Releases {
-    /// The first release whose agents report their version.
-    private static final int REPORTS_VERSION = 3;
-
     private final Manager.Self self;
     private final Raft raft;
     /// Returns the lowest release that can read a record.
@@ -65,7 +63,7 @@ final class Releases {
     void onAgent(ManagerInput.FromAgent said) {
         if (said.message() instanceof AgentMessage.Register register) {
             registered.put(said.agent().node(),
-                    register.version().isEmpty() ? Program.UNREPORTED_VERSION : register.version());
+                    register.version().isEmpty() ? Release.R1.version() : register.version());
         }
     }
 
@@ -76,8 +74,10 @@ final class Releases {
         if (raft.isLeader()) {
             versions.putAll(registered);
             versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
-        } else if (raft.leader().map(heard::get).orElse(Since.RELEASE) < REPORTS_VERSION) {
-            quorum.leader().ifPresent(leader -> versions.put(leader, Program.UNREPORTED_VERSION));
+        } else {
+            raft.leader().map(heard::get).map(Release::of).filter(its -> !its.reportsVersion())
+                    .ifPresent(its -> quorum.leader()
+                            .ifPresent(leader -> versions.put(leader, its.version())));
         }
         versions.put(self.node(), Program.VERSION);
         return quorum.withVersions(versions);

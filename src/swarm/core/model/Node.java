@@ -160,12 +160,6 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         return relayed() ? Peer.RELAY.address(number) : dataAddress();
     }
 
-    /// True if the node sends nothing of an encrypted network in clear. Earlier releases would, and
-    /// report no data path. Nodes on a loopback address have no other host to send to.
-    public boolean encrypts() {
-        return description.dataPath().isPresent() || IpAddress.isLoopback(status.addr());
-    }
-
     public boolean down() {
         return status.state() == State.DOWN;
     }

@@ -14,6 +14,7 @@ import swarm.core.model.NetworkAttachment;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
@@ -133,7 +134,7 @@ final class NetworkEndpoints {
         TreeSet<String> used = new TreeSet<>();
         committed.node(id).ifPresent(node -> hosts.getOrDefault(node.host(), new TreeMap<>())
                 .forEach((network, tasks) -> {
-                    if (!tasks.isEmpty() && (node.encrypts()
+                    if (!tasks.isEmpty() && (Release.encrypts(node)
                             || !networks.get(network).get(tasks.first()).network().encrypted())) {
                         used.add(network);
                     }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import swarm.core.model.Backend;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
@@ -31,7 +32,7 @@ public final class SessionRoutes {
         this.publisher = publisher;
         this.session = session;
         this.node = node;
-        this.rounds = new SessionRounds(!register.version().isEmpty());
+        this.rounds = new SessionRounds(Release.ofAgent(register.version()).confirmsRoutes());
     }
 
     /// Records the changes that concern this node. Returns whether a message may be due.

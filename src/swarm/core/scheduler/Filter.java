@@ -11,6 +11,7 @@ import swarm.core.model.Mount;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
+import swarm.core.model.Release;
 import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
@@ -75,7 +76,7 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
         boolean needed = task.spec().networks().stream()
                 .anyMatch(its -> view.network(its.target()).filter(Network::encrypted).isPresent());
         return new Filter("older version on NODES cannot encrypt a network",
-                (node, _) -> !needed || node.node().encrypts());
+                (node, _) -> !needed || Release.encrypts(node.node()));
     }
 
     private static boolean hasResources(NodeInfo node, Task task) {

@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.wire.FrameChannel;
 import swarm.json.JsonException;
@@ -94,10 +96,10 @@ public final class AgentLinks {
         return !there.isEmpty();
     }
 
-    /// Whether the node is connected in a release before this one.
-    public boolean runsBefore(NodeId node, int release) {
-        return callers.entrySet().stream().anyMatch(caller ->
-                caller.getKey().node().equals(node) && caller.getValue().release < release);
+    /// Whether the node is connected in a release that lacks this ability.
+    public boolean lacks(NodeId node, Predicate<Release> ability) {
+        return callers.entrySet().stream().anyMatch(caller -> caller.getKey().node().equals(node)
+                && !ability.test(Release.of(caller.getValue().release)));
     }
 
     /// Closes all links, because this node is no longer a manager.

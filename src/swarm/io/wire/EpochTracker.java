@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.ca.NodeSubject;
 import swarm.core.model.Epoch;
+import swarm.core.model.Release;
 import swarm.core.protocol.Greeting;
 import swarm.core.roles.EpochStatus;
 import swarm.core.roles.EpochStatus.ManagerState;
@@ -24,9 +25,6 @@ import swarm.core.roles.SavedEpoch;
 public final class EpochTracker {
     /// The maximum of rivals, former managers and refused epochs: more than a swarm has managers.
     private static final int KEPT_MAX = 16;
-    /// The first release whose managers compare writes. Earlier ones compare clocks, and may give
-    /// up acknowledged writes, so they are not told of a newer epoch.
-    private static final int COMPARES_WRITES = 3;
 
     /// Saves the epoch durably. Must not wait for the node's threads.
     public interface Storage {
@@ -179,16 +177,16 @@ public final class EpochTracker {
 
     /// The greeting that only asks a node of that release for its own, and about these writes.
     Greeting question(List<String> writes, int release) {
-        return release < COMPARES_WRITES ? new Greeting(Epoch.NONE, "")
-                : greeting("", Optional.of(writes));
+        return Release.of(release).comparesWrites() ? greeting("", Optional.of(writes))
+                : new Greeting(Epoch.NONE, "");
     }
 
     /// The greeting of this node's port. `refusal` is empty if the link is accepted.
     Greeting reply(Greeting dialer, Optional<NodeSubject> peer, int release, String refusal) {
         boolean fromManager = peer.filter(NodeSubject::manager).isPresent();
         long number = dialer.epoch().number();
-        if (fromManager && release < COMPARES_WRITES && number > 0 && number < epoch().number()
-                && !refusal.isEmpty()) {
+        if (fromManager && !Release.of(release).comparesWrites() && number > 0
+                && number < epoch().number() && !refusal.isEmpty()) {
             return new Greeting(dialer.epoch(), refusal + "; to give up this manager's epoch, run "
                     + "`swarm leave --force` on it");
         }

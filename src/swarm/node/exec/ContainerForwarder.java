@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
@@ -26,15 +27,13 @@ public record ContainerForwarder(StreamBroker streams, AgentLinks agents) {
     /// How long a node with an agent's link may take to connect.
     private static final long CONNECT_MS = 20_000;
     private static final int BUFFER_BYTES = 64 << 10;
-    /// The release that added [AgentMessage.ServeContainer].
-    private static final int SERVES = 3;
 
     /// Passes a link to the node to `client`, for the manager `asker`. Returns status 200 once the
     /// client has finished, or why there is no link.
     public ApiResponse connect(View view, NodeId node, NodeId asker, StreamBroker.Handler client)
             throws IOException {
         String refusal = "cannot reach the task's container: node " + name(view, node);
-        if (agents.runsBefore(node, SERVES)) {
+        if (agents.lacks(node, Release::servesContainers)) {
             return ApiResponse.error(501, refusal + " runs an older version; upgrade it, or run "
                     + "the command there");
         }

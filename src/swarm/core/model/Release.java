@@ -1,0 +1,88 @@
+package swarm.core.model;
+
+import java.util.Arrays;
+import swarm.Program;
+
+/// The table of releases, and every question whether a node is new enough for something.
+///
+/// A link has the release of its other end, and an agent reports its version. A stored node and an
+/// answer of the API have neither, so the static questions look for a sign of the release.
+///
+/// Leaves to others: which fields a release can read (`json.Since`), and keeping the other fields
+/// out of the log (`manager.Releases`).
+public enum Release {
+    /// Several nodes. Also the version for one node before it, which had no links.
+    R1("0.1"),
+    /// Networks, backups, images without a registry.
+    R2("0.1"),
+    /// Versions, settings of the host, encrypted networks, ports in the kernel, the relay.
+    R3("0.4.0"),
+    /// This program.
+    R4(Program.VERSION);
+
+    private final String version;
+
+    Release(String version) {
+        this.version = version;
+    }
+
+    /// Returns the release with a number of `json.Since`, such as the one that a link agreed on.
+    public static Release of(int number) {
+        return values()[number - 1];
+    }
+
+    /// Returns the earliest release whose agents register with this version; empty stands for none.
+    /// An unknown version is later than this program, and can do all that this program can.
+    public static Release ofAgent(String version) {
+        return version.isEmpty() ? R1 : Arrays.stream(values())
+                .filter(release -> release.version.equals(version)).findFirst()
+                .orElse(of(values().length));
+    }
+
+    /// Returns the version that users see.
+    public String version() {
+        return version;
+    }
+
+    /// Whether its agents report their version, and its leaders show the versions of the nodes.
+    public boolean reportsVersion() {
+        return atLeast(R3);
+    }
+
+    /// Whether its agents apply [HostSettings] and `OomScoreAdj`. Earlier ones ignore them.
+    public boolean obeysHostSettings() {
+        return atLeast(R3);
+    }
+
+    /// Whether its agents confirm that they no longer send traffic to a task.
+    public boolean confirmsRoutes() {
+        return atLeast(R3);
+    }
+
+    /// Whether its agents serve requests for their containers that arrive at another node.
+    public boolean servesContainers() {
+        return atLeast(R3);
+    }
+
+    /// Whether its managers choose between two epochs by their writes. Earlier ones compare clocks,
+    /// and may give up acknowledged writes, so they are not told of a newer epoch.
+    public boolean comparesWrites() {
+        return atLeast(R3);
+    }
+
+    /// Whether the node finds an image by its id ([#R2]). Earlier nodes report no subnets.
+    public static boolean findsImagesById(Node node) {
+        return !node.description().engine().subnets().isEmpty();
+    }
+
+    /// Whether the node sends nothing of an encrypted network in clear ([#R3]). Earlier nodes
+    /// report no data path. A node on a loopback address has no other host to send to.
+    public static boolean encrypts(Node node) {
+        return node.description().dataPath().isPresent()
+                || IpAddress.isLoopback(node.status().addr());
+    }
+
+    private boolean atLeast(Release other) {
+        return compareTo(other) >= 0;
+    }
+}
