@@ -21,6 +21,7 @@ import swarm.json.JsonException;
 @Tag("e2e")
 class OldStateTest {
     private static final String NETWORKS = "023258c-networks";
+    private static final String DATA = "1d59ab1-data";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -34,6 +35,7 @@ class OldStateTest {
         }
     }
 
+    @Tag("soak")
     @Test
     void killedNodeOfTheFirstReleaseContinues() throws IOException {
         try (Lab lab = lab("e5d232d-killed", 1)) {
@@ -58,6 +60,7 @@ class OldStateTest {
         }
     }
 
+    @Tag("soak")
     @Test
     void fourNodesOfTheSecondReleaseFindEachOther() throws IOException {
         try (Lab first = lab("eb74e20-four", 1); Lab second = lab("eb74e20-four", 2);
@@ -71,31 +74,50 @@ class OldStateTest {
 
     @Test
     void killedNodeOfTheThirdReleaseHasItsNetworksAndTasks() throws IOException {
-        try (Lab lab = lab(NETWORKS, 1).start("--hostname", "n1", "--engine", "none");
-                ApiClient client = new ApiClient(lab)) {
-            assertObjects(client, shown(NETWORKS), "nodes", "services", "secrets", "configs");
-            assertNetworksAndTasks(client, "Status", "DesiredState");
-        }
+        assertOpens(NETWORKS);
     }
 
-    /// The restored swarm has one more node, and the recorded one is lost.
     @Test
     void backupOfTheThirdReleaseIsRestored() throws IOException {
-        try (Lab lab = Lab.ofProcesses().start("--engine", "none");
+        assertRestored(NETWORKS, "correct horse");
+    }
+
+    @Test
+    void killedNodeOfTheFourthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(DATA);
+    }
+
+    @Test
+    void backupOfTheFourthReleaseIsRestored() throws IOException {
+        assertRestored(DATA, "grüße aus 0.4.0");
+    }
+
+    private static void assertOpens(String recorded) throws IOException {
+        try (Lab lab = lab(recorded, 1).start("--hostname", "n1", "--engine", "none");
                 ApiClient client = new ApiClient(lab)) {
-            String address = "127.0.0.2:" + Lab.freePort();
-            String warnings = lab.shell("echo correct horse | swarm restore --advertise-addr "
-                    + address + " --listen-addr " + address + " '"
-                    + GOLDEN.resolve(NETWORKS + ".backup") + "'").ok().err();
-            assertFalse(warnings.contains("passphrase"), warnings);
-            assertObjects(client, shown(NETWORKS), "services", "secrets", "configs");
-            assertNetworksAndTasks(client);
+            assertObjects(client, shown(recorded), "nodes", "services", "secrets", "configs");
+            assertNetworksAndTasks(client, shown(recorded), "Status", "DesiredState");
         }
     }
 
-    private static void assertNetworksAndTasks(ApiClient client, String... more)
+    /// The restored swarm has one more node, and the recorded one is lost. The new node has the
+    /// recorded one's address, because a service that only publishes ports shows it as its own.
+    private static void assertRestored(String recorded, String passphrase) throws IOException {
+        try (Lab lab = Lab.ofProcesses().start("--engine", "none");
+                ApiClient client = new ApiClient(lab)) {
+            String address = "127.0.0.1:" + Lab.freePort();
+            Path input = Files.writeString(lab.dir().resolve("passphrase"), passphrase + "\n");
+            String warnings = lab.shell("swarm restore --advertise-addr " + address
+                    + " --listen-addr " + address + " '" + GOLDEN.resolve(recorded + ".backup")
+                    + "' < '" + input + "'").ok().err();
+            assertFalse(warnings.contains("passphrase"), warnings);
+            assertObjects(client, shown(recorded), "services", "secrets", "configs");
+            assertNetworksAndTasks(client, shown(recorded));
+        }
+    }
+
+    private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
-        Json.Obj before = shown(NETWORKS);
         assertEquals(before.arr("networks"), client.list("/networks").stream()
                 .filter(network -> network.str("Scope").equals("swarm")).toList());
         for (Json task : before.arr("tasks")) {
@@ -147,7 +169,11 @@ class OldStateTest {
             for (Json object : before.arr(kind)) {
                 String id = object.asObj().str("ID");
                 assertSame(object.asObj(), client.read("/" + kind + "/" + id).ok().json()
-                        .asObj(), "ID", "CreatedAt", "Spec", "Endpoint");
+                        .asObj(), "ID", "CreatedAt", "Spec");
+                // The address of a service that only publishes ports needs a manager that is ready.
+                Lab.await("the endpoint is as in " + object.text(), () ->
+                        client.read("/" + kind + "/" + id).ok().json().asObj().find("Endpoint")
+                                .equals(object.asObj().find("Endpoint")));
             }
         }
     }

@@ -11,6 +11,9 @@ import java.nio.file.StandardCopyOption;
 /// The program of an earlier release. It is built from the repository's history, and kept by its
 /// commit in the cache that has JUnit.
 final class ReleasedJar {
+    /// The commit of the last release, from which the gate upgrades.
+    static final String LAST = "1d59ab1";
+
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";
     /// The flags halve the compiler's processor time, and shorten each start of the program.
@@ -32,9 +35,7 @@ final class ReleasedJar {
         Path cache = Path.of(named.isEmpty() ? System.getenv("HOME") + "/.cache" : named, "swarm");
         Path jar = cache.resolve("released-" + commit + ".jar");
         if (!Files.exists(jar)) {
-            TestEngine.need(CommandResult.run("sh", "-c", GIT + " cat-file -e " + commit
-                    + "^{commit}").status() == 0, "the released version cannot be built: there is "
-                    + "no git history with commit " + commit);
+            need(commit);
             Path work = Files.createTempDirectory(Files.createDirectories(cache), "building");
             try {
                 CommandResult.run("sh", "-euc", BUILD, "sh", work.toString(), commit,
@@ -45,5 +46,17 @@ final class ReleasedJar {
             }
         }
         return jar.toString();
+    }
+
+    /// Returns the text of a file of that commit. The test is skipped if the history lacks it.
+    static String source(String commit, String path) throws IOException {
+        need(commit);
+        return CommandResult.run("sh", "-c", GIT + " show " + commit + ":" + path).ok().out();
+    }
+
+    private static void need(String commit) throws IOException {
+        TestEngine.need(CommandResult.run("sh", "-c", GIT + " cat-file -e " + commit
+                + "^{commit}").status() == 0, "the released version cannot be built: there is "
+                + "no git history with commit " + commit);
     }
 }

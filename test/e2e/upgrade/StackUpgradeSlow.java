@@ -19,16 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import swarm.Program;
 import swarm.json.Json;
 
-/// Three managers of the last release, each with an engine, are upgraded one by one. A stack with a
-/// network, a secret and a published port keeps its containers and is served, and clients write.
+/// Three managers of an earlier release, each with an engine, are upgraded one by one. A stack with
+/// a network, a secret and a published port keeps its containers and is served, and clients write.
 class StackUpgradeSlow {
-    private static final String RELEASED = "023258c";
     private static final String THIS = System.getProperty("swarm.jar");
-    private static final String OLD = "0.1";
     private static final String NEW = Program.VERSION;
     private static final int HOSTS = 3;
     /// The names of the network and the service end with a parameter, and so does the port.
@@ -71,7 +70,8 @@ class StackUpgradeSlow {
 
     @Test
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
-        String released = ReleasedJar.of(RELEASED);
+        String released = ReleasedJar.of(ReleasedJar.LAST);
+        String old = "0.4.0";
         form(released);
         deploy(1);
         List<String> containers = containers();
@@ -80,12 +80,58 @@ class StackUpgradeSlow {
         int second = (leader + 2) % HOSTS;
 
         install(first, THIS);
-        awaitVersions(first, Map.of(leader, OLD, first, NEW));
+        awaitVersions(first, Map.of(leader, old, first, NEW, second, old));
+        nodes.get(first).docker("network", "create", "-d", "overlay", "--opt", "encrypted",
+                "secret").ok();
         install(first, released);
         install(first, THIS);
         install(second, THIS);
         install(leader, released);
-        awaitVersions(first, Map.of(leader, OLD, first, NEW, second, NEW));
+        awaitVersions(first, Map.of(leader, old, first, NEW, second, NEW));
+        assertEquals(containers, containers());
+
+        assertKeepsItsAbilities(leader, nodes.get(first));
+        deploy(2);
+        containers = containers();
+        install(leader, THIS);
+        awaitServed(2);
+        awaitVersions(first, Map.of());
+        assertEquals(containers, containers());
+    }
+
+    /// A node of the last release gets a task with a setting of the host and an encrypted network,
+    /// and serves a command for its container that arrives at a manager of this version.
+    private void assertKeepsItsAbilities(int host, Lab manager) throws IOException {
+        manager.swarm("service", "create", "-d", "--name", "able", "--network", "secret", "--label",
+                "swarm.shm-size=128m", "--constraint", "node.hostname==node" + (host + 1),
+                "busybox:lab", "sleep", "100000").ok();
+        Lab.await("the task runs", () ->
+                manager.swarm("service", "ps", "able", "--format", "{{.CurrentState}}").ok().text()
+                        .startsWith("Running"));
+        String container = engines.get(host).docker("ps", "-qf", "name=able").ok().text();
+        assertTrue(manager.docker("exec", container, "grep", "/dev/shm", "/proc/mounts").ok().out()
+                .contains("size=131072k"));
+    }
+
+    @Tag("soak")
+    @Test
+    void stackOfTheFirstReleaseWithNetworksIsUpgradedToo() throws IOException {
+        String released = ReleasedJar.of("023258c");
+        String old = "0.1";
+        form(released);
+        deploy(1);
+        List<String> containers = containers();
+        int leader = leader();
+        int first = (leader + 1) % HOSTS;
+        int second = (leader + 2) % HOSTS;
+
+        install(first, THIS);
+        awaitVersions(first, Map.of(leader, old, first, NEW));
+        install(first, released);
+        install(first, THIS);
+        install(second, THIS);
+        install(leader, released);
+        awaitVersions(first, Map.of(leader, old, first, NEW, second, NEW));
         assertTrue(nodes.get(first).swarm("node", "inspect", "--pretty", "self").ok().out()
                 .contains("Swarm Version:\t\t" + NEW + "\n"));
         assertEquals(containers, containers());

@@ -13,27 +13,34 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A swarm of the first release with several nodes becomes one of this version node by node, while
-/// clients write and tasks run. `StackUpgradeSlow` begins with the last release.
+/// A swarm of an earlier release becomes one of this version node by node, while clients write and
+/// tasks run as processes. `StackUpgradeSlow` does the same with containers.
 class UpgradeSlow {
-    private static final String RELEASED = "eb74e20";
+    /// The first release with several nodes.
+    private static final String FIRST = "eb74e20";
     private static final String THIS = System.getProperty("swarm.jar");
     private static final int MANAGERS = 3;
 
     @Test
     void swarmIsUpgradedFromItsLeaderOnWithoutLoss() throws IOException {
-        upgrade(true);
+        upgrade(ReleasedJar.LAST, true);
     }
 
     @Tag("soak")
     @Test
-    void swarmIsUpgradedUpToItsLeaderWithoutLoss() throws IOException {
-        upgrade(false);
+    void firstReleaseIsUpgradedFromItsLeaderOnWithoutLoss() throws IOException {
+        upgrade(FIRST, true);
+    }
+
+    @Tag("soak")
+    @Test
+    void firstReleaseIsUpgradedUpToItsLeaderWithoutLoss() throws IOException {
+        upgrade(FIRST, false);
     }
 
     /// The one before the last goes back to the released version once, and forth again.
-    private static void upgrade(boolean leaderFirst) throws IOException {
-        String released = ReleasedJar.of(RELEASED);
+    private static void upgrade(String commit, boolean leaderFirst) throws IOException {
+        String released = ReleasedJar.of(commit);
         try (TestCluster cluster = TestCluster.of(MANAGERS, released)) {
             cluster.unhurried();
             cluster.createWeb(0);
