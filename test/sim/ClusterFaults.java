@@ -184,8 +184,10 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
     /// Tells the machines of a daemon that its timers are late, or no longer.
     private static void setSlack(SimHost host, long ms) {
         host.agent().ifPresent(agent -> host.later(0, () -> agent.step(new AgentInput.Slack(ms))));
-        host.manager().ifPresent(manager ->
-                manager.put(new ManagerInput.ToRaft(new RaftInput.Slack(ms))));
+        host.manager().ifPresent(manager -> {
+            manager.raftLinks.slackMs = ms;
+            manager.put(new ManagerInput.ToRaft(new RaftInput.Slack(ms)));
+        });
     }
 
     /// Replaces a host's disk by an empty one. If the key is lost too, the host is a new

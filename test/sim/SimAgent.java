@@ -11,6 +11,7 @@ import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
+import swarm.core.links.ManagerLinkPolicy;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.Ids;
@@ -27,11 +28,9 @@ import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
 
 /// The agent of a daemon: the real agent on this host's engine and clock, and its connections to
-/// managers, which it opens like the daemon. The last dial wins: once it is connected, the previous
-/// connection is closed. Connections to the other managers are kept in reserve.
+/// managers, which follow the daemon's [ManagerLinkPolicy].
 final class SimAgent {
     private static final long ASK_MS = 5_000;
-    private static final int DIALS_MAX = 4;
 
     /// The longest time that the kernel needs to apply the networks.
     private static final long APPLY_US = 50_000;
@@ -45,20 +44,12 @@ final class SimAgent {
     private final Agent agent;
     private final AgentId id;
     private long wakesAtUs = Long.MAX_VALUE;
-    private Optional<ActiveLink> activeLink = Optional.empty();
+    private Optional<Connection> activeLink = Optional.empty();
     private final TreeMap<String, Connection> standbyLinks = new TreeMap<>();
-    private final TreeMap<Long, Optional<String>> dials = new TreeMap<>();
-    private long lastDialNumber;
-    private String lastDialed = "";
+    private final ManagerLinkPolicy policy = new ManagerLinkPolicy();
     /// Whether the agent's thread gets no turn, and what waits for it meanwhile.
     private boolean stalled;
     private final List<AgentInput> waiting = new ArrayList<>();
-
-    private record ActiveLink(long number, Connection connection) {
-        boolean leadsTo(String addr) {
-            return connection.listener.addr().equals(addr);
-        }
-    }
 
     SimAgent(SimHost host) {
         this.host = host;
@@ -144,17 +135,15 @@ final class SimAgent {
 
     private void perform(AgentOutput output) {
         switch (output) {
-            case AgentOutput.ToManager toManager -> activeLink.ifPresent(standing -> {
-                Connection connection = standing.connection;
+            case AgentOutput.ToManager toManager -> activeLink.ifPresent(connection ->
                 connection.send(true, () -> connection.listener.manager().ifPresent(manager ->
-                        manager.agentLinks.receive(id, connection, toManager.message())));
-            });
+                        manager.agentLinks.receive(id, connection, toManager.message()))));
             case AgentOutput.Call call ->
                 host.engine.call(call.callId(), call.call(), host.world.ms());
             case AgentOutput.Save save -> host.savedTasks = save.state();
-            case AgentOutput.Redial redial -> redial(redial.to());
-            case AgentOutput.OpenStandbyLinks _ -> managers().stream().filter(addr -> activeLink
-                    .filter(there -> there.leadsTo(addr)).isEmpty()).forEach(this::openStandbyLink);
+            case AgentOutput.Redial redial ->
+                policy.redial(redial.to()).ifPresent(start -> dial(start.number()));
+            case AgentOutput.OpenStandbyLinks _ -> openStandbyLinks();
             case AgentOutput.RoleAndManagers roleAndManagers -> {
                 if (!roleAndManagers.managers().isEmpty()) {
                     host.managerAddresses = roleAndManagers.managers().stream()
@@ -199,19 +188,6 @@ final class SimAgent {
                 reply -> reply.filter(RpcReply::done).ifPresent(_ -> done.run()));
     }
 
-    private void redial(Optional<String> to) {
-        if (to.isPresent() ? dials.containsValue(to) : dials.size() >= DIALS_MAX) {
-            return;
-        }
-        lastDialNumber++;
-        dials.put(lastDialNumber, to);
-        if (dials.size() > DIALS_MAX) {
-            dials.pollFirstEntry();
-        }
-        int others = to.isPresent() && activeLink.isPresent() ? 0 : managers().size();
-        dial(lastDialNumber, to, to.isPresent() ? others + 1 : others);
-    }
-
     /// Returns the addresses of the managers, with this host's own manager first.
     private List<String> managers() {
         List<String> all = new ArrayList<>();
@@ -222,29 +198,22 @@ final class SimAgent {
         return all;
     }
 
-    /// Dials `first` if it is given, and then one manager after the other.
-    private void dial(long number, Optional<String> first, int attempts) {
-        List<String> known = managers();
-        if (attempts == 0 || !dials.containsKey(number) || known.isEmpty()) {
-            dials.remove(number);
-            return;
-        }
-        lastDialed = first.or(() -> known.stream().filter(standbyLinks::containsKey)
-                .findFirst()).orElse(known.get((known.indexOf(lastDialed) + 1) % known.size()));
-        Optional<Connection> idle = Optional.ofNullable(standbyLinks.remove(lastDialed));
-        if (idle.isPresent()) {
-            dials.remove(number);
-            activate(number, idle.get());
-            return;
-        }
-        host.world.network.dial(host, lastDialed, Protocol.AGENT, connection -> {
-            if (dials.containsKey(number)) {
-                dials.remove(number);
-                activate(number, connection);
+    /// Makes the next attempt of a dial.
+    private void dial(long number) {
+        policy.next(number, managers(), standbyLinks::containsKey).ifPresentOrElse(addr -> {
+            if (standbyLinks.containsKey(addr)) {
+                activate(number, addr, standbyLinks.remove(addr));
             } else {
-                connection.close(true);
+                host.world.network.dial(host, addr, Protocol.AGENT,
+                        connection -> activate(number, addr, connection), _ -> dial(number));
             }
-        }, _ -> dial(number, Optional.empty(), attempts - 1));
+        }, () -> policy.endDial(number));
+    }
+
+    private void openStandbyLinks() {
+        policy.standbyAddresses(managers()).forEach(this::openStandbyLink);
+        List.copyOf(standbyLinks.keySet()).stream().filter(addr -> !managers().contains(addr))
+                .forEach(addr -> standbyLinks.remove(addr).close(true));
     }
 
     private void openStandbyLink(String addr) {
@@ -260,13 +229,14 @@ final class SimAgent {
 
     private void onLinkEnd(Connection connection) {
         standbyLinks.values().remove(connection);
-        if (activeLink.filter(link -> link.connection.equals(connection)).isPresent()) {
+        if (activeLink.equals(Optional.of(connection))) {
+            policy.onLinkDown();
             activeLink = Optional.empty();
             step(new AgentInput.LinkDown("the connection ended"));
         }
     }
 
-    private void receive(ActiveLink link, AgentMessage.ToAgent message) {
+    private void receive(Connection link, AgentMessage.ToAgent message) {
         if (!activeLink.equals(Optional.of(link))) {
             return;
         }
@@ -277,18 +247,18 @@ final class SimAgent {
         }
     }
 
-    private void activate(long number, Connection connection) {
-        if (activeLink.filter(each -> each.number > number).isPresent()) {
+    private void activate(long number, String addr, Connection connection) {
+        if (!policy.endDial(number) || !policy.activate(number, addr)) {
             connection.close(true);
             return;
         }
-        Optional<ActiveLink> older = activeLink;
-        ActiveLink mine = new ActiveLink(number, connection);
-        activeLink = Optional.of(mine);
+        Optional<Connection> older = activeLink;
+        activeLink = Optional.of(connection);
         connection.onEndAtDialer = () -> onLinkEnd(connection);
         connection.send(true, () -> connection.listener.manager().ifPresent(manager ->
-                manager.agentLinks.register(id, connection, message -> receive(mine, message))));
+                manager.agentLinks.register(id, connection,
+                        message -> receive(connection, message))));
         step(new AgentInput.LinkUp());
-        older.ifPresent(standing -> standing.connection.close(true));
+        older.ifPresent(standing -> standing.close(true));
     }
 }

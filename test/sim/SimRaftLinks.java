@@ -1,11 +1,9 @@
 package sim;
 
-import static swarm.runtime.Deadline.NEVER;
-
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.links.RaftLinkPolicy;
+import swarm.core.links.RaftPeers;
 import swarm.core.manager.ManagerInput;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.raft.Configuration;
@@ -14,20 +12,14 @@ import swarm.core.raft.Message;
 import swarm.core.raft.MessageCodec;
 import swarm.core.raft.RaftEvent;
 import swarm.core.raft.RaftInput;
-import swarm.io.transport.RaftLinks;
 import swarm.io.wire.Protocol;
 import swarm.json.Since;
 
-/// One manager's connections to the other raft members, in the same way as the daemon's. Each
-/// connection carries messages in one direction. It is dialled when there is a message to send,
-/// and again after it has ended or its acknowledgements have stopped. If a dial fails, the
-/// waiting messages are lost.
+/// One manager's connections to the other raft members. Each carries messages in one direction,
+/// and follows the daemon's [RaftLinkPolicy].
 final class SimRaftLinks {
-    private static final int QUEUE_MAX = 4_096;
-    private static final long ACK_TIMEOUT_MS = 1_500;
-    private static final long RETRY_MS = 50;
-    private static final long RETRY_MAX_MS = 400;
-
+    /// What the host adds to its timeouts, in ms.
+    long slackMs;
     private final SimManager manager;
     private final TreeMap<MemberId, Link> links = new TreeMap<>();
     /// The addresses that members have sent.
@@ -38,97 +30,115 @@ final class SimRaftLinks {
     }
 
     /// The connection to one member.
-    private static final class Link {
-        Optional<Connection> connection = Optional.empty();
-        boolean dialing;
-        long retryMs = RETRY_MS;
-        /// When the oldest message without an acknowledgement was sent (`NEVER` if all are
-        /// acknowledged), and when the last message was sent.
-        long unackedSinceMs = NEVER;
-        long lastSentMs;
-        final List<byte[]> queue = new ArrayList<>();
+    private final class Link {
+        private final MemberId to;
+        private final RaftLinkPolicy policy = new RaftLinkPolicy();
+        private Optional<Connection> connection = Optional.empty();
+        private boolean dialing;
+        /// The time on the other end's clock before which it sends no acknowledgement.
+        private long nextAckAt;
+
+        Link(MemberId to) {
+            this.to = to;
+            manager.host.later(0, this::dialWhenDue);
+        }
+
+        /// Whether the member is not removed, and the host's manager has not stopped.
+        private boolean wanted() {
+            return links.get(to) == this && manager.host.manager().equals(Optional.of(manager));
+        }
+
+        private void dialWhenDue() {
+            if (!wanted() || dialing || connection.isPresent()) {
+                return;
+            }
+            if (now() < policy.dialAt()) {
+                manager.host.later(Math.max(50, manager.host.clock.untilUs(policy.dialAt())),
+                        this::dialWhenDue);
+                return;
+            }
+            dialing = true;
+            policy.beginDial();
+            addr(to).ifPresentOrElse(addr -> manager.host.world.network.dial(manager.host, addr,
+                    Protocol.RAFT, this::onConnected, _ -> onFailure()), this::onFailure);
+        }
+
+        private void onConnected(Connection opened) {
+            Optional<SimManager> peer =
+                    opened.listener.manager().filter(other -> other.member.equals(to));
+            if (peer.isEmpty() || !wanted()) {
+                opened.close(true);
+                onFailure();
+                return;
+            }
+            dialing = false;
+            connection = Optional.of(opened);
+            nextAckAt = 0;
+            policy.onOpened(now());
+            opened.onEndAtDialer = () -> connection.filter(opened::equals)
+                    .ifPresent(_ -> onFailure());
+            manager.put(new ManagerInput.Linked(to, Since.RELEASE));
+            peer.get().raftLinks.accept(manager, opened);
+            sendQueued();
+            check(opened);
+        }
+
+        private void onFailure() {
+            dialing = false;
+            connection = Optional.empty();
+            policy.onFailure(false, now());
+            manager.host.later(0, this::dialWhenDue);
+        }
+
+        private void sendQueued() {
+            connection.filter(_ -> policy.hasMessages()).ifPresent(open -> {
+                policy.beginSend(now()).forEach(bytes ->
+                        open.send(true, () -> deliver(open, bytes)));
+                policy.onSent(now());
+            });
+        }
+
+        private void check(Connection open) {
+            if (!wanted() || !connection.equals(Optional.of(open))) {
+                return;
+            }
+            if (policy.check(now(), slackMs)) {
+                manager.host.later(RaftLinkPolicy.ACK_MS * 1000, () -> check(open));
+            } else {
+                open.close(true);
+                onFailure();
+            }
+        }
+
+        /// Delivers a message at the other end, which acknowledges it.
+        private void deliver(Connection open, byte[] bytes) {
+            if (open.listener.clock.nowMs() >= nextAckAt) {
+                nextAckAt = open.listener.clock.nowMs() + RaftLinkPolicy.ACK_MS;
+                open.send(false, policy::onAcknowledged);
+            }
+            open.listener.manager().ifPresent(other -> other.raftLinks.put(
+                    new RaftInput.Received(manager.member, SimNetwork.decoded(bytes))));
+        }
     }
 
     private long now() {
-        return manager.host.world.ms();
+        return manager.host.clock.nowMs();
     }
 
     void send(MemberId to, Message message) {
-        Link link = links.computeIfAbsent(to, _ -> new Link());
-        if (link.queue.size() < QUEUE_MAX) {
-            link.queue.add(MessageCodec.encode(message));
-        }
-        sendQueued(to, link);
+        Link link = links.computeIfAbsent(to, Link::new);
+        link.policy.offer(MessageCodec.encode(message));
+        link.sendQueued();
     }
 
-    private void sendQueued(MemberId to, Link link) {
-        if (link.connection.isPresent()) {
-            Connection connection = link.connection.get();
-            if (link.unackedSinceMs == NEVER || now() - link.lastSentMs > ACK_TIMEOUT_MS) {
-                link.unackedSinceMs = now();
-            }
-            link.lastSentMs = now();
-            link.queue.forEach(bytes ->
-                    connection.send(true, () -> deliver(link, connection, bytes)));
-            link.queue.clear();
-            if (now() - link.unackedSinceMs > ACK_TIMEOUT_MS) {
-                link.connection = Optional.empty();
-                connection.close(true);
-            }
-        } else if (!link.dialing) {
-            dial(to, link);
-        }
-    }
-
-    private void dial(MemberId to, Link link) {
-        Optional<String> addr = addr(to);
-        link.dialing = true;
-        if (addr.isEmpty()) {
-            failed(link);
-            return;
-        }
-        manager.host.world.network.dial(manager.host, addr.get(), Protocol.RAFT,
-                connection -> onConnected(to, link, connection), _ -> failed(link));
-    }
-
-    private void onConnected(MemberId to, Link link, Connection connection) {
-        Optional<SimManager> peer =
-                connection.listener.manager().filter(other -> other.member.equals(to));
-        if (peer.isEmpty() || links.get(to) != link) {
-            connection.close(true);
-            failed(link);
-            return;
-        }
-        link.dialing = false;
-        link.connection = Optional.of(connection);
-        link.unackedSinceMs = NEVER;
-        link.retryMs = RETRY_MS;
-        connection.onEndAtDialer = () -> {
-            if (link.connection.equals(Optional.of(connection))) {
-                link.connection = Optional.empty();
-            }
-        };
-        SimRaftLinks accepting = peer.get().raftLinks;
-        MemberId member = manager.member;
-        accepting.announcedAddresses.put(member, manager.host.addr());
-        accepting.manager.put(new ManagerInput.Linked(member, Since.RELEASE));
-        manager.put(new ManagerInput.Linked(to, Since.RELEASE));
-        connection.onEndAtListener = () -> accepting.put(new RaftInput.ConnectionClosed(member));
-        sendQueued(to, link);
-    }
-
-    private void failed(Link link) {
-        link.queue.clear();
-        manager.host.later(link.retryMs * 1000, () -> link.dialing = false);
-        link.retryMs = Math.min(2 * link.retryMs, RETRY_MAX_MS);
-    }
-
-    /// Delivers a message at the other end, which acknowledges it.
-    private void deliver(Link link, Connection connection, byte[] bytes) {
-        MemberId from = manager.member;
-        connection.send(false, () -> link.unackedSinceMs = NEVER);
-        connection.listener.manager().ifPresent(other ->
-                other.raftLinks.put(new RaftInput.Received(from, SimNetwork.decoded(bytes))));
+    private void accept(SimManager from, Connection connection) {
+        announcedAddresses.put(from.member, from.host.addr());
+        manager.put(new ManagerInput.Linked(from.member, Since.RELEASE));
+        connection.onEndAtListener = () -> put(new RaftInput.ConnectionClosed(from.member));
+        Optional.ofNullable(links.get(from.member)).ifPresent(link -> {
+            link.policy.onCalled();
+            manager.host.later(0, link::dialWhenDue);
+        });
     }
 
     private void put(RaftInput input) {
@@ -145,21 +155,21 @@ final class SimRaftLinks {
     }
 
     private Optional<String> addr(MemberId member) {
-        return RaftLinks.address(member, announcedAddresses, _ -> manager.host.managerAddresses
+        return RaftPeers.address(member, announcedAddresses, _ -> manager.host.managerAddresses
                 .stream().filter(stored -> stored.raftId() == member.number())
                 .map(ManagerAddress::addr).findFirst());
     }
 
-    /// Closes the connections to removed members.
+    /// Opens connections to new members, and closes those to removed ones.
     void onEvent(RaftEvent event) {
         if (event instanceof RaftEvent.ConfigurationChanged(long _, Configuration members)) {
-            for (MemberId member : List.copyOf(links.keySet())) {
-                if (!members.contains(member)) {
-                    links.remove(member).connection.ifPresent(connection -> {
-                        connection.onEndAtListener = () -> { };
-                        connection.close(true);
-                    });
-                }
+            RaftPeers peers = RaftPeers.of(manager.member, members, links.keySet());
+            peers.open().forEach(member -> links.computeIfAbsent(member, Link::new));
+            for (MemberId member : peers.close()) {
+                links.remove(member).connection.ifPresent(connection -> {
+                    connection.onEndAtListener = () -> { };
+                    connection.close(true);
+                });
             }
         }
     }

@@ -4,6 +4,6 @@
 ///
 /// It must not hold a link, nor read a message.
 ///
-/// Start with [swarm.core.links.LeaderSearch].
+/// Start with [swarm.core.links.RaftLinkPolicy].
 /// Next: `core.agent`.
 package swarm.core.links;

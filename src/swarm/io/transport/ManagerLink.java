@@ -4,18 +4,15 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import swarm.core.agent.AgentInput;
 import swarm.core.dispatcher.AgentId;
+import swarm.core.links.ManagerLinkPolicy;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.FrameChannel;
@@ -25,35 +22,23 @@ import swarm.json.JsonException;
 import swarm.runtime.Time;
 
 /// The agent's end of its links to managers. Each dial has a thread of its own, which then reads
-/// the link. If several dials succeed, the one requested last wins. The agent receives messages
-/// only from the newest link; the one before is closed once the newest is open. Standby links to
-/// the other managers stay idle until a dial takes them. When a leader is lost, all its agents can
-/// therefore change to the next one without a handshake.
+/// the link. [ManagerLinkPolicy] decides whom it dials, and which link is the newest. The agent
+/// receives messages only from the newest link; the one before is closed once the newest is open.
 ///
 /// Threads: the agent's own thread calls `send` and `redial`, and neither waits for the
 /// network. The lock is for the threads that pass inputs to the agent. It keeps the inputs
 /// in the order of the links: no message of a link comes before its LinkUp, and none after
-/// the LinkUp of a newer link.
+/// the LinkUp of a newer link. The policy has a lock of its own, under which nothing waits.
 public final class ManagerLink implements AutoCloseable {
-    /// Maximum of concurrent dials. Only a dial to a named leader cancels the oldest one, which may
-    /// hang in a frozen manager's handshake. Under load managers are slow, and every cancelled
-    /// handshake is wasted work for them.
-    private static final int DIALS_MAX = 4;
-
     private final Context context;
     private final LinkPool standbyLinks;
 
-    /// The dials in progress by number, and all threads that are still running.
-    private final ConcurrentSkipListMap<Long, Dial> dials = new ConcurrentSkipListMap<>();
-    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    private final AtomicLong lastNumber = new AtomicLong();
-    /// The dials that have timed out since a link was last opened.
-    private final AtomicInteger timeouts = new AtomicInteger();
+    private final ManagerLinkPolicy policy = new ManagerLinkPolicy();
+    /// The threads that are still running, by the number of their dial.
+    private final Map<Long, Thread> threads = new ConcurrentHashMap<>();
 
     /// The newest link; set under the lock.
     private volatile Optional<ActiveLink> newest = Optional.empty();
-    /// The address dialled last, so that the next dial tries another one.
-    private String lastAddr = "";
     /// The last reported failure of a dial.
     private String lastFailure = "";
     /// Set by `close` under the lock: no link is opened after it.
@@ -67,16 +52,14 @@ public final class ManagerLink implements AutoCloseable {
             Supplier<Dialer> dialer, Function<String, Optional<FrameChannel>> own,
             Consumer<AgentInput> agent, Consumer<IOException> onError) { }
 
-    private record Dial(Thread thread, Optional<String> to) { }
-
     private record OpenLink(String addr, FrameChannel link) { }
 
     private record ActiveLink(long number, String addr, Outbox<AgentMessage.ToManager> out) { }
 
     public ManagerLink(Context around) {
         this.context = around;
-        this.standbyLinks = new LinkPool(() -> around.dialer().get().after(timeouts.get()),
-                Protocol.AGENT);
+        this.standbyLinks = new LinkPool(() -> around.dialer().get().after(
+                ask(policy::timeouts)), Protocol.AGENT);
     }
 
     /// Sends a message on the newest link; drops it if there is none.
@@ -84,26 +67,21 @@ public final class ManagerLink implements AutoCloseable {
         newest.ifPresent(activeLink -> activeLink.out().put(message));
     }
 
-    /// Opens a new link while the current one stays in use. Tries `to` first, then every
-    /// known manager, starting after the one dialled last. If there is a current link and
-    /// `to` is given, tries only `to`.
+    /// Opens a new link, to `to` if possible, while the current one stays in use.
     public void redial(Optional<String> to) {
-        boolean underWay = to.isPresent()
-                ? dials.values().stream().anyMatch(dial -> dial.to().equals(to))
-                : dials.size() >= DIALS_MAX;
-        if (closed || underWay) {
-            return;
-        }
-        long number = lastNumber.incrementAndGet();
-        Thread thread = Thread.ofVirtual().name("agent-link-" + number)
-                .unstarted(() -> run(number, to));
-        dials.put(number, new Dial(thread, to));
-        threads.add(thread);
+        tell(() -> {
+            if (!closed) {
+                policy.redial(to).ifPresent(this::start);
+            }
+        });
+    }
+
+    private void start(ManagerLinkPolicy.Start start) {
+        Thread thread = Thread.ofVirtual().name("agent-link-" + start.number())
+                .unstarted(() -> run(start.number()));
+        threads.put(start.number(), thread);
         thread.start();
-        if (dials.size() > DIALS_MAX) {
-            Optional.ofNullable(dials.pollFirstEntry())
-                    .ifPresent(oldest -> oldest.getValue().thread().interrupt());
-        }
+        start.cancelled().map(threads::get).ifPresent(Thread::interrupt);
     }
 
     /// Opens a standby link to each manager that the agent does not use now.
@@ -116,12 +94,12 @@ public final class ManagerLink implements AutoCloseable {
 
     /// Whether there is a standby link to each of these managers.
     public boolean hasStandbyLinks() {
-        return others().allMatch(standbyLinks::has);
+        return others().stream().allMatch(standbyLinks::has);
     }
 
-    private Stream<String> others() {
-        String spoken = newest.map(ActiveLink::addr).orElse("");
-        return context.managers().get().stream().filter(addr -> !addr.equals(spoken));
+    private List<String> others() {
+        List<String> managers = context.managers().get();
+        return ask(() -> policy.standbyAddresses(managers));
     }
 
     /// Closes all links. The epoch has changed, so the peers may belong to another swarm.
@@ -137,59 +115,56 @@ public final class ManagerLink implements AutoCloseable {
         }
         standbyLinks.close();
         newest.ifPresent(activeLink -> activeLink.out().close());
-        dials.values().forEach(dial -> dial.thread().interrupt());
-        threads.forEach(Time::awaitEnd);
+        tell(() -> threads.forEach((number, thread) -> {
+            if (policy.endDial(number)) {
+                thread.interrupt();
+            }
+        }));
+        threads.values().forEach(Time::awaitEnd);
     }
 
-    private void run(long number, Optional<String> to) {
+    private void run(long number) {
         try {
-            Optional<OpenLink> way = dial(to);
-            boolean wanted = dials.remove(number) != null && !closed;
+            Optional<OpenLink> way = dial(number);
+            boolean wanted = ask(() -> policy.endDial(number)) && !closed;
             if (way.isPresent() && wanted) {
                 activate(number, way.get());
             } else {
                 way.map(OpenLink::link).ifPresent(FrameChannel::close);
             }
         } finally {
-            dials.remove(number);
-            threads.remove(Thread.currentThread());
+            tell(() -> policy.endDial(number));
+            threads.remove(number);
         }
     }
 
-    private Optional<OpenLink> dial(Optional<String> to) {
-        Optional<OpenLink> way = to.flatMap(this::open);
-        int others = to.isPresent() && newest.isPresent() ? 0 : context.managers().get().size();
-        for (int i = 0; i < others && way.isEmpty() && !Thread.currentThread().isInterrupted();
-                i++) {
-            way = nextAddress().flatMap(this::open);
+    private Optional<OpenLink> dial(long number) {
+        for (var addr = nextAddress(number); addr.isPresent(); addr = nextAddress(number)) {
+            Optional<OpenLink> way = open(addr.get());
+            if (way.isPresent()) {
+                return way;
+            }
         }
-        return way;
+        return Optional.empty();
     }
 
-    /// Returns a manager with a standby link if there is one; otherwise the one after the address
-    /// that any thread dialled last.
-    private synchronized Optional<String> nextAddress() {
-        List<String> known = context.managers().get();
-        if (known.isEmpty()) {
-            return Optional.empty();
-        }
-        return known.stream().filter(standbyLinks::has).findFirst().or(() ->
-                Optional.of(known.get((known.indexOf(lastAddr) + 1) % known.size())));
+    private Optional<String> nextAddress(long number) {
+        List<String> managers = context.managers().get();
+        return ask(() -> policy.next(number, managers, standbyLinks::has));
     }
 
     private Optional<OpenLink> open(String addr) {
-        synchronized (this) {
-            lastAddr = addr;
-        }
         try {
             Optional<FrameChannel> ready = context.own().apply(addr)
                     .or(() -> standbyLinks.take(addr).filter(Link::isOpen));
             FrameChannel link = ready.isPresent() ? ready.get() : standbyLinks.dial(addr);
             link.send(context.boot().getBytes(StandardCharsets.US_ASCII));
-            timeouts.set(0);
+            tell(policy::onOpened);
             return Optional.of(new OpenLink(addr, link));
         } catch (IOException e) {
-            timeouts.addAndGet(e instanceof InterruptedIOException ? 1 : 0);
+            if (e instanceof InterruptedIOException) {
+                tell(policy::onTimeout);
+            }
             failed(e);
             return Optional.empty();
         }
@@ -235,7 +210,7 @@ public final class ManagerLink implements AutoCloseable {
 
     private synchronized boolean begin(ActiveLink mine) {
         Optional<ActiveLink> older = newest;
-        if (closed || older.filter(each -> each.number() > mine.number()).isPresent()) {
+        if (closed || !ask(() -> policy.activate(mine.number(), mine.addr()))) {
             return false;
         }
         newest = Optional.of(mine);
@@ -254,7 +229,20 @@ public final class ManagerLink implements AutoCloseable {
     private synchronized void end(ActiveLink mine, String why) {
         if (newest.equals(Optional.of(mine))) {
             newest = Optional.empty();
+            tell(policy::onLinkDown);
             context.agent().accept(new AgentInput.LinkDown(why));
+        }
+    }
+
+    private <T> T ask(Supplier<T> ofPolicy) {
+        synchronized (policy) {
+            return ofPolicy.get();
+        }
+    }
+
+    private void tell(Runnable toPolicy) {
+        synchronized (policy) {
+            toPolicy.run();
         }
     }
 }

@@ -10,6 +10,8 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import swarm.core.links.RaftLinkPolicy;
+import swarm.core.links.RaftPeers;
 import swarm.core.manager.ManagerInput;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
@@ -41,8 +43,7 @@ public final class RaftLinks implements AutoCloseable {
     private static final int DIALS_MAX = 5;
     private static final long AGAIN_MS = 10;
 
-    /// The interval of acknowledgements, and their content.
-    private static final long ACK_MS = 250;
+    /// The content of an acknowledgement.
     private static final byte[] ACK = {1};
     /// How long after its last message a process counts as the member. A member's leader
     /// receives messages more often.
@@ -97,13 +98,11 @@ public final class RaftLinks implements AutoCloseable {
         if (closed) {
             return;
         }
-        members.others(self.member()).forEach(this::link);
-        links.forEach((member, link) -> {
-            if (!members.contains(member)) {
-                links.remove(member);
-                Thread.ofVirtual().name("raft-close-" + member).start(link::close);
-            }
-        });
+        RaftPeers peers = RaftPeers.of(self.member(), members, links.keySet());
+        peers.open().forEach(this::link);
+        for (MemberId member : peers.close()) {
+            Thread.ofVirtual().name("raft-close-" + member).start(links.remove(member)::close);
+        }
     }
 
     /// Finds out whether a process listens at a member's address. A process that is just stopping
@@ -155,7 +154,7 @@ public final class RaftLinks implements AutoCloseable {
         }
         announced.put(from, raftHello.addr());
         manager.accept(new ManagerInput.Linked(from, link.release()));
-        Optional.ofNullable(links.get(from)).ifPresent(RaftLink::retryNow);
+        Optional.ofNullable(links.get(from)).ifPresent(RaftLink::onCalled);
         if (takeAll(link, from, raftHello.boot())) {
             tell(new RaftInput.ConnectionClosed(from));
         }
@@ -194,9 +193,9 @@ public final class RaftLinks implements AutoCloseable {
     private boolean take(Link link, MemberId from, long boot) {
         LastSender lastSender = new LastSender(boot, link.remoteAddress(), Time.now());
         try {
-            long ackedAt = Time.now() - ACK_MS;
+            long ackedAt = Time.now() - RaftLinkPolicy.ACK_MS;
             for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
-                if (Time.now() - ackedAt >= ACK_MS) {
+                if (Time.now() - ackedAt >= RaftLinkPolicy.ACK_MS) {
                     ackedAt = Time.now();
                     link.send(ACK);
                 }
@@ -226,16 +225,9 @@ public final class RaftLinks implements AutoCloseable {
     }
 
     private Link dial(MemberId peer, int timeouts) throws IOException {
-        String addr = address(peer, announced, addresses).orElseThrow(() ->
+        String addr = RaftPeers.address(peer, announced, addresses).orElseThrow(() ->
                 new IOException("the address of member " + peer + " is not known"));
         return dialer.get().after(timeouts).dial(addr, Protocol.RAFT, Dialer.CONNECT_MS);
-    }
-
-    /// Returns the address to dial. The one that the member has announced comes first: a member
-    /// that has moved cannot change the stored one until it is reached.
-    public static Optional<String> address(MemberId member, Map<MemberId, String> announced,
-            Function<MemberId, Optional<String>> stored) {
-        return Optional.ofNullable(announced.get(member)).or(() -> stored.apply(member));
     }
 
     @Override public synchronized void close() {

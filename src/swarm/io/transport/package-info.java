@@ -4,7 +4,7 @@
 /// bounded queue, so a slow or silent node delays no other.
 ///
 /// This package only carries messages. What they cause is decided by the machines, and `node`
-/// connects the two.
+/// connects the two. The policies of `core.links` decide whom to dial, and when.
 ///
 /// Start with [swarm.core.protocol.RpcRequest] and [swarm.io.transport.ManagerLink].
 /// Next: `io.wire`.
