@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Phrases;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -106,8 +107,7 @@ final class CommandContext {
                         + old.obj("Version").num("Index"), spec,
                         login(SpecPatch.at(spec, ServiceCommands.IMAGE).asStr())).asObj();
             } catch (CommandException commandException) {
-                if (tries == TRIES_MAX || !commandException.getMessage()
-                        .contains("out of sequence")) {
+                if (tries == TRIES_MAX || !Phrases.saysOutOfSequence(commandException.error)) {
                     throw commandException;
                 }
                 environment.pause(POLL_MS);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// Waits until a service has converged and shows its progress. Polls the service and its newest
@@ -131,7 +132,8 @@ final class ServiceProgress {
         Json.Obj status = task.obj("Status");
         String node = nodes.stream().filter(one -> one.str("ID").equals(task.str("NodeID")))
                 .map(one -> " on " + one.obj("Description").str("Hostname")).findFirst().orElse("");
-        show(status.str("Err").startsWith(StatusProblems.MOVED) ? "moved" : "last failure",
+        show(ReportedProblems.ofTask(SwarmState.name(service), task, Problem.Kind.DATA_LEFT)
+                .isPresent() ? "moved" : "last failure",
                 "task" + (task.num("Slot") > 0 ? " " + task.num("Slot") : "") + node + ": "
                 + status.str("Err"));
         if (status.str("State").equals("failed")) {

@@ -1,6 +1,8 @@
 package swarm.cli;
 
-import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// `swarm status`: the nodes, the services and what is wrong, on one screen.
@@ -16,7 +18,6 @@ final class StatusCommand {
     /// The number of lines if there is no terminal, or if it does not tell its height.
     private static final int ROWS = 40;
     private static final int SERVER_ERROR = 500;
-    private static final String NO_LEADER = "does not have a leader";
     /// Move the cursor to the top left corner, and clear everything after it.
     private static final String CLEAR = "\u001b[H\u001b[J";
 
@@ -59,25 +60,22 @@ final class StatusCommand {
             throw CommandException.of("cannot show the status: " + whyNot(swarm));
         }
         try {
-            return lists(context, info, swarm.str("Error").contains(NO_LEADER));
+            return lists(context, info, ReportedProblems.ofInfo(info));
         } catch (CommandException refused) {
             if (refused.answered < SERVER_ERROR) {
                 throw refused;
             }
-            return lists(context, withRefusal(context.get("/info"), refused), true);
+            info = context.get("/info");
+            return lists(context, info, withRefusal(ReportedProblems.ofInfo(info), refused.error));
         }
     }
 
-    /// Returns `/info` with the refusal. A manager reports only one error there; if that is another
-    /// problem, the refusal becomes a warning.
-    private static Json.Obj withRefusal(Json.Obj info, CommandException refused) {
-        Json.Obj swarm = info.obj("Swarm");
-        String own = swarm.str("Error");
-        String refusal = refused.getMessage().split(": ", 2)[1];
-        ArrayList<Json> warnings = new ArrayList<>(swarm.arr("Warnings"));
-        warnings.addFirst(new Json.Str(refusal));
-        return own.contains(NO_LEADER) ? info : info.with("Swarm", refusal.contains(own)
-                ? swarm.with("Error", refusal) : swarm.with("Warnings", new Json.Arr(warnings)));
+    /// Returns the problems with the refusal of a read as the reason why no leader answers, unless
+    /// they have such a reason. Those that the refusal repeats are left out.
+    private static List<Problem> withRefusal(List<Problem> problems, String refusal) {
+        return Problem.Kind.NO_LEADER.isIn(problems) ? problems : Stream.concat(
+                problems.stream().filter(problem -> !refusal.contains(problem.cause())),
+                Stream.of(Problem.Kind.NO_LEADER.of(refusal))).toList();
     }
 
     /// Returns why this node cannot show the swarm. If it has a problem, the daemon explains it.
@@ -93,9 +91,10 @@ final class StatusCommand {
         };
     }
 
-    private static SwarmState lists(CommandContext context, Json.Obj info, boolean stale)
+    private static SwarmState lists(CommandContext context, Json.Obj info, List<Problem> problems)
             throws CommandException {
-        return new SwarmState(info, context.list("/nodes" + (stale ? "?stale=1" : "")),
+        boolean stale = Problem.Kind.NO_LEADER.isIn(problems);
+        return new SwarmState(info, problems, context.list("/nodes" + (stale ? "?stale=1" : "")),
                 context.list("/services?status=true" + (stale ? "&stale=1" : "")),
                 context.list("/tasks" + (stale ? "?stale=1" : "")), context.environment.now());
     }

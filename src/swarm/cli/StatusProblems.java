@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.model.Problem;
+import swarm.core.model.Problem.Kind;
 import swarm.json.Json;
 
 /// Finds what is wrong in a swarm and what to do about it: first the managers, without which
@@ -16,33 +18,27 @@ import swarm.json.Json;
 /// of its latest failure.
 final class StatusProblems {
     /// What is wrong, and what to type about it. The remedy is empty if `what` contains it.
-    record Problem(String what, String remedy) { }
+    record Entry(String what, String remedy) { }
 
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
     /// The number of workers to promote, so that a swarm survives the loss of its only manager.
     private static final int PROMOTED = 2;
-    /// The end of the warning about an even number of managers. It adds nothing once one is lost.
-    private static final String EVEN = "Use an odd number.";
-    /// The end of the status message of a node that has left.
-    private static final String LEFT = "left the swarm";
-    /// The beginning of the error of a task that waits for the node with its data.
-    private static final String WAITS = "waiting for data on ";
-    /// The beginning of the note at a task that has moved without its data. It is not a failure.
-    static final String MOVED = "old data is on ";
+    /// The remedy for a node whose problems name none.
+    private static final String CHECK = "Check its daemon, for example with `journalctl -u swarm`.";
     private static final int NAMES_MAX = 5;
     private static final int REASON_MAX = 200;
     private static final Comparator<Json.Obj> BY_TIME =
             Comparator.comparing(StatusProblems::changedAt);
 
     private final SwarmState state;
-    private final ArrayList<Problem> problems = new ArrayList<>();
+    private final ArrayList<Entry> problems = new ArrayList<>();
 
     private StatusProblems(SwarmState state) {
         this.state = state;
     }
 
-    static List<Problem> of(SwarmState state) {
+    static List<Entry> of(SwarmState state) {
         StatusProblems found = new StatusProblems(state);
         found.checkManagers();
         found.checkNodes();
@@ -53,13 +49,11 @@ final class StatusProblems {
     }
 
     private void add(String what, String remedy) {
-        problems.add(new Problem(what, remedy));
+        problems.add(new Entry(what, remedy));
     }
 
     /// Without a leader the daemon itself names the missing managers and the remedy.
     private void checkManagers() {
-        Json.Obj swarm = state.info().obj("Swarm");
-        String error = swarm.str("Error");
         List<Json.Obj> managers = state.nodes().stream()
                 .filter(node -> !node.obj("ManagerStatus").isEmpty()).toList();
         List<Json.Obj> lost = managers.stream().filter(StatusProblems::isUnreachable).toList();
@@ -67,8 +61,9 @@ final class StatusProblems {
                 && node.obj("Status").str("State").equals("ready")).limit(PROMOTED).toList();
         int spare = managers.size() - lost.size() - managers.size() / 2 - 1;
         boolean led = managers.stream().anyMatch(node -> node.obj("ManagerStatus").bool("Leader"));
-        addOnce(error);
-        if (!lost.isEmpty() && (led || error.isEmpty())) {
+        state.problems().stream().filter(problem -> !problem.is(Kind.EVEN_MANAGERS))
+                .forEach(this::addOnce);
+        if (!lost.isEmpty() && (led || !Kind.NO_LEADER.isIn(state.problems()))) {
             add(lost.size() + " of " + managers.size() + " managers " + (lost.size() == 1 ? "is"
                     : "are") + " unreachable: " + names(lost, ", ") + ". " + (spare > 0
                     ? "The swarm survives the loss of " + spare + " more."
@@ -79,18 +74,16 @@ final class StatusProblems {
             add(names(managers, "") + " is the only manager. The swarm stops if it fails.",
                     "Run `swarm node promote " + names(ready, " ") + "`.");
         }
-        for (Json warning : swarm.arr("Warnings")) {
-            if (lost.isEmpty() || !warning.asStr().endsWith(EVEN)) {
-                addOnce(warning.asStr());
-            }
-        }
+        // The warning about an even number adds nothing once a manager is lost.
+        state.problems().stream().filter(problem -> problem.is(Kind.EVEN_MANAGERS)
+                && lost.isEmpty()).forEach(this::addOnce);
     }
 
-    /// Adds a message of the daemon, unless it is empty or will be reported for its node.
-    private void addOnce(String message) {
-        if (!message.isEmpty() && state.nodes().stream()
-                .noneMatch(node -> node.obj("Status").str("Message").contains(message))) {
-            add(message, "");
+    /// Adds a problem of `/info`, unless its text will be shown for its node.
+    private void addOnce(Problem problem) {
+        if (state.nodes().stream()
+                .noneMatch(node -> node.obj("Status").str("Message").contains(problem.cause()))) {
+            add(problem.cause(), problem.remedy());
         }
     }
 
@@ -107,27 +100,21 @@ final class StatusProblems {
     private void checkNodes() {
         TreeMap<String, List<Json.Obj>> alike = new TreeMap<>();
         for (Json.Obj node : state.nodes()) {
-            Json.Obj status = node.obj("Status");
-            String problem = status.str("State") + ": " + status.str("Message");
-            if (!problem.equals("ready: ") && !isUnreachable(node)) {
-                alike.computeIfAbsent(problem, _ -> new ArrayList<>()).add(node);
+            String condition = node.obj("Status").str("State");
+            String causes = Problem.causes(ReportedProblems.ofNode(node));
+            if (!(condition.equals("ready") && causes.isEmpty()) && !isUnreachable(node)) {
+                alike.computeIfAbsent(condition + (causes.isEmpty() ? "" : ": " + causes),
+                        _ -> new ArrayList<>()).add(node);
             }
         }
-        alike.forEach((problem, nodes) -> {
-            String first = SwarmState.hostname(nodes.getFirst());
-            if (problem.endsWith(LEFT)) {
-                add(names(nodes, ", ") + " left the swarm, but " + (nodes.size() == 1
-                        ? "is" : "are") + " still listed.", "Run `swarm node rm " + first + "`.");
-                return;
-            }
-            add(names(nodes, ", ") + (nodes.size() == 1 ? " is " : " are ")
-                    + problem.replaceFirst(": $", ""),
-                    SwarmState.isDown(nodes.getFirst()) ? "Start the daemon there. If the node is "
-                    + "lost for good, run `swarm node rm " + first + "`."
-                    : problem.startsWith("disconnected") ? "Its tasks are replaced once their "
-                    + "containers end. Check its container engine, for example with `docker info`."
-                    : problem.contains("daemon was stopped") ? "Start the daemon there."
-                    : "Check its daemon, for example with `journalctl -u swarm`.");
+        alike.forEach((what, nodes) -> {
+            List<Problem> first = ReportedProblems.ofNode(nodes.getFirst());
+            String verb = nodes.size() == 1 ? " is " : " are ";
+            List<String> remedies = first.stream().map(Problem::remedy)
+                    .filter(remedy -> !remedy.isEmpty()).toList();
+            add(names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
+                    ? " left the swarm, but" + verb + "still listed." : verb + what),
+                    remedies.isEmpty() ? CHECK : String.join(" ", remedies));
         });
     }
 
@@ -137,7 +124,7 @@ final class StatusProblems {
         Json.Obj update = service.obj("UpdateStatus");
         List<Json.Obj> tasks = state.tasks().stream()
                 .filter(task -> task.str("ServiceID").equals(service.str("ID"))).toList();
-        List<Json.Obj> failed = tasks.stream().filter(this::hasFailed).toList();
+        List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task)).toList();
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
         boolean paused = update.str("State").endsWith("paused");
@@ -160,30 +147,25 @@ final class StatusProblems {
     /// Reports the slots that have left their data or wait for it, by the node that has the data.
     /// Returns whether a slot waits.
     private boolean checkData(String service, List<Json.Obj> tasks) {
-        byNodeWithData(tasks, MOVED).forEach((node, moved) -> add(slots(service, moved)
-                + " moved to another node; the " + error(moved.getFirst()) + ".",
-                "To return to it, run `swarm service update --constraint-add node.hostname==" + node
-                + " " + service + "`. To stay, run `swarm service update --force " + service
-                + "`."));
-        TreeMap<String, List<Json.Obj>> waiting = byNodeWithData(tasks, WAITS);
-        waiting.forEach((node, its) -> add(slots(service, its) + ": " + error(its.getFirst()) + ".",
-                "Make " + node + " available. To move now, without the data, run `swarm node "
-                + "update --availability drain " + node + "`."));
-        return !waiting.isEmpty();
+        addByNode(service, tasks, Kind.DATA_LEFT, " moved to another node; the ");
+        return addByNode(service, tasks, Kind.DATA_AWAITED, ": ");
     }
 
-    /// Returns the wanted tasks whose error has this beginning, by the node that follows it.
-    private static TreeMap<String, List<Json.Obj>> byNodeWithData(List<Json.Obj> tasks,
-            String beginning) {
+    /// Reports the wanted tasks with a problem of this kind, together if it concerns the same node.
+    /// `link` stands between the slots and the cause. Returns whether there is such a task.
+    private boolean addByNode(String service, List<Json.Obj> tasks, Kind kind, String link) {
         TreeMap<String, List<Json.Obj>> byNode = new TreeMap<>();
         for (Json.Obj task : tasks) {
-            if (error(task).startsWith(beginning)
-                    && !task.str("DesiredState").matches("shutdown|remove")) {
-                byNode.computeIfAbsent(error(task).substring(beginning.length()).split(" \\(")[0],
-                        _ -> new ArrayList<>()).add(task);
-            }
+            ReportedProblems.ofTask(service, task, kind)
+                    .filter(_ -> !task.str("DesiredState").matches("shutdown|remove"))
+                    .ifPresent(problem -> byNode.computeIfAbsent(problem.subject(),
+                            _ -> new ArrayList<>()).add(task));
         }
-        return byNode;
+        for (List<Json.Obj> alike : byNode.values()) {
+            Problem first = ReportedProblems.ofTask(service, alike.getFirst(), kind).orElseThrow();
+            add(slots(service, alike) + link + first.cause() + ".", first.remedy());
+        }
+        return !byNode.isEmpty();
     }
 
     private static String slots(String service, List<Json.Obj> tasks) {
@@ -196,9 +178,10 @@ final class StatusProblems {
     }
 
     /// Whether the task says why it does not run, and this still matters.
-    private boolean hasFailed(Json.Obj task) {
-        String error = error(task);
-        return !error.isEmpty() && !error.startsWith(WAITS) && !error.startsWith(MOVED)
+    private boolean hasFailed(String service, Json.Obj task) {
+        return !error(task).isEmpty()
+                && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
+                && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
                 && (task.str("DesiredState").equals("running")
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }

@@ -35,7 +35,7 @@ final class StatusScreen {
     }
 
     static String of(SwarmState state, int rows) throws CommandException {
-        List<StatusProblems.Problem> problems = StatusProblems.of(state);
+        List<StatusProblems.Entry> problems = StatusProblems.of(state);
         long managers = state.nodes().stream()
                 .filter(node -> !node.obj("ManagerStatus").isEmpty()).count();
         String summary = count(state.nodes().size(), "node") + " (" + count(managers, "manager")
@@ -58,10 +58,10 @@ final class StatusScreen {
     }
 
     /// Lists as many problems as fit into this number of lines, but at least one.
-    private static String list(List<StatusProblems.Problem> problems, int linesMax) {
+    private static String list(List<StatusProblems.Entry> problems, int linesMax) {
         StringBuilder out = new StringBuilder();
         int listed = 0;
-        for (StatusProblems.Problem problem : problems) {
+        for (StatusProblems.Entry problem : problems) {
             StringBuilder item = new StringBuilder("\n");
             Help.row(item, "! ", 2, plain(problem.what()));
             if (!problem.remedy().isEmpty()) {

@@ -2,6 +2,7 @@ package swarm.cli;
 
 import java.util.List;
 import java.util.Locale;
+import swarm.core.model.Phrases;
 import swarm.json.Json;
 
 /// `swarm …`: the swarm itself, this node's membership, the tokens, keys and settings.
@@ -161,7 +162,7 @@ final class SwarmCommands {
 
     /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
     private static void offerProcesses(CommandContext context, Json.Obj swarm) {
-        if (swarm.str("Error").contains("Cannot connect to the Docker daemon")) {
+        if (Phrases.saysNoDocker(swarm.str("Error"))) {
             context.environment.printError("Tasks wait until Docker runs. To run them as plain "
                     + "processes instead, run `swarm daemon --stop`, then `swarm init --engine "
                     + "process`.\n");

@@ -5,12 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
-/// name, with the managers before the other nodes.
-record SwarmState(Json.Obj info, List<Json.Obj> nodes, List<Json.Obj> services,
-        List<Json.Obj> tasks, Instant now) {
+/// name, with the managers before the other nodes. `problems` are those of the node that answers
+/// and of the managers.
+record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
+        List<Json.Obj> services, List<Json.Obj> tasks, Instant now) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 

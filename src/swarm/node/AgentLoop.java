@@ -4,12 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Problem;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.routes.RouteOutput;
 import swarm.io.disk.StateDir;
@@ -17,7 +19,6 @@ import swarm.io.engine.Engine;
 import swarm.io.transport.ManagerLink;
 import swarm.node.membership.NodeContext;
 import swarm.runtime.Mailbox;
-import swarm.runtime.Problems;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
@@ -32,7 +33,7 @@ final class AgentLoop implements AutoCloseable {
     private final Mailbox<AgentInput> mailbox;
     private final Agent agent;
     private final NodeContext host;
-    private final Problems problems;
+    private final BiConsumer<Problem.Kind, String> problems;
     private final Context node;
     private final Thread thread;
     /// The stream of engine events; open from `start` to `close`.
@@ -44,10 +45,9 @@ final class AgentLoop implements AutoCloseable {
     private volatile boolean inSession;
     /// Why the managers refuse this node, as of the agent's last event; empty if they do not.
     private volatile Optional<String> refusal = Optional.empty();
-    /// Why the engine cannot be used, as of the agent's last event; empty if it can.
-    private volatile String engineTrouble = "";
-    /// The node's other problems, as of the agent's last step.
-    private volatile String problem = "";
+    /// The node's problems, and whether the engine has yet to answer, as of the agent's last step.
+    private volatile List<Problem> current = List.of();
+    private volatile boolean awaitsEngine = true;
 
     /// The parts of the node that perform the agent's outputs.
     record Context(ManagerLink link, RoleReconciler roles, NodeTraffic traffic,
@@ -87,12 +87,12 @@ final class AgentLoop implements AutoCloseable {
         return refusal;
     }
 
-    String engineTrouble() {
-        return engineTrouble;
+    List<Problem> current() {
+        return current;
     }
 
-    String problem() {
-        return problem;
+    boolean awaitsEngine() {
+        return awaitsEngine;
     }
 
     /// Asks the managers to leave this node its tasks while the daemon restarts, and waits until
@@ -133,7 +133,8 @@ final class AgentLoop implements AutoCloseable {
                 if (agent.deadline() <= Time.now()) {
                     perform(agent.step(Time.now(), Time.wall(), new AgentInput.Tick()));
                 }
-                problem = agent.problem();
+                current = agent.problems(Time.now());
+                awaitsEngine = agent.awaitsEngine();
                 file.retry();
             }
         } catch (Error | RuntimeException e) {
@@ -185,9 +186,8 @@ final class AgentLoop implements AutoCloseable {
                 }
             }
             case AgentEvent.ReadyToStop _ -> readyToStop.countDown();
-            case AgentEvent.EngineLost lost -> engineTrouble = lost.why();
-            case AgentEvent.EngineFound _ -> engineTrouble = "";
-            case AgentEvent.TaskMoved _, AgentEvent.UnassignedContainerFound _,
+            case AgentEvent.EngineLost _, AgentEvent.EngineFound _, AgentEvent.TaskMoved _,
+                    AgentEvent.UnassignedContainerFound _,
                     AgentEvent.AssignmentsMissed _ -> { }
         }
     }
@@ -235,10 +235,10 @@ final class AgentLoop implements AutoCloseable {
     /// Keeps what the creation of a container with secrets or configs says about all of them.
     private void onFiles(EngineAnswer answer) {
         switch (answer) {
-            case EngineAnswer.Created _ -> problems.set(Problems.Source.FILES, "");
+            case EngineAnswer.Created _ -> problems.accept(Problem.Kind.FILES, "");
             case EngineAnswer.Failed(EngineAnswer.Cause cause, String message)
                     when cause == EngineAnswer.Cause.FILES_UNSEEN ->
-                problems.set(Problems.Source.FILES, message);
+                problems.accept(Problem.Kind.FILES, message);
             case EngineAnswer _ -> { }
         }
     }

@@ -17,6 +17,7 @@ import swarm.core.engine.EngineCall;
 import swarm.core.manager.Manager;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
+import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
@@ -206,7 +207,7 @@ public final class Lifecycle implements AutoCloseable {
 
     private ApiResponse unlock(Optional<byte[]> key) throws IOException {
         if (key.isEmpty()) {
-            return ApiResponse.error(400, "invalid key string");
+            return ApiResponse.error(400, Phrases.INVALID_KEY);
         }
         if (!host.files().lock().unlock(key.get())) {
             return ApiResponse.error(401, "swarm could not be unlocked: invalid key provided");

@@ -3,14 +3,15 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import swarm.core.api.Messages;
+import swarm.core.model.Problem;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.wire.EpochTracker;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RemoteManagers;
-import swarm.runtime.Problems;
 
 /// What the parts of a node share while it is in a swarm: its credentials, the managers' addresses,
 /// its problems, and its current role.
@@ -20,7 +21,8 @@ final class Membership {
     final NodeContext host;
     final Credentials credentials;
     final RemoteManagers addresses;
-    final Problems problems;
+    /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
+    final BiConsumer<Problem.Kind, String> problems;
 
     /// The content of `node.json`.
     private volatile NodeState state;
@@ -28,8 +30,8 @@ final class Membership {
     private volatile Optional<LocalManager> manager = Optional.empty();
 
     /// Reads the state directory. `onRival` is called when a peer of another epoch is met.
-    Membership(NodeContext host, NodeState state, Problems problems, Runnable onRival)
-            throws IOException {
+    Membership(NodeContext host, NodeState state, BiConsumer<Problem.Kind, String> problems,
+            Runnable onRival) throws IOException {
         this.host = host;
         this.state = state;
         this.problems = problems;

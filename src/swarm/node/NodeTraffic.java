@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.DataPath;
+import swarm.core.model.Problem;
 import swarm.core.routes.RouteOutput;
 import swarm.core.routes.SavedRoutes;
 import swarm.io.disk.StateDir;
@@ -15,7 +16,6 @@ import swarm.net.relay.Relay;
 import swarm.node.membership.DataPathAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
-import swarm.runtime.Problems;
 import swarm.runtime.RetriedWrite;
 
 /// The parts of a node that carry the traffic of its tasks: the proxy, the kernel and the relay.
@@ -37,13 +37,13 @@ final class NodeTraffic implements AutoCloseable {
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
         overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
-                problem -> node.problems.set(Problems.Source.NETWORKS, problem));
+                problem -> node.problems.accept(Problem.Kind.NETWORKS, problem));
         relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
-                problem -> node.problems.set(Problems.Source.RELAY, problem));
+                problem -> node.problems.accept(Problem.Kind.RELAY, problem));
     }
 
     private void onPorts(Membership node, String problem) {
-        node.problems.set(Problems.Source.PORTS, problem);
+        node.problems.accept(Problem.Kind.PORTS, problem);
         overlay.onPortsBound();
     }
 

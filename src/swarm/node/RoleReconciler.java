@@ -17,6 +17,7 @@ import swarm.core.agent.AgentOutput;
 import swarm.core.api.Route;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
+import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.Greeting;
 import swarm.core.protocol.ManagerAddress;
@@ -33,7 +34,6 @@ import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.IoAction;
-import swarm.runtime.Problems;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
@@ -221,7 +221,7 @@ final class RoleReconciler implements AutoCloseable {
             case RoleOutput.StopManager _ -> stopManager();
             case RoleOutput.Resign _ -> resign();
             case RoleOutput.Leave _ -> leave();
-            case RoleOutput.Report(String why) -> node.problems.set(Problems.Source.ROLE, why);
+            case RoleOutput.Report(String why) -> node.problems.accept(Problem.Kind.ROLE, why);
             case RoleOutput.Log(String line) -> host.log().info(line);
         }
     }

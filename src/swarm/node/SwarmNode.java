@@ -13,6 +13,7 @@ import swarm.core.api.Route;
 import swarm.core.model.Ids;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
+import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
@@ -25,7 +26,6 @@ import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Mailbox;
-import swarm.runtime.Problems;
 import swarm.runtime.Time;
 
 /// A node that is in a swarm. This class creates its parts, gives each the others that it needs,
@@ -52,9 +52,9 @@ public final class SwarmNode implements AutoCloseable {
     private SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed)
             throws IOException {
         this.host = host;
-        // The agent reports each change to the managers, so its own thread must not set a problem.
-        Problems problems = new Problems(all -> mailbox.put(new AgentInput.ProblemChanged(all)));
-        self = new Membership(host, state, problems, this::onRival);
+        self = new Membership(host, state,
+                (kind, cause) -> mailbox.put(new AgentInput.ProblemChanged(kind, cause)),
+                this::onRival);
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
         traffic = new NodeTraffic(self);
@@ -129,14 +129,12 @@ public final class SwarmNode implements AutoCloseable {
         return traffic.overlay.attachments(state().node());
     }
 
-    /// Returns the problem of this node or of its membership, as far as it is known; empty if
-    /// there is none.
-    public String problem() {
-        return self.superseded().or(self.credentials.epochs()::conflict).or(agent::refusal)
-                .orElseGet(() -> manager().flatMap(part -> part.view().node(state().node()))
-                        .map(Node::engineError).or(() -> Optional.of(agent.engineTrouble()))
-                        .filter(problem -> !problem.isEmpty())
-                        .orElseGet(agent::problem));
+    /// Returns all problems of this node and of its membership, as far as they are known.
+    public List<Problem> problems() {
+        return Stream.of(self.superseded().or(self.credentials.epochs()::conflict)
+                .map(Problem.Kind.SPLIT::of).stream(),
+                agent.refusal().map(Problem.Kind.REFUSED::of).stream(), agent.current().stream())
+                .flatMap(some -> some).toList();
     }
 
     /// Whether the agent has a session with a manager.
@@ -194,7 +192,10 @@ public final class SwarmNode implements AutoCloseable {
     /// Waits for the engine's first answer to reach this node's record. On a busy machine the
     /// registration comes first, and the user would be warned of an engine that works.
     private void awaitEngine() {
-        Time.poll(Time.now() + ENGINE_MS, RETRY_MS, () -> !problem().equals(Agent.ENGINE_AWAITED));
+        Time.poll(Time.now() + ENGINE_MS, RETRY_MS, () -> !agent.awaitsEngine()
+                && (Problem.Kind.ENGINE.isIn(agent.current())
+                || manager().flatMap(part -> part.view().node(state().node()))
+                        .map(Node::engineError).orElse("").isEmpty()));
     }
 
     /// Transfers the leadership to another manager, if this node leads and there is another.

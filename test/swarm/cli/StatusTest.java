@@ -11,9 +11,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import swarm.core.model.Problem;
 import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// `swarm status` for swarms in which one thing after the other is wrong. The screens are
 /// recordings in `golden/cli`.
@@ -115,6 +119,53 @@ class StatusTest {
                 task.obj("Status").with("Err", "old data is on node4 (path /srv/queue)")));
         script("", "");
         assertShown("data.txt");
+    }
+
+    /// Returns the object with these typed problems.
+    private static Json.Obj typed(Json.Obj owner, Problem... problems) {
+        return owner.with("Problems", new Json.Arr(Stream.of(problems)
+                .map(problem -> RecordCodec.toJson(problem, JsonView.API)).toList()));
+    }
+
+    private static void type(List<Json> list, int at, Problem... problems) {
+        Json.Obj old = list.get(at).asObj();
+        list.set(at, old.with("Status", typed(old.obj("Status"), problems)));
+    }
+
+    @Test
+    void kindsDecideWhateverTheMessagesSay() {
+        have(1, 3);
+        lose(2, "down", "gone");
+        type(nodes, 1, Problem.Kind.NODE_LEFT.about("node2", "gone"));
+        lose(3, "unknown", "halted");
+        type(nodes, 2, Problem.Kind.DAEMON_STOPPED.about("node3", "halted"));
+        lose(4, "disconnected", "no engine; too hot");
+        type(nodes, 3, Problem.Kind.ENGINE.about("node4", "no engine"),
+                new Problem("of_a_later_release", "node4", "too hot", "Cool it."));
+        fail(serve("db", "Replicated", 1, 0), "pending", "needs its rows", 0);
+        type(tasks, 0, Problem.Kind.DATA_AWAITED.about("node3", "needs its rows"));
+        script("", "?stale=1");
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
+                .with("ControlAvailable", true), Problem.Kind.NO_LEADER.of("nobody leads"))));
+        String shown = shown();
+        for (String expected : List.of("5 problems ! nobody leads ",
+                "node2 left the swarm, but is still listed. Run `swarm node rm node2`.",
+                "node3 is unknown: halted Start the daemon there. ",
+                "no engine; too hot Its tasks are replaced", "`docker info`. Cool it.",
+                "db.1: needs its rows. Make node3 available.")) {
+            assertTrue(shown.contains(expected), shown);
+        }
+        assertFalse(world.events.contains("GET /nodes"));
+    }
+
+    @Test
+    void phrasesOfEarlierReleasesAreUnderstood() {
+        have(1, 2);
+        lose(2, "down", "node left the swarm");
+        lose(3, "unknown", "its daemon was stopped; the node keeps its tasks for 30 seconds");
+        script("", "");
+        assertTrue(shown().contains("node2 left the swarm, but is still listed."), this::shown);
+        assertTrue(shown().contains("30 seconds Start the daemon there. "), this::shown);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,12 +13,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -39,9 +42,6 @@ import swarm.core.routes.SavedRoutes;
 /// Invariants: one machine per task; assignments are saved before they are acted on or
 /// acknowledged. (swarmkit agent/agent.go, agent/worker.go)
 public final class Agent {
-    /// The node's problem until its engine has answered for the first time.
-    public static final String ENGINE_AWAITED = "the engine has not answered yet";
-
     /// If a step is late by more than this, the process was suspended.
     private static final long GAP_MS = 500;
 
@@ -85,8 +85,8 @@ public final class Agent {
     /// True from the request to announce a stop until the daemon may stop.
     private boolean announcing;
 
-    /// The problems that the node's other parts have reported; empty if there is none.
-    private String problem = "";
+    /// The cause of each problem that another part of the node has reported; empty if it is over.
+    private final EnumMap<Problem.Kind, String> reported = new EnumMap<>(Problem.Kind.class);
 
     /// The deadline that the last step returned; at first the time of the start.
     private long promised;
@@ -116,7 +116,7 @@ public final class Agent {
         routes.tick(now).forEach(output -> out.add(new AgentOutput.Traffic(output)));
         collect(now, out);
         saveStatuses(now, out);
-        watch.description(now, routes.tables().dataPath(), problem()).ifPresent(session::describe);
+        watch.description(now, routes.tables().dataPath(), ofParts()).ifPresent(session::describe);
         session.tick(now, out);
         if (session.live()) {
             reporter.tick(session.id(), now, out);
@@ -132,10 +132,22 @@ public final class Agent {
         return promised;
     }
 
-    /// Returns the node's problems other than those of its engine, as the managers receive them.
-    public String problem() {
-        String unreached = routes.tables().problem();
-        return problem + (problem.isEmpty() || unreached.isEmpty() ? "" : "; ") + unreached;
+    /// Returns the problems of this node, as the managers receive them.
+    public List<Problem> problems(long now) {
+        return Stream.concat(Problem.Kind.ENGINE.ifAny(watch.error(now)).stream(),
+                ofParts().stream()).toList();
+    }
+
+    /// Whether the engine has neither described itself nor failed since the start.
+    public boolean awaitsEngine() {
+        return watch.awaited();
+    }
+
+    private List<Problem> ofParts() {
+        List<Problem> all = new ArrayList<>();
+        reported.forEach((kind, cause) -> all.addAll(kind.ifAny(cause)));
+        all.addAll(Problem.Kind.TUNNEL.ifAny(routes.tables().problem()));
+        return all;
     }
 
     private void take(long now, Instant wallClock, AgentInput in, List<AgentOutput> out) {
@@ -154,7 +166,7 @@ public final class Agent {
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
-            case AgentInput.ProblemChanged(String text) -> problem = text;
+            case AgentInput.ProblemChanged changed -> reported.put(changed.kind(), changed.cause());
             case AgentInput.AnnounceStop _ -> {
                 announcing = true;
                 watch.announceStop(now);

@@ -5,6 +5,7 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.SavedRoutes;
@@ -44,9 +45,9 @@ public sealed interface AgentInput {
     /// The node has another certificate, or trusts another root.
     record CertificateChanged(TlsInfo tlsInfo) implements AgentInput { }
 
-    /// The node's problems have changed, for example the ports that it cannot bind. The text is
-    /// empty if nothing is wrong.
-    record ProblemChanged(String problem) implements AgentInput { }
+    /// A part of the node has a problem of this kind, which replaces the last one. An empty cause
+    /// says that it is over.
+    record ProblemChanged(Problem.Kind kind, String cause) implements AgentInput { }
 
     /// The daemon is about to stop in order, and its containers are to go on. The agent announces
     /// that to the managers, and answers with [AgentEvent.ReadyToStop].

@@ -11,6 +11,7 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.DataPath;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.TlsInfo;
 
@@ -34,6 +35,8 @@ final class EngineMonitor {
     /// How long a registration waits for the engine. Much shorter than the time after which
     /// a node counts as down: after a second, tasks that run here have been replaced.
     private static final long FIRST_WAIT_MS = 300;
+
+    private static final String AWAITED = "the engine has not answered yet";
 
     /// Why the engine is lost, and since when, in monotonic ms.
     record Loss(String why, long since) { }
@@ -100,15 +103,25 @@ final class EngineMonitor {
         return loss;
     }
 
+    /// Whether the engine has neither described itself nor failed since the start.
+    boolean awaited() {
+        return described.isEmpty() && loss.isEmpty();
+    }
+
+    /// Returns why the engine cannot be used. Empty if it can, or while the description waits.
+    String error(long now) {
+        return loss.map(Loss::why).orElse(awaited() && now >= awaitedUntil ? AWAITED : "");
+    }
+
     /// Returns the description of this machine. Empty while it waits for the engine.
-    Optional<Node.Description> description(long now, Optional<DataPath> path, String problem) {
-        Node.Engine engine = loss.map(Loss::why).map(Node.Engine::in)
-                .or(() -> described.map(EngineAnswer.Described::engine))
-                .orElseGet(() -> Node.Engine.in(Agent.ENGINE_AWAITED));
+    Optional<Node.Description> description(long now, Optional<DataPath> path,
+            List<Problem> problems) {
+        Node.Engine engine = error(now).isEmpty() && described.isPresent()
+                ? described.get().engine() : Node.Engine.in(error(now));
         return now < awaitedUntil ? Optional.empty() : Optional.of(new Node.Description(
                 self.hostname(), platform(),
                 described.map(EngineAnswer.Described::resources).orElse(Resources.NONE), engine,
-                tlsInfo, problem, stopping && loss.isEmpty(), path));
+                tlsInfo, problems, stopping && loss.isEmpty(), path));
     }
 
     /// Returns the calls that are due, and records that they are made. `containers` gives the ids
@@ -194,7 +207,7 @@ final class EngineMonitor {
 
     void checkSilence(long now, List<AgentOutput> out) {
         if (now >= silentAt()) {
-            lost(described.isEmpty() ? Agent.ENGINE_AWAITED : "the engine has stopped answering",
+            lost(described.isEmpty() ? AWAITED : "the engine has stopped answering",
                     now, out);
         }
     }

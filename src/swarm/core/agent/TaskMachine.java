@@ -382,7 +382,8 @@ final class TaskMachine {
     /// already ended counts as having been running, as in Docker.
     private boolean finishStarting(Instant wallClock, long now) {
         if (startError.isPresent() && !observed.alive()) {
-            return end(wallClock, TaskState.FAILED, startError.get(), now);
+            return enter(status.withState(wallClock, TaskState.FAILED, status.message())
+                    .withStartError(startError.get()), now);
         }
         if (observed.id().isEmpty()) {
             return failAsMissing(wallClock, now);
@@ -494,7 +495,7 @@ final class TaskMachine {
                 if (unknown) {
                     retry(now);
                 } else {
-                    startError = Optional.of("starting container failed: " + failed.message());
+                    startError = Optional.of(failed.message());
                     observed.markStale();
                 }
             }
@@ -525,14 +526,16 @@ final class TaskMachine {
     }
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
-        endedAt = now;
-        set(withContainer(status.withState(wallClock, state, status.message()).withErr(err)));
-        return true;
+        return enter(status.withState(wallClock, state, status.message()).withErr(err), now);
     }
 
     private boolean move(Instant at, TaskState state, String message, long now) {
+        return enter(status.withState(at, state, message), now);
+    }
+
+    private boolean enter(TaskStatus next, long now) {
         endedAt = now;
-        set(withContainer(status.withState(at, state, message)));
+        set(withContainer(next));
         return true;
     }
 

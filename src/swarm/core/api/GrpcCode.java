@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import swarm.core.model.Phrases;
+
 /// The error codes of Docker's manager, each with its HTTP status. The text of such an error starts
 /// with the prefix of the remote call that returned it, because clients parse the prefix. Errors of
 /// Docker's daemon itself have no prefix.
@@ -28,6 +30,6 @@ enum GrpcCode {
 
     /// The error for an update that was made from an older version of the object.
     static ApiResponse outOfSequence() {
-        return UNKNOWN.error("update out of sequence");
+        return UNKNOWN.error(Phrases.OUT_OF_SEQUENCE);
     }
 }

@@ -14,6 +14,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -131,7 +132,7 @@ public final class Membership {
             Node worker = withRole(node.get(), Node.Role.WORKER);
             if (node.get().manager().isEmpty()) {
                 List<Change> changes = NetworkAttachments.detachAll(latestView, id);
-                changes.add(put(worker.withStatus(new Node.Status(Node.State.DOWN, Node.LEFT,
+                changes.add(put(worker.withStatus(new Node.Status(Node.State.DOWN, Phrases.LEFT,
                         node.get().status().addr()))));
                 return new WriteResult.Propose(changes, ApiResponse.empty(200));
             }

@@ -3,6 +3,7 @@ package swarm.core.api;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.NodeProblems;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -48,6 +49,7 @@ final class NodeApi {
     /// state is `disconnected`, which Docker uses for no other case.
     private static Json json(Node node, QuorumStatus quorum) {
         Json.Obj json = RecordCodec.toJson(node, JsonView.API).asObj();
+        json = json.with("Status", ProblemsJson.added(json.obj("Status"), NodeProblems.of(node)));
         if (node.status().state() == Node.State.READY && !node.engineError().isEmpty()) {
             json = json.with("Status", json.obj("Status").with("State", "disconnected"));
         }

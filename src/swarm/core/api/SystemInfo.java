@@ -7,6 +7,7 @@ import swarm.Program;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonName;
@@ -48,7 +49,7 @@ public final class SystemInfo {
         List<Remote> remote = managers.stream().map(node -> new Remote(node.key(),
                 node.manager().map(Node.Manager::addr).orElse(""))).toList();
         Json.Obj swarm = member(quorum.self().text(), addr, "active", true)
-                .with("Error", quorum.problem()).with("RemoteManagers", json(remote))
+                .with("Error", "").with("RemoteManagers", json(remote))
                 .with("Nodes", view.nodes().size()).with("Managers", managers.size());
         Optional<Cluster> cluster = view.cluster();
         if (cluster.isPresent()) {
@@ -56,11 +57,20 @@ public final class SystemInfo {
             swarm = cluster.get().kernelForwarding() ? swarm
                     : swarm.with("PortForwarding", "proxy");
         }
-        return warned(described(engineInfo, view.node(quorum.self())), swarm,
-                Messages.evenManagers(managers.size()));
+        return withProblems(warned(described(engineInfo, view.node(quorum.self())), swarm,
+                Messages.evenManagers(managers.size())),
+                Problem.Kind.NO_LEADER.ifAny(quorum.problem()));
     }
 
-    /// Adds the warnings in both places where Docker has them.
+    /// Returns `/info` with these problems before those that it has. `Error` has all their causes.
+    public static Json.Obj withProblems(Json.Obj info, List<Problem> problems) {
+        Json.Obj swarm = info.obj(SWARM);
+        String others = swarm.str("Error");
+        return problems.isEmpty() ? info : info.with(SWARM, ProblemsJson.added(swarm, problems)
+                .with("Error", Problem.causes(problems) + (others.isEmpty() ? "" : "; " + others)));
+    }
+
+    /// Adds the warnings about the number of managers in both places where Docker has them.
     private static Json.Obj warned(Json.Obj info, Json.Obj swarm, List<String> warnings) {
         if (warnings.isEmpty()) {
             return info.with(SWARM, swarm);
@@ -69,7 +79,8 @@ public final class SystemInfo {
         List<Json> all = new ArrayList<>(info.arr("Warnings"));
         all.addAll(ours.items());
         return info.with("Warnings", new Json.Arr(all))
-                .with(SWARM, swarm.with("Warnings", ours));
+                .with(SWARM, ProblemsJson.added(swarm.with("Warnings", ours),
+                        warnings.stream().map(Problem.Kind.EVEN_MANAGERS::of).toList()));
     }
 
     /// `/info` of a worker, which has only the addresses of the swarm's managers.

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import swarm.core.model.DataLocation;
 import swarm.core.model.LogOptions;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -105,16 +105,21 @@ final class TaskApi {
     /// the engine's error, and one that has left its data says where that is. The slots of jobs
     /// count from 0 for Docker's clients.
     private static Json json(View view, Task task) {
-        String problem = task.state().before(TaskState.RUNNING) ? task.nodeId()
-                .flatMap(view::node).map(Node::engineError).orElse("") : "";
-        String err = problem.isEmpty() ? oldData(view, task).orElse("") : problem;
-        Task told = err.isEmpty() ? task : task.withStatus(task.status().withErr(err));
+        Optional<Problem> problem = task.nodeId().flatMap(view::node)
+                .filter(node -> task.state().before(TaskState.RUNNING)
+                        && !node.engineError().isEmpty())
+                .map(node -> Problem.Kind.ENGINE.about(node.description().hostname(),
+                        node.engineError()))
+                .or(() -> oldData(view, task)).or(task::problem);
+        Task told = problem.map(task.status()::withProblem).map(task::withStatus).orElse(task);
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;
-        return IngressNetwork.shown(view, task, RecordCodec.toJson(shown, JsonView.API).asObj());
+        Json.Obj json = RecordCodec.toJson(shown, JsonView.API).asObj();
+        return IngressNetwork.shown(view, task, json.with("Status",
+                ProblemsJson.added(json.obj("Status"), problem.stream().toList())));
     }
 
-    private static Optional<String> oldData(View view, Task task) {
+    private static Optional<Problem> oldData(View view, Task task) {
         boolean current = task.desiredState().before(TaskState.SHUTDOWN)
                 && !task.state().terminal() && task.status().err().isEmpty();
         return !current || !DataLocation.isKeptFor(task) ? Optional.empty()

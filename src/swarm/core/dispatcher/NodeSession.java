@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -30,12 +30,6 @@ final class NodeSession {
     /// If assignments are unacknowledged for this long, they are considered
     /// lost, and all are sent again.
     private static final long LOST_MS = 5_000;
-
-    private static final String FLAPS = "heartbeat failed repeatedly in the last minutes; the node "
-            + "gets no new tasks until it has been heard for up to 30 seconds";
-
-    private static final String STOPPING = "its daemon was stopped; the node keeps its tasks for "
-            + "30 seconds";
 
     private final String id;
     private final AgentId agent;
@@ -184,11 +178,8 @@ final class NodeSession {
     Optional<Node> takeRow(Node row) {
         untold = false;
         Node wanted = row.withDescription(description)
-                .withStatus(new Node.Status(state(), Stream.of(
-                        description.stopping() ? STOPPING : suppressed ? FLAPS : "",
-                        description.engine().error(), description.unavailablePorts())
-                        .filter(problem -> !problem.isEmpty()).collect(Collectors.joining("; ")),
-                        addr));
+                .withStatus(new Node.Status(state(),
+                        Problem.causes(NodeProblems.of(description, suppressed)), addr));
         return wanted.equals(row) ? Optional.empty() : Optional.of(wanted);
     }
 

@@ -3,6 +3,7 @@ package swarm.core.manager;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import swarm.core.api.ApiResponse;
+import swarm.core.model.Phrases;
 import swarm.core.raft.RaftOutput;
 import swarm.core.store.Outcome;
 
@@ -53,7 +54,7 @@ public final class WriteAnswers {
         return switch (outcome) {
             case Outcome.Done done -> parse(done.answer());
             case Outcome.Refused refused -> ApiResponse.error(500,
-                    "rpc error: code = Unknown desc = update out of sequence ("
+                    "rpc error: code = Unknown desc = " + Phrases.OUT_OF_SEQUENCE + " ("
                     + refused.what() + ")");
         };
     }

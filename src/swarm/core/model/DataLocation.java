@@ -64,12 +64,16 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
 
     /// Returns the note for a task that was placed away from its slot's data. Once the slot has
     /// settled on the new node, its tasks have the note until the next update replaces them.
-    public Optional<String> noteFor(Task task) {
+    public Optional<Problem> noteFor(Task task) {
         return task.nodeId().filter(_ -> belongsTo(task)).flatMap(its -> !its.equals(node)
-                ? Optional.of(describe())
+                ? Optional.of(note(task, hostname, sources))
                 : move.filter(left -> left.specVersion().equals(task.specVersion()))
-                        .map(left -> describe(left.hostname(), left.sources())))
-                .map(place -> "old data is on " + place);
+                        .map(left -> note(task, left.hostname(), left.sources())));
+    }
+
+    private static Problem note(Task task, String hostname, List<String> sources) {
+        return Problem.Kind.DATA_LEFT.about(hostname,
+                "old data is on " + describe(hostname, sources), task.serviceName());
     }
 
     private static String describe(String hostname, List<String> sources) {

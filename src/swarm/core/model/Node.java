@@ -23,9 +23,6 @@ import swarm.json.WriteEmpty;
 public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt, Instant updatedAt,
         Spec spec, Description description, Status status, @Internal Optional<Manager> manager,
         @Internal long joinedMs, @Since(3) @Internal long number) implements StoredObject {
-    /// The status message of a node that has left. It stays down until it joins again.
-    public static final String LEFT = "node left the swarm";
-
     /// The settings of a node that an operator can change.
     public record Spec(String name, @WriteEmpty SortedMap<String, String> labels, Role role,
             Availability availability) { }
@@ -36,22 +33,32 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// ACTIVE accepts new tasks, PAUSE only keeps the present ones, and DRAIN keeps none.
     public enum Availability { ACTIVE, PAUSE, DRAIN }
 
-    /// The machine's report about itself. `unavailablePorts` lists the published ports that the
-    /// machine cannot bind, and why, or says why it cannot become a manager. It is empty if nothing
-    /// is wrong. `stopping` announces that the daemon stops in order while its containers go on.
+    /// The machine's report about itself. `problems` are those of its parts other than the engine;
+    /// `causes` has them in one line, which is all that earlier releases read and send. `stopping`
+    /// announces that the daemon stops in order while its containers go on.
     public record Description(String hostname, Placement.Platform platform, Resources resources,
             Engine engine, @JsonName("TLSInfo") TlsInfo tlsInfo,
-            @JsonName("ShutPorts") @Internal String unavailablePorts,
-            @Since(3) @Internal boolean stopping, @Since(3) @Internal Optional<DataPath> dataPath) {
+            @JsonName("ShutPorts") @Internal String causes,
+            @Since(3) @Internal boolean stopping, @Since(3) @Internal Optional<DataPath> dataPath,
+            @Since(4) @Internal List<Problem> problems) {
         /// The description of a machine that has not reported yet.
         public static final Description EMPTY = new Description("",
                 new Placement.Platform("", ""), Resources.NONE,
                 new Engine("", new TreeMap<>(), List.of()), TlsInfo.NONE);
 
-        /// A description with all published ports available.
+        /// A description without problems.
         public Description(String hostname, Placement.Platform platform, Resources resources,
                 Engine engine, TlsInfo tlsInfo) {
-            this(hostname, platform, resources, engine, tlsInfo, "", false, Optional.empty());
+            this(hostname, platform, resources, engine, tlsInfo, List.of(), false,
+                    Optional.empty());
+        }
+
+        /// A description whose causes are those of the problems.
+        public Description(String hostname, Placement.Platform platform, Resources resources,
+                Engine engine, TlsInfo tlsInfo, List<Problem> problems, boolean stopping,
+                Optional<DataPath> dataPath) {
+            this(hostname, platform, resources, engine, tlsInfo, Problem.causes(problems), stopping,
+                    dataPath, problems);
         }
     }
 
@@ -174,9 +181,9 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         return down() || drained();
     }
 
-    /// True if the node has left the swarm.
+    /// True if the node has left the swarm. It stays down until it joins again.
     public boolean left() {
-        return down() && status.message().equals(LEFT);
+        return down() && Phrases.saysLeft(status.message());
     }
 
     /// True if the node's state and availability allow new tasks.

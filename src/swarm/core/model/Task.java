@@ -128,4 +128,9 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         String place = slot > 0 ? Long.toString(slot) : nodeId.map(NodeId::text).orElse("0");
         return serviceName + "." + place + ".";
     }
+
+    /// Returns the task's error if it is of a known kind, whichever release has stored it.
+    public Optional<Problem> problem() {
+        return status.problem().or(() -> Phrases.ofTask(serviceName(), status.err()));
+    }
 }

@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import swarm.json.Internal;
 import swarm.json.JsonName;
+import swarm.json.Since;
 import swarm.json.WriteEmpty;
 
 /// The observed status of a task: its state, a description, its container and its ports.
 /// `timestamp` is when the task entered the state, by the observer's clock. `run` counts the
 /// containers that an agent has started for this task after the first one while no manager was
 /// reachable. The pair (run, state) only increases. `appliedAt` is the leader's time when it stored
-/// the status.
+/// the status. `problem` is `err` with its kind, if it has one; see [Task#problem].
 public record TaskStatus(Instant timestamp, TaskState state, String message, String err,
         Optional<ContainerStatus> containerStatus, PortStatus portStatus,
-        @Internal long run, @Internal Optional<Instant> appliedAt) {
+        @Internal long run, @Internal Optional<Instant> appliedAt,
+        @Since(4) @Internal Optional<Problem> problem) {
 
     /// The container of a task.
     public record ContainerStatus(@WriteEmpty @JsonName("ContainerID") String containerId,
@@ -45,43 +47,54 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
     /// Returns a status with only a state and a message.
     public static TaskStatus of(Instant timestamp, TaskState state, String message) {
         return new TaskStatus(timestamp, state, message, "", Optional.empty(), PortStatus.NONE,
-                0, Optional.empty());
+                0, Optional.empty(), Optional.empty());
     }
 
     /// Returns a copy with another state, for the same container and run.
     public TaskStatus withState(Instant timestamp, TaskState state, String message) {
         return new TaskStatus(timestamp, state, message, "", containerStatus, portStatus, run,
-                appliedAt);
+                appliedAt, Optional.empty());
     }
 
     /// Returns a copy with an error, as `service ps` shows it.
     public TaskStatus withErr(String err) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                appliedAt);
+                appliedAt, Optional.empty());
+    }
+
+    /// Returns a copy whose error is this problem.
+    public TaskStatus withProblem(Problem problem) {
+        return new TaskStatus(timestamp, state, message, problem.cause(), containerStatus,
+                portStatus, run, appliedAt, Optional.of(problem));
+    }
+
+    /// Returns a copy that says why the engine could not start the container, in Docker's words.
+    public TaskStatus withStartError(String why) {
+        return withProblem(Problem.Kind.START_FAILED.of(Phrases.START_FAILED + ": " + why));
     }
 
     /// Returns a copy with another container.
     public TaskStatus withContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus,
-                run, appliedAt);
+                run, appliedAt, problem);
     }
 
     /// Returns a copy with the ports that the engine has bound.
     public TaskStatus withPorts(PortStatus ports) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, ports, run,
-                appliedAt);
+                appliedAt, problem);
     }
 
     /// Returns a copy that belongs to another run.
     public TaskStatus withRun(long run) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                appliedAt);
+                appliedAt, problem);
     }
 
     /// Returns a copy with the time at which the leader stored it.
     public TaskStatus withAppliedAt(Instant at) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                Optional.of(at));
+                Optional.of(at), problem);
     }
 
     /// True if this status is newer than the other: from a later run, or a later state of the same

@@ -12,6 +12,8 @@ import swarm.core.model.DataLocation;
 import swarm.core.model.DataWait;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -40,8 +42,11 @@ final class DataAffinity {
         /// Assign it to this node.
         record Return(NodeInfo node) implements Verdict { }
 
-        /// Keep it pending with this error, which is empty for the short wait for an old task.
-        record Wait(String err) implements Verdict { }
+        /// Keep it pending without an error, for the short wait for an old task.
+        record Wait() implements Verdict { }
+
+        /// Keep it pending until the node with its data can take it.
+        record WaitForData(Problem problem) implements Verdict { }
 
         /// Keep it pending, and shut down these outdated tasks of its slot.
         record StopFirst(List<Task> old) implements Verdict { }
@@ -110,17 +115,18 @@ final class DataAffinity {
             return follow(task, old, node.get(), service.get(), view);
         }
         Node lacking = node.get().node();
-        String err = "waiting for data on " + location.get().describe() + ": "
+        String err = Phrases.dataAwaited(location.get().describe()) + ": "
                 + explain(obstacle.get(), lacking);
         if (!lacking.down() && old.stream().anyMatch(its -> !its.shouldStop())) {
-            return new Verdict.Wait(err + "; the old task stays until the node can take this one, "
-                    + "or is drained");
+            return waitFor(location.get(), err + "; the old task stays until the node can take "
+                    + "this one, or is drained");
         }
         Waiting waiting = waited.filter(its -> its.node().equals(lacking.id()))
                 .orElse(new Waiting(lacking.id(), now));
         waits.put(DataLocation.key(task), waiting);
         DataWait wait = DataWait.of(service.get().spec());
-        return now >= wait.endMs(waiting.sinceMs()) ? free(task, view) : await(wait, waiting, err);
+        return now >= wait.endMs(waiting.sinceMs()) ? free(task, view)
+                : waitFor(location.get(), err + await(wait, waiting));
     }
 
     /// Frees a task, unless it stands in for one whose node has returned. It could be placed on the
@@ -131,14 +137,19 @@ final class DataAffinity {
                         && other.specVersion().equals(task.specVersion()))
                 .flatMap(other -> other.nodeId().map(nodes::get).stream())
                 .anyMatch(node -> Filter.allAdmit(Filter.of(task, view), node, task));
-        return returned ? new Verdict.Wait("") : new Verdict.Free();
+        return returned ? new Verdict.Wait() : new Verdict.Free();
     }
 
-    private Verdict await(DataWait wait, Waiting waiting, String err) {
+    private static Verdict waitFor(DataLocation location, String err) {
+        return new Verdict.WaitForData(Problem.Kind.DATA_AWAITED.about(location.hostname(), err));
+    }
+
+    /// Sets the deadline of a wait, and returns the words that say when it ends.
+    private String await(DataWait wait, Waiting waiting) {
         deadline = Math.min(deadline, wait.endMs(waiting.sinceMs()));
-        return new Verdict.Wait(err + "; the task moves without its data "
+        return "; the task moves without its data "
                 + (wait.forever() ? "only" : "after " + wait.text() + ", or")
-                + " if the node is drained or removed (label " + DataWait.LABEL + ")");
+                + " if the node is drained or removed (label " + DataWait.LABEL + ")";
     }
 
     /// Decides for a task that fits on its node once the slot's `old` tasks there have ended.
@@ -147,7 +158,7 @@ final class DataAffinity {
             return new Verdict.Return(node);
         }
         if (!task.specVersion().equals(service.specVersion())) {
-            return new Verdict.Wait("");
+            return new Verdict.Wait();
         }
         List<Task> outdated = old.stream().filter(its -> !its.shouldStop()
                 && !its.specVersion().equals(task.specVersion())).toList();
@@ -158,7 +169,7 @@ final class DataAffinity {
                 .withStatus(TaskStatus.of(task.createdAt(), TaskState.ASSIGNED, ""));
         reserved.put(task.id(), standing);
         node.add(standing);
-        return outdated.isEmpty() ? new Verdict.Wait("") : new Verdict.StopFirst(outdated);
+        return outdated.isEmpty() ? new Verdict.Wait() : new Verdict.StopFirst(outdated);
     }
 
     /// Returns whether a start-first update can run the task next to the old ones. Together they

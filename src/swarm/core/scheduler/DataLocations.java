@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -35,8 +36,6 @@ final class DataLocations {
     private static final int UNOWNED_MAX = 10_000;
     /// How long to wait before changes are proposed again that a manager could not read.
     private static final long SAVE_AGAIN_MS = 5_000;
-    /// The beginning of the error of a task whose program never ran.
-    private static final String NOT_STARTED = "starting container failed";
 
     /// By key, without the version and the time that the store sets.
     private final TreeMap<String, DataLocation> locations = new TreeMap<>();
@@ -183,7 +182,7 @@ final class DataLocations {
         return task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE
                 || (task.state() == TaskState.FAILED || task.state() == TaskState.SHUTDOWN)
                 && task.status().containerStatus().isPresent()
-                && !task.status().err().startsWith(NOT_STARTED);
+                && task.problem().filter(its -> its.is(Problem.Kind.START_FAILED)).isEmpty();
     }
 
     /// Returns the tasks with data in a slot, newest first.

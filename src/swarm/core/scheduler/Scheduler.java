@@ -12,6 +12,7 @@ import swarm.core.model.DataLocation;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -267,7 +268,9 @@ public final class Scheduler implements ControlLoop {
             case DataAffinity.Verdict.Return(NodeInfo node) -> addresses.attach(task.spec())
                     .map(networks -> assign(task.withNetworks(networks), node, moment))
                     .or(() -> refuse(task, NO_ADDRESS)).stream().toList();
-            case DataAffinity.Verdict.Wait(String err) -> refuse(task, err).stream().toList();
+            case DataAffinity.Verdict.Wait _ -> refuse(task, "").stream().toList();
+            case DataAffinity.Verdict.WaitForData(Problem problem) ->
+                refuse(task, task.status().withProblem(problem)).stream().toList();
             case DataAffinity.Verdict.StopFirst(List<Task> old) -> {
                 waitingWithData.add(task.id());
                 yield old.stream().<Change>map(its ->
@@ -317,10 +320,14 @@ public final class Scheduler implements ControlLoop {
 
     /// Stores why a task fits on no node, unless its status already says so.
     private Optional<Change> refuse(Task task, String err) {
+        return refuse(task, task.status().withErr(err));
+    }
+
+    private Optional<Change> refuse(Task task, TaskStatus status) {
         (DataLocation.isKeptFor(task) ? waitingWithData
                 : unplaceable.computeIfAbsent(group(task), _ -> new TreeSet<>())).add(task.id());
-        return err.equals(task.status().err()) ? Optional.empty()
-                : Optional.of(new Change.TaskUpdate(task.withStatus(task.status().withErr(err))));
+        return status.err().equals(task.status().err()) ? Optional.empty()
+                : Optional.of(new Change.TaskUpdate(task.withStatus(status)));
     }
 
     /// Returns Docker's message: the reasons with their number of nodes, most nodes first.

@@ -4,6 +4,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import swarm.core.api.QuorumStatus;
 import swarm.core.api.Route;
 import swarm.core.api.SystemInfo;
 import swarm.core.manager.ManagerOutput;
+import swarm.core.model.Problem;
 import swarm.core.store.Snapshot;
 import swarm.core.store.View;
 import swarm.http.Exchange;
@@ -157,18 +159,14 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     /// Returns `/info`. Its name is the node's host name, by which clients find the node; the
     /// engine has its own if the daemon was given `--hostname`.
     Json.Obj info() {
-        Json.Obj info = memberInfo().with("Name", lifecycle.hostname());
-        String problem = problem();
-        if (problem.isEmpty()) {
-            return info;
-        }
-        Json.Obj swarm = info.obj("Swarm").with("Error", problem);
-        return info.with("Swarm", lifecycle.member().filter(SwarmNode::refused).isEmpty() ? swarm
-                : swarm.with("LocalNodeState", "error"));
+        Json.Obj info = SystemInfo.withProblems(memberInfo().with("Name", lifecycle.hostname()),
+                problems());
+        return lifecycle.member().filter(SwarmNode::refused).isEmpty() ? info
+                : info.with("Swarm", info.obj("Swarm").with("LocalNodeState", "error"));
     }
 
-    private String problem() {
-        return lifecycle.member().map(SwarmNode::problem).orElse("");
+    private List<Problem> problems() {
+        return lifecycle.member().map(SwarmNode::problems).orElse(List.of());
     }
 
     private Json.Obj memberInfo() {
@@ -188,14 +186,15 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         LocalManager part = member.get().manager().get();
         return part.staleRead() instanceof ManagerOutput.ReadView look
                 ? SystemInfo.manager(engine, look.view(), look.quorum(), state.addr())
-                : SystemInfo.manager(engine, part.view(),
-                new QuorumStatus(state.node(), Optional.empty(),
-                        new TreeMap<>(), LocalManager.MUTE, Time.wall()), state.addr());
+                : SystemInfo.withProblems(SystemInfo.manager(engine, part.view(),
+                        new QuorumStatus(state.node(), Optional.empty(), new TreeMap<>(), "",
+                                Time.wall()), state.addr()),
+                        Problem.Kind.MANAGER_SILENT.ifAny(LocalManager.MUTE));
     }
 
     private void respond(Exchange exchange, ApiResponse answer) throws IOException {
         Headers headers = common().with("Content-Type", answer.contentType());
-        String problem = problem();
+        String problem = Problem.causes(problems());
         headers = answer.stale().isEmpty() ? headers
                 : headers.with(ApiResponse.STALE_HEADER, answer.stale());
         exchange.respond(answer.status(), problem.isEmpty() || answer.status() >= 400 ? headers

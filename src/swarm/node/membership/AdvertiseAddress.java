@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.HostPort;
+import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.wire.IpText;
 import swarm.runtime.HostInterface;
@@ -176,7 +177,7 @@ public final class AdvertiseAddress {
             }
         }
         if (all.isEmpty()) {
-            throw refused("could not find the system's IP address");
+            throw refused(Phrases.NO_ADDRESS);
         }
         return singleAddress(all, "");
     }
@@ -191,7 +192,7 @@ public final class AdvertiseAddress {
         }
         Candidate second = all.get(1);
         boolean same = first.network().equals(second.network());
-        throw refused("could not choose an IP address to advertise since this system has "
+        throw refused(Phrases.MANY_ADDRESSES + " since this system has "
                 + "multiple addresses on " + (same
                 ? "interface " + first.network() + " (" + first.address() + " and "
                 + second.address() + ")"

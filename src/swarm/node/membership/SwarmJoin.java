@@ -14,6 +14,7 @@ import swarm.core.api.Route;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.roles.SavedEpoch;
@@ -97,7 +98,7 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         try {
             return JoinToken.parse(wanted.joinToken());
         } catch (MalformedException e) {
-            throw new HttpException(400, "invalid join token");
+            throw new HttpException(400, Phrases.INVALID_TOKEN);
         }
     }
 

@@ -24,6 +24,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -72,12 +73,27 @@ class AgentStepTest {
     @Test
     void unavailablePortsAreReported() {
         grant("s");
-        List<String> reported = sent(step(new AgentInput.ProblemChanged("no port 80"))).stream()
+        List<String> reported = sent(step(
+                new AgentInput.ProblemChanged(Problem.Kind.PORTS, "no port 80"))).stream()
                 .map(sent ->
                         sent instanceof AgentMessage.UpdateDescription now
-                        ? now.description().unavailablePorts() : "")
+                        ? now.description().causes() : "")
                         .toList();
         assertEquals(List.of("no port 80"), reported);
+    }
+
+    @Test
+    void noProblemHidesAnother() {
+        step(new AgentInput.ProblemChanged(Problem.Kind.RELAY, "no relay"));
+        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS, "no port 80"));
+        now += 20_000;
+        answer(step(new AgentInput.Tick()), EngineCall.Describe.class,
+                new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE, "no engine"));
+        assertEquals(List.of(Problem.Kind.ENGINE.of("no engine"),
+                Problem.Kind.PORTS.of("no port 80"), Problem.Kind.RELAY.of("no relay")),
+                agent.problems(now));
+        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS, ""));
+        assertEquals("no engine; no relay", Problem.causes(agent.problems(now)));
     }
 
     @Test

@@ -15,6 +15,7 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.GenericResource;
 import swarm.core.model.HostSettings;
+import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -76,6 +77,7 @@ class AgentTest {
         assertEquals("FAILED starting starting container failed: no such file",
                 reportedStatus("t1"));
         assertEquals(127, exitCode("t1"));
+        assertTrue(world.task("t1").status().problem().orElseThrow().is(Problem.Kind.START_FAILED));
     }
 
     @Test

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -149,7 +151,8 @@ class DispatcherTest extends DispatcherFixture {
         receive(N1, new AgentMessage.UpdateDescription(session,
                 new Node.Description(DESCRIPTION.hostname(),
                         DESCRIPTION.platform(), DESCRIPTION.resources(), DESCRIPTION.engine(),
-                        DESCRIPTION.tlsInfo(), "no port 80", false, Optional.empty())));
+                        DESCRIPTION.tlsInfo(), Problem.Kind.PORTS.ifAny("no port 80"), false,
+                        Optional.empty())));
         round();
         assertEquals(new Node.Status(Node.State.READY, "no port 80", "10.0.0.1"),
                 node(latestView).status());
@@ -413,7 +416,7 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void nodeThatLeftIsIgnoredUntilItJoinsAgain() {
         String session = register();
-        Node.Status left = new Node.Status(Node.State.DOWN, Node.LEFT, "10.0.0.1");
+        Node.Status left = new Node.Status(Node.State.DOWN, Phrases.LEFT, "10.0.0.1");
         change(new Change.Update(node(latestView).withStatus(left)));
         receive(N1, new AgentMessage.Heartbeat(session));
         receive(N1, new AgentMessage.UpdateDescription(session, DESCRIPTION));
@@ -434,7 +437,7 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void nodeThatRejoinsWithoutRegisteringIsDown() {
         change(new Change.Update(node(latestView).withStatus(
-                new Node.Status(Node.State.DOWN, Node.LEFT, "10.0.0.1"))));
+                new Node.Status(Node.State.DOWN, Phrases.LEFT, "10.0.0.1"))));
         settle();
         change(new Change.Update(node(latestView).withStatus(
                 new Node.Status(Node.State.UNKNOWN, "", "10.0.0.1"))));

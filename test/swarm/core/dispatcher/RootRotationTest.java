@@ -13,6 +13,7 @@ import swarm.core.model.ClusterSpec;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
@@ -114,7 +115,7 @@ class RootRotationTest {
     @Test
     void newRootReplacesTheOldOnceEveryNodeHasItsCertificate() {
         node("a", Node.State.READY, "", BETWEEN);
-        node("gone", Node.State.DOWN, Node.LEFT, OLD);
+        node("gone", Node.State.DOWN, Phrases.LEFT, OLD);
         loop = new RootRotation();
         Cluster after = decided();
         assertEquals(NEW, after.tlsInfo());

@@ -77,8 +77,7 @@ final class ExampleTest {
                 && sendToAgent.message() instanceof AgentMessage.Session heard
                 ? Optional.of(heard.session()).stream() : Optional.<String>empty().stream())
                 .findFirst().orElseThrow();
-        TaskStatus status = new TaskStatus(task.createdAt(), state, "", "", Optional.empty(),
-                TaskStatus.PortStatus.NONE, 0, Optional.empty());
+        TaskStatus status = TaskStatus.of(task.createdAt(), state, "");
         receive(new AgentMessage.UpdateTaskStatus(session, state.ordinal(),
                 List.of(new AgentMessage.StatusReport(task.id(), status))));
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -134,6 +135,7 @@ final class DataMemoryTest {
     }
 
     private Optional<String> note(Task task) {
-        return db.leader.view.dataLocation("db/1").orElseThrow().noteFor(task);
+        return db.leader.view.dataLocation("db/1").orElseThrow().noteFor(task)
+                .map(Problem::cause);
     }
 }

@@ -1,6 +1,7 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static swarm.core.orchestrator.DataFixture.DB;
@@ -10,13 +11,17 @@ import static swarm.core.orchestrator.DataFixture.spec;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 
 /// A slot with data returns to its node while that node is reachable.
 final class DataReturnTest {
@@ -151,6 +156,23 @@ final class DataReturnTest {
         leader.service("db", spec(1, "i", "", ""));
         leader.report(leader.desired(DB).getFirst(), TaskState.REJECTED);
         assertEquals(Optional.of(other), leader.desired(DB).getFirst().nodeId());
+    }
+
+    @Test void failedStartBindsNoSlotHoweverItIsWorded() {
+        assertFalse(isBoundAfter(failed -> failed.withProblem(Problem.Kind.START_FAILED.of("no"))));
+        assertFalse(isBoundAfter(failed -> failed.withErr("starting container failed: no file")));
+        assertTrue(isBoundAfter(failed -> failed.withErr("task: non-zero exit (1)")));
+    }
+
+    private static boolean isBoundAfter(UnaryOperator<TaskStatus> error) {
+        LeaderFixture leader = LeaderFixtures.all();
+        leader.node("n1");
+        leader.service("db", spec(1, "i", "", ""));
+        Task task = leader.desired(DB).getFirst();
+        leader.write(new Change.Update(task.withStatus(error.apply(
+                task.status().withState(task.createdAt(), TaskState.FAILED, "")
+                        .withContainer(new TaskStatus.ContainerStatus("c", 0, 1))))));
+        return leader.view.dataLocation("db/1").isPresent();
     }
 
     @Test void serviceWithTheSameNameAndVolumeFollowsOnceTheOldTaskHasEnded() {

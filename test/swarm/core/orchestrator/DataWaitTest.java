@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -126,6 +127,8 @@ final class DataWaitTest {
         assertEquals(db.first, db.leader.current(db.first));
         db.leader.report(db.first, TaskState.FAILED);
         assertTrue(db.pending().status().err().startsWith("waiting for data on n9"));
+        assertEquals(Phrases.ofTask("db", db.pending().status().err()),
+                db.pending().status().problem());
     }
 
     @Test void slotWaitsForANodeThatIsPausedOrFull() {

@@ -30,7 +30,7 @@ class PeersTest extends DispatcherFixture {
             String... own) {
         dispatcher.onMessage(agent(node), source, new AgentMessage.Register(new Node.Description(
                 node.text(), DESCRIPTION.platform(), DESCRIPTION.resources(), DESCRIPTION.engine(),
-                DESCRIPTION.tlsInfo(), "", false, Optional.of(
+                DESCRIPTION.tlsInfo(), List.of(), false, Optional.of(
                         new DataPath(address, fixed, List.of(own), 1_500, true)))), now);
     }
 

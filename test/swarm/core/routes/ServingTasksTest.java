@@ -12,6 +12,7 @@ import sim.TestObjects;
 import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -120,7 +121,7 @@ class ServingTasksTest extends DispatcherFixture {
     void taskOfANodeThatHasLeftDoesNotServe() {
         markDown("n2", "heartbeat failure");
         assertServing("t2");
-        markDown("n2", Node.LEFT);
+        markDown("n2", Phrases.LEFT);
         assertServing();
     }
 

@@ -99,7 +99,7 @@ final class AddressAllocatorTest {
                 leader.tasks(web).getFirst().status().err());
         Node.Description its = old.description();
         leader.write(new Change.Update(old.withDescription(new Node.Description(its.hostname(),
-                its.platform(), its.resources(), its.engine(), its.tlsInfo(), "", false,
+                its.platform(), its.resources(), its.engine(), its.tlsInfo(), List.of(), false,
                 Optional.of(new DataPath("10.0.0.1", false, List.of(), 1_500, true))))));
         assertEquals(1, addresses(web).size());
     }

@@ -1,0 +1,107 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The phrases that are protocol, and the only class that reads them. They must never change.
+///
+/// Releases before the fourth send and store no [Problem], and recognise these phrases instead. A
+/// record also loses its problems while a manager of such a release is in the swarm. So the phrases
+/// are still written, and are read where there is no typed problem.
+public final class Phrases {
+    /// The stored status message of a node that has left. A field cannot replace it, because a
+    /// node must be able to leave while an earlier release reads the log.
+    public static final String LEFT = "node left the swarm";
+    /// The beginning of the error of a task whose program never ran.
+    static final String START_FAILED = "starting container failed";
+
+    /// Errors of Docker's API, which has no codes: every client knows them by their text.
+    public static final String OUT_OF_SEQUENCE = "update out of sequence";
+    public static final String INVALID_TOKEN = "invalid join token";
+    public static final String INVALID_KEY = "invalid key string";
+    public static final String NO_ADDRESS = "could not find the system's IP address";
+    public static final String MANY_ADDRESSES = "could not choose an IP address to advertise";
+
+    private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
+    private static final String NO_LEADER = "does not have a leader";
+    private static final String EVEN_MANAGERS = "Use an odd number.";
+    private static final String DAEMON_STOPPED = "daemon was stopped";
+    private static final String DATA_AWAITED = "waiting for data on ";
+    private static final String DATA_LEFT = "old data is on ";
+
+    private Phrases() { }
+
+    /// Whether a node's status message says that it has left.
+    public static boolean saysLeft(String message) {
+        return message.equals(LEFT);
+    }
+
+    /// Whether an error of the API says that the object has changed since it was read.
+    public static boolean saysOutOfSequence(String error) {
+        return error.contains(OUT_OF_SEQUENCE);
+    }
+
+    /// Whether an error is Docker's for a socket at which no daemon listens.
+    public static boolean saysNoDocker(String error) {
+        return error.contains(NO_DOCKER);
+    }
+
+    /// Returns what to append to those errors of Docker's API that name no remedy. Docker's client,
+    /// too, names the flag for an address that the daemon cannot choose.
+    public static String remedy(String error) {
+        if (error.startsWith(MANY_ADDRESSES) || error.startsWith(NO_ADDRESS)) {
+            return " - specify one with --advertise-addr";
+        }
+        return switch (error) {
+            case INVALID_TOKEN -> "; a token has 85 characters and begins with SWMTKN-1-; "
+                    + "copy it from `swarm join-token` on a manager";
+            case INVALID_KEY -> "; an unlock key has 52 characters and begins with SWMKEY-1-";
+            default -> "";
+        };
+    }
+
+    /// Reads the error of `/info`.
+    public static List<Problem> ofError(String error) {
+        return (error.contains(NO_LEADER) ? Problem.Kind.NO_LEADER : Problem.Kind.OTHER)
+                .ifAny(error);
+    }
+
+    /// Reads a warning of `/info`.
+    public static Problem ofWarning(String warning) {
+        return (warning.endsWith(EVEN_MANAGERS) ? Problem.Kind.EVEN_MANAGERS : Problem.Kind.OTHER)
+                .of(warning);
+    }
+
+    /// Reads the status of a node, as the API shows it.
+    public static List<Problem> ofNode(String hostname, String state, String message) {
+        Problem.Kind kind = saysLeft(message) ? Problem.Kind.NODE_LEFT
+                : state.equals("down") ? Problem.Kind.NODE_DOWN
+                : state.equals("disconnected") ? Problem.Kind.ENGINE
+                : message.contains(DAEMON_STOPPED) ? Problem.Kind.DAEMON_STOPPED
+                : Problem.Kind.OTHER;
+        return kind == Problem.Kind.OTHER && message.isEmpty() ? List.of()
+                : List.of(kind.about(hostname, message));
+    }
+
+    /// Reads the error of a task of this service. Empty if it is of no kind.
+    public static Optional<Problem> ofTask(String service, String err) {
+        if (err.startsWith(DATA_AWAITED)) {
+            return Optional.of(Problem.Kind.DATA_AWAITED.about(hostAfter(DATA_AWAITED, err), err));
+        }
+        if (err.startsWith(DATA_LEFT)) {
+            return Optional.of(
+                    Problem.Kind.DATA_LEFT.about(hostAfter(DATA_LEFT, err), err, service));
+        }
+        return Optional.of(err).filter(its -> its.startsWith(START_FAILED))
+                .map(Problem.Kind.START_FAILED::of);
+    }
+
+    /// Returns the error of a task that waits for the data at `place`: `node2 (volume rows)`.
+    public static String dataAwaited(String place) {
+        return DATA_AWAITED + place;
+    }
+
+    private static String hostAfter(String beginning, String err) {
+        return err.substring(beginning.length()).split(" \\(", -1)[0];
+    }
+}

@@ -1,0 +1,113 @@
+package swarm.core.model;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// Something that is wrong with a node, a task or the swarm. Decisions look at the `kind`; `cause`
+/// and `remedy` are for people, and may be reworded. `subject` is the host name of the node that
+/// needs attention; it is empty for the node that reports, and for the swarm. The remedy is empty
+/// if the cause contains it or none is known. The idea is that of Tailscale's `health.Tracker`.
+///
+/// The kind is a word and not a constant, and the remedy is sent with it. So a node can store, pass
+/// on and show a problem whose kind only a later release knows.
+public record Problem(String kind, String subject, String cause, String remedy) {
+    /// The table of all kinds, each with its remedy, in which `%1$s` is the subject. The problems
+    /// that the parts of a node report are shown in this order. The names are stored and sent.
+    public enum Kind {
+        /// The swarm goes on in another epoch, or the node has met two epochs.
+        SPLIT,
+        /// The managers refuse the node.
+        REFUSED,
+        NO_LEADER,
+        /// The node's own manager does not answer.
+        MANAGER_SILENT,
+        EVEN_MANAGERS,
+
+        NODE_LEFT("Run `swarm node rm %1$s`."),
+        NODE_DOWN("Start the daemon there. If the node is lost for good, run "
+                + "`swarm node rm %1$s`."),
+        DAEMON_STOPPED("Start the daemon there."),
+        /// The node's heartbeats fail repeatedly.
+        UNSTABLE,
+        ENGINE("Its tasks are replaced once their containers end. Check its container engine, "
+                + "for example with `docker info`."),
+        /// The node cannot become a manager.
+        ROLE,
+        /// Published ports cannot be opened.
+        PORTS,
+        /// The kernel cannot be configured for the networks.
+        NETWORKS,
+        RELAY,
+        /// Tasks cannot have their secrets and configs.
+        FILES,
+        /// The tunnel does not reach other nodes.
+        TUNNEL,
+
+        /// The task's program never ran.
+        START_FAILED,
+        /// The task waits for the node with its data.
+        DATA_AWAITED("Make %1$s available. To move now, without the data, run "
+                + "`swarm node update --availability drain %1$s`."),
+        /// The task has moved without its data. `%2$s` is its service.
+        DATA_LEFT("To return to it, run `swarm service update --constraint-add "
+                + "node.hostname==%1$s %2$s`. To stay, run `swarm service update --force %2$s`."),
+
+        /// Reported without a kind, by an earlier release.
+        OTHER;
+
+        private final String remedy;
+
+        Kind() {
+            this("");
+        }
+
+        Kind(String remedy) {
+            this.remedy = remedy;
+        }
+
+        /// Returns a problem of the reporting node, or of the swarm.
+        public Problem of(String cause) {
+            return about("", cause);
+        }
+
+        /// Returns a problem that concerns the named node.
+        public Problem about(String subject, String cause) {
+            return about(subject, cause, "");
+        }
+
+        /// Returns a problem of a service that concerns the named node.
+        public Problem about(String subject, String cause, String service) {
+            return new Problem(word(), subject, cause,
+                    String.format(Locale.ROOT, remedy, subject, service));
+        }
+
+        /// Returns a problem as [#of] does, or none if the cause is empty.
+        public List<Problem> ifAny(String cause) {
+            return cause.isEmpty() ? List.of() : List.of(of(cause));
+        }
+
+        /// Whether one of the problems is of this kind.
+        public boolean isIn(List<Problem> problems) {
+            return problems.stream().anyMatch(problem -> problem.is(this));
+        }
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public boolean is(Kind other) {
+        return kind.equals(other.word());
+    }
+
+    /// Returns a copy with another subject.
+    public Problem withSubject(String subject) {
+        return new Problem(kind, subject, cause, remedy);
+    }
+
+    /// Returns the causes in one line, for Docker's fields that hold one message.
+    public static String causes(List<Problem> problems) {
+        return problems.stream().map(Problem::cause).collect(Collectors.joining("; "));
+    }
+}

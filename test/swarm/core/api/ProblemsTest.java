@@ -1,0 +1,67 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.Placement;
+import swarm.core.model.Problem;
+import swarm.core.model.Resources;
+import swarm.core.model.TlsInfo;
+import swarm.core.store.Change;
+import swarm.json.Json;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Typed problems in the answers about nodes and in `/info`, and in records for earlier releases.
+final class ProblemsTest {
+    private static final Problem LATER = new Problem("later", "", "too hot", "Cool it.");
+    private static final Node.Description TROUBLED = new Node.Description("node2",
+            new Placement.Platform("", ""), Resources.NONE, Node.Engine.in("no engine"),
+            TlsInfo.NONE, List.of(Problem.Kind.PORTS.of("no port"), LATER), false,
+            Optional.empty());
+
+    private final TestSwarm swarm = new TestSwarm();
+
+    @Test void nodeShowsAllItsProblemsAlsoOfUnknownKinds() throws JsonException {
+        assertEquals(List.of("engine node2 no engine", "ports node2 no port",
+                "later node2 too hot"), shown(JsonView.LOG));
+    }
+
+    @Test void earlierReleaseReadsAndSendsOnlyTheText() throws JsonException {
+        Json.Obj old = RecordCodec.toJson(TROUBLED, JsonView.node(3)).asObj();
+        assertEquals("no port; too hot", old.str("ShutPorts"));
+        assertFalse(old.find("Problems").isPresent());
+        assertEquals(List.of("engine node2 no engine", "other node2 no port; too hot"),
+                shown(JsonView.node(3)));
+    }
+
+    @Test void problemOfTheNodeDoesNotHideThatOfTheManagers() {
+        QuorumStatus led = swarm.quorum();
+        Json.Obj info = SystemInfo.manager(Json.obj(), swarm.view(), new QuorumStatus(led.self(),
+                Optional.empty(), led.reachable(), "no leader", led.asOf()), "");
+        Json.Obj shown = SystemInfo.withProblems(info, TROUBLED.problems()).obj("Swarm");
+        assertEquals("no port; too hot; no leader", shown.str("Error"));
+        assertEquals(List.of("ports  no port", "later  too hot", "no_leader  no leader"),
+                listed(shown));
+    }
+
+    /// Stores the description as a node of this release would read it, and asks for the node.
+    private List<String> shown(JsonView release) throws JsonException {
+        Node node = Lookup.node(swarm.view(), "node2").fold(its -> its, Node.class::cast);
+        swarm.apply(new Change.Update(node.withDescription(RecordCodec.fromBytes(
+                Node.Description.class, RecordCodec.toBytes(TROUBLED, release)))
+                .withStatus(new Node.Status(Node.State.READY, "any words", ""))));
+        return listed(Json.parse(swarm.ask("GET", "/nodes/node2", "", "").body()).asObj()
+                .obj("Status"));
+    }
+
+    private static List<String> listed(Json.Obj owner) {
+        return owner.arr("Problems").stream().map(Json::asObj).map(problem -> problem.str("Kind")
+                + " " + problem.str("Subject") + " " + problem.str("Cause")).toList();
+    }
+}
