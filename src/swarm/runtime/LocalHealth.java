@@ -15,7 +15,7 @@ final class LocalHealth {
     /// A timer may be this late on a machine that is only busy.
     private static final long NORMAL_MS = 80;
     /// A timer that is later than this shows a suspended process, not a slow one.
-    private static final long PAUSE_MS = 600;
+    private static final Suspension SUSPENSION = new Suspension(600);
     /// The number of late timers in a window that do not count.
     private static final int IGNORED = 4;
     /// Long enough to span the calm between two joins or deployments.
@@ -35,7 +35,7 @@ final class LocalHealth {
     synchronized void onTimer(long deadline, long now) {
         boolean changed = late.removeIf(timer -> now - timer.atMs() > WINDOW_MS);
         boolean sameDelay = !late.isEmpty() && deadline < late.getLast().atMs();
-        if (now - deadline > NORMAL_MS && now - deadline <= PAUSE_MS && !sameDelay) {
+        if (now - deadline > NORMAL_MS && !SUSPENSION.between(deadline, now) && !sameDelay) {
             changed = late.add(new LateTimer(now, now - deadline - NORMAL_MS));
         }
         if (changed) {

@@ -28,6 +28,7 @@ import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.NodeRoutes;
 import swarm.core.routes.SavedRoutes;
+import swarm.runtime.Suspension;
 
 /// A node's agent as a machine. It keeps the tasks that a manager assigned, advances the
 /// [TaskMachine] of each one, makes the engine calls that they need, within limits, and reports the
@@ -43,7 +44,7 @@ import swarm.core.routes.SavedRoutes;
 /// acknowledged. (swarmkit agent/agent.go, agent/worker.go)
 public final class Agent {
     /// If a step is late by more than this, the process was suspended.
-    private static final long GAP_MS = 500;
+    private static final Suspension SUSPENSION = new Suspension(500);
 
     /// Minimum time between two saves that only have new statuses. Lost statuses can be observed
     /// again.
@@ -105,7 +106,7 @@ public final class Agent {
     /// Processes one input. Returns what is to be done, in order.
     public List<AgentOutput> step(long now, Instant wallClock, AgentInput in) {
         List<AgentOutput> out = new ArrayList<>();
-        if (now - promised > GAP_MS) {
+        if (SUSPENSION.between(promised, now)) {
             session.ignoreGap(now - promised);
             watch.resetSilence(now);
         }

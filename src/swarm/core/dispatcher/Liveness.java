@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.NodeId;
+import swarm.runtime.Suspension;
 
 /// The heartbeat deadlines of the nodes. A node is down after three missed heartbeats, the last of
 /// which may be late by half a period: a node that was disconnected for two periods has then time
@@ -50,7 +51,7 @@ final class Liveness {
     /// Called whenever the loop runs. A gap of one and a half periods means that this process was
     /// suspended. After a shorter one a node still has half a period for its next heartbeat.
     void tick(long now) {
-        if (ranAt != NEVER && 2 * (now - ranAt) > 3 * tickMs) {
+        if (ranAt != NEVER && new Suspension(3 * tickMs / 2).between(ranAt, now)) {
             extendAll(now - ranAt);
         }
         ranAt = now;

@@ -18,6 +18,7 @@ import swarm.core.raft.RaftConfig;
 import swarm.core.raft.RaftEvent;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
+import swarm.runtime.Suspension;
 
 /// Tracks which managers answer, beyond what raft itself needs. With this a manager can tell an
 /// election, which is worth waiting for, from a lost quorum, which is not.
@@ -36,8 +37,8 @@ final class QuorumMonitor {
     private static final long WAIT_FOR_LEADER_MS = 1_800;
     /// How long members have to answer: the handshake of a new link on a busy machine.
     private static final long ANSWER_MS = 500;
-    /// The delay of a step that is normal on a busy machine.
-    private static final long LATE_MS = 300;
+    /// A shorter delay of a step is normal on a busy machine.
+    private static final Suspension SUSPENSION = new Suspension(300);
     /// How long a leader keeps leading when a majority does not answer.
     private static final long LEADING_MS = RaftConfig.STANDARD.timing().quorumCheckMs();
 
@@ -80,8 +81,9 @@ final class QuorumMonitor {
     /// Starts a step. If the step is late, the process was suspended or blocked on its disk. That
     /// gap does not count as silence of the other managers.
     void onStep(long now) {
-        long late = now - Math.max(raft.deadline(), wokeAt);
-        if (late > LATE_MS) {
+        long due = Math.max(raft.deadline(), wokeAt);
+        if (SUSPENSION.between(due, now)) {
+            long late = now - due;
             led = new LastContact(led.ms() + late, led.since());
             asking = asking.map(since -> since + late);
         }
