@@ -9,7 +9,8 @@ import swarm.Program;
 /// answer of the API have neither, so the static questions look for a sign of the release.
 ///
 /// Leaves to others: which fields a release can read (`json.Since`), and keeping the other fields
-/// out of the log (`manager.Releases`).
+/// out of the log (`manager.Releases`). `ca.Identity.hasIdOfKey` tells which version made a node's
+/// id, not which one the node runs.
 public enum Release {
     /// Several nodes. Also the version for one node before it, which had no links.
     R1("0.1"),
@@ -68,6 +69,12 @@ public enum Release {
     /// and may give up acknowledged writes, so they are not told of a newer epoch.
     public boolean comparesWrites() {
         return atLeast(R3);
+    }
+
+    /// Whether a leader that answered the request for a backup with this status knows backups
+    /// ([#R2]). An earlier one lacks the route.
+    public static boolean servesBackups(int status) {
+        return status != 404;
     }
 
     /// Whether the node finds an image by its id ([#R2]). Earlier nodes report no subnets.

@@ -20,6 +20,7 @@ import swarm.core.api.Route;
 import swarm.core.api.SystemInfo;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Problem;
+import swarm.core.model.Release;
 import swarm.core.store.Snapshot;
 import swarm.core.store.View;
 import swarm.http.Exchange;
@@ -231,13 +232,10 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                 : member.flatMap(SwarmNode::manager)
                         .flatMap(part -> part.view(Long.parseLong(body)));
         if (state.isEmpty()) {
-            respond(exchange, switch (leader.status()) {
-                case 200 -> ApiResponse.error(503, "this manager is behind the leader; try again "
-                        + "later, or on another manager");
-                case 404 -> ApiResponse.error(503, "the leader runs an older version; upgrade it "
-                        + "first");
-                default -> leader;
-            });
+            respond(exchange, leader.status() == 200 ? ApiResponse.error(503, "this manager is "
+                    + "behind the leader; try again later, or on another manager")
+                    : Release.servesBackups(leader.status()) ? leader
+                    : ApiResponse.error(503, "the leader runs an older version; upgrade it first"));
             return;
         }
         OutputStream out = new BufferedOutputStream(exchange.stream(200,
