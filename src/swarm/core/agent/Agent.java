@@ -60,10 +60,7 @@ public final class Agent {
     private final DependencyStore held = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
-
-    /// By task. Added by assignments; removed when the task is no longer assigned and its container
-    /// was removed.
-    private final SortedMap<TaskId, TaskMachine> machines = new TreeMap<>();
+    private final TaskMachines machines = new TaskMachines();
 
     /// The saved line of each task. A missing line is created at the next save.
     private final SortedMap<TaskId, byte[]> lines = new TreeMap<>();
@@ -99,7 +96,8 @@ public final class Agent {
         session = new ManagerSession(random, now);
         watch = new EngineMonitor(config, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
-            machines.put(savedTask.task().id(), new TaskMachine(config, savedTask, true, now));
+            machines.add(new TaskMachine(config, savedTask, true, now));
+            held.use.add(savedTask.task());
         }
     }
 
@@ -163,7 +161,7 @@ public final class Agent {
             case AgentInput.NetworksApplied(long number) -> routes.onApplied(number)
                     .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
             case AgentInput.Probed(List<NodeId> answered) -> routes.tables().onProbed(answered);
-            case AgentInput.RoutesRestored(SavedRoutes saved) -> routes.tables().restore(saved);
+            case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved);
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
@@ -177,11 +175,17 @@ public final class Agent {
         }
     }
 
+    private void onRestored(SavedRoutes saved) {
+        routes.tables().restore(saved, machines.ids());
+        machines.wakeAll();
+    }
+
     /// The leader drops the data path from a description as long as a manager of an earlier release
     /// could not read it, so the description is repeated until the node has its number.
     private void onDataPath(DataPath path) {
         self = self.on(path);
         routes.tables().onDataPath(path);
+        machines.wakeAll();
         if (!routes.tables().isNumbered()) {
             session.describeAgain();
         }
@@ -258,7 +262,7 @@ public final class Agent {
     }
 
     private void onAll(AgentMessage.AssignAll all, long now, List<AgentOutput> out) {
-        Set<TaskId> gone = new TreeSet<>(machines.keySet());
+        Set<TaskId> gone = new TreeSet<>(machines.ids());
         for (Task task : all.tasks()) {
             gone.remove(task.id());
             assign(task, now);
@@ -296,8 +300,7 @@ public final class Agent {
     }
 
     private void accept(long number, List<AgentOutput> out) {
-        held.retainFor(machines.values().stream().filter(machine -> !machine.forgotten())
-                .map(TaskMachine::task).toList());
+        held.dropUnused();
         save(out);
         acknowledge(number, out);
     }
@@ -311,8 +314,12 @@ public final class Agent {
     /// its container may exist already, so the new machine inspects it first.
     private void assign(Task task, long now) {
         boolean begun = task.state().after(TaskState.ASSIGNED);
-        TaskMachine machine = machines.computeIfAbsent(task.id(), _ -> new TaskMachine(self,
-                new SavedTasks.SavedTask(task, task.status()), begun, now));
+        if (!machines.ids().contains(task.id())) {
+            machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status()), begun,
+                    now));
+            held.use.add(task);
+        }
+        TaskMachine machine = machines.wake(task.id()).orElseThrow();
         machine.assign(task);
         if (machine.status().newerThan(task.status())
                 || machine.status().explains(task.status())) {
@@ -322,13 +329,10 @@ public final class Agent {
     }
 
     private void forget(TaskId id) {
-        machine(id).ifPresent(TaskMachine::forget);
+        machines.wake(id).ifPresent(TaskMachine::forget);
+        held.use.remove(id);
         reporter.drop(id);
         lines.remove(id);
-    }
-
-    private Optional<TaskMachine> machine(TaskId id) {
-        return Optional.ofNullable(machines.get(id));
     }
 
     private void onAnswer(PendingCalls.Pending ended, AgentInput.CallFinished callFinished,
@@ -340,7 +344,7 @@ public final class Agent {
         watch.onAnswer(answer, now);
         switch (ended.caller()) {
             case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
-            case PendingCalls.Caller.OfTask of -> machine(of.task()).ifPresent(
+            case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(
                     machine -> machine.onAnswer(callFinished.callId(), answer, now, wallClock));
             case PendingCalls.Caller.OfStray of ->
                     unassigned.onAnswer(of.containerId(), ended.call(), answer, now);
@@ -349,7 +353,7 @@ public final class Agent {
                 switch (answer) {
                     case EngineAnswer.Listed listed -> onListed(listed.containers(), out);
                     case EngineAnswer.Ended(List<String> ids) -> watch.loss().ifPresent(
-                            loss -> machines.values().forEach(
+                            loss -> machines.wakeAll().forEach(
                                     machine -> machine.onEngineLost(loss, ids, now, wallClock)));
                     case EngineAnswer _ -> { }
                 }
@@ -362,7 +366,7 @@ public final class Agent {
         List<Container> strays = new ArrayList<>();
         for (Container container : containers) {
             String task = container.labels().getOrDefault(Container.TASK, "");
-            Optional<TaskMachine> machine = machine(new TaskId(task));
+            Optional<TaskMachine> machine = machines.wake(new TaskId(task));
             if (machine.filter(its -> its.owns(container)).isPresent()) {
                 byTask.put(task, container);
             }
@@ -376,25 +380,21 @@ public final class Agent {
             }
         }
         unassigned.onListed(strays);
-        machines.forEach((id, machine) ->
-                machine.listed(Optional.ofNullable(byTask.get(id.text()))));
+        machines.wakeAll().forEach(machine ->
+                machine.listed(Optional.ofNullable(byTask.get(machine.id().text()))));
     }
 
     private void onEvent(EngineEvent event, long now, List<AgentOutput> out) {
         switch (event) {
             case EngineEvent.ContainerChanged containerChanged -> {
                 watch.resetSilence(now);
-                for (TaskMachine machine : machines.values()) {
-                    if (machine.task().containerName().equals(containerChanged.containerName())
-                            || machine.hasContainer(containerChanged.containerId())) {
-                        machine.onContainerEvent();
-                    }
-                }
+                machines.wakeFor(containerChanged.containerId(), containerChanged.containerName())
+                        .forEach(TaskMachine::onContainerEvent);
             }
             case EngineEvent.AttachedRemoved(String id) -> attached.onRemoved(id, now);
             case EngineEvent.AttachedChanged _ -> attached.onChanged(now);
             case EngineEvent.Resync _ -> {
-                machines.values().forEach(TaskMachine::engineBack);
+                machines.wakeAll().forEach(TaskMachine::engineBack);
                 watch.lookNow(now);
             }
             case EngineEvent.Disconnected(String why) -> watch.lost(why, now, out);
@@ -405,6 +405,7 @@ public final class Agent {
         boolean silent = session.isCutOff(now);
         if (silent != alone) {
             alone = silent;
+            machines.wakeAll();
             out.add(new AgentOutput.Event(silent
                     ? new AgentEvent.ManagersLost(session.silentMs(now))
                     : new AgentEvent.ManagersBack()));
@@ -430,7 +431,7 @@ public final class Agent {
         attached.startCall(now).ifPresent(call ->
                 calls.start(new PendingCalls.Caller.OfAttached(), call, made));
         unassigned.startCalls(now, calls, made);
-        for (TaskMachine machine : machines.values()) {
+        for (TaskMachine machine : machines.active()) {
             machine.abandonPull().ifPresent(calls::end);
             machine.planStop(routes.stillRouted(machine.id()), now);
             routes.observe(machine.task(), machine.status().state(), machine.container());
@@ -442,8 +443,7 @@ public final class Agent {
                     .ifPresent(call -> machine.onCallStarted(calls.start(
                             new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
         }
-        machines.values().removeIf(TaskMachine::finished);
-        routes.tables().retain(machines.keySet());
+        machines.removeFinished().forEach(routes.tables()::onTaskRemoved);
         return made;
     }
 
@@ -462,18 +462,24 @@ public final class Agent {
     /// managers cannot prevent that if they have given up the old task.
     private boolean mayHaveWriter(Task task) {
         Predicate<String> inSlot = name -> name.startsWith(task.slotPrefix());
-        return unassigned.anyMayRun(inSlot) || machines.values().stream()
+        return unassigned.anyMayRun(inSlot) || machines.active().stream()
                 .anyMatch(other -> other.ending() && inSlot.test(other.task().containerName()));
     }
 
     private List<String> liveContainers() {
-        return machines.values().stream().filter(machine -> !machine.status().state().terminal())
+        return machines.all().stream().filter(machine -> !machine.status().state().terminal())
                 .flatMap(machine -> machine.containerId().stream()).toList();
     }
 
+    /// Reports the new statuses. A machine with one stays active, because the routes see its state
+    /// only in the next step.
     private void collect(long now, List<AgentOutput> out) {
-        for (TaskMachine machine : machines.values()) {
-            for (TaskStatus status : machine.takeMoves()) {
+        for (TaskMachine machine : List.copyOf(machines.active())) {
+            List<TaskStatus> moves = machine.takeMoves();
+            if (moves.isEmpty()) {
+                machines.idleIfDone(machine, now, alone);
+            }
+            for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
                 lines.remove(machine.id());
                 saveAt = Math.min(saveAt, Math.max(now, savedAt + SAVE_MS));
@@ -493,7 +499,7 @@ public final class Agent {
     /// out.
     private void save(List<AgentOutput> out) {
         List<byte[]> all = new ArrayList<>();
-        for (TaskMachine machine : machines.values()) {
+        for (TaskMachine machine : machines.all()) {
             TaskStatus status = machine.status();
             boolean over = status.state().terminal()
                     && machine.task().desiredState().after(TaskState.RUNNING);
@@ -512,9 +518,6 @@ public final class Agent {
         next = Math.min(next, alone ? NEVER : session.aloneAt());
         next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
-        for (TaskMachine machine : machines.values()) {
-            next = Math.min(next, machine.deadline(now, alone));
-        }
-        return next;
+        return Math.min(next, machines.deadline(now, alone));
     }
 }

@@ -6,19 +6,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import swarm.core.engine.EngineCall.ContainerFile;
 import swarm.core.model.Dependency;
 import swarm.core.model.FileReference;
 import swarm.core.model.Mount;
 import swarm.core.model.Task;
+import swarm.core.protocol.DependencyUse;
 import swarm.json.Json;
 import swarm.json.Template;
 
 /// The secrets and configs that managers sent for this node's tasks. They are only kept in memory.
 /// After a restart the agent waits for them again before it creates a container that needs one.
 final class DependencyStore {
+    /// The files that the assigned tasks need.
+    final DependencyUse use = new DependencyUse();
+
     /// By id. Dropped when no task needs them; the dispatcher relies on this.
     private final SortedMap<String, Dependency> held = new TreeMap<>();
 
@@ -36,11 +39,9 @@ final class DependencyStore {
         held.put(some.id(), some);
     }
 
-    /// Drops everything that none of these tasks needs.
-    void retainFor(List<Task> tasks) {
-        TreeSet<String> needed = new TreeSet<>();
-        tasks.forEach(task -> task.files().forEach(file -> needed.add(file.id())));
-        held.keySet().retainAll(needed);
+    /// Drops the files that no task needs any longer.
+    void dropUnused() {
+        use.takeUnused().forEach(held::remove);
     }
 
     /// True if all secrets and configs of the task are present.

@@ -57,11 +57,13 @@ public final class Routes {
         this.node = node;
     }
 
-    public void restore(SavedRoutes saved) {
+    /// Continues with the saved tables. `tasks` are those that the agent still has.
+    public void restore(SavedRoutes saved, Set<TaskId> tasks) {
         onPeers(saved.peers());
         onBackends(saved.backends());
         onNetworks(saved.networks());
         saved.local().forEach(task -> local.put(task.task(), task));
+        local.keySet().retainAll(tasks);
         paths.restore(saved.answered());
     }
 
@@ -149,9 +151,9 @@ public final class Routes {
         return !now.equals(before);
     }
 
-    /// Drops the containers of tasks that the agent no longer has.
-    public void retain(Set<TaskId> tasks) {
-        portsDue |= local.keySet().retainAll(tasks);
+    /// Drops the container of a task that the agent no longer has.
+    public void onTaskRemoved(TaskId task) {
+        portsDue |= local.keySet().remove(task);
     }
 
     /// Outputs what has become due in this step.

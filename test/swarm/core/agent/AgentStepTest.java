@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sim.Allocation;
 import sim.TestObjects;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.engine.EngineEvent;
 import swarm.core.model.Dependency;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -305,6 +308,43 @@ class AgentStepTest {
         List<AgentOutput> out = step(new AgentInput.Tick());
         assertTrue(out.stream().noneMatch(output -> output instanceof AgentOutput.Event event
                 && event.event() instanceof AgentEvent.ManagersLost));
+    }
+
+    @Test
+    void eventOfOneContainerCostsTheSameAmongManyTasks() {
+        grant("s");
+        long few = bytesOfAnEvent(10);
+        long many = bytesOfAnEvent(1_000);
+        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
+    }
+
+    @Test
+    void renamedContainerIsInspectedAfterItsEvent() {
+        grant("s");
+        run(3);
+        assertEquals(List.of(new EngineCall.Inspect("id-t1")), calls(step(new AgentInput.FromEngine(
+                new EngineEvent.ContainerChanged("id-t1", "mine"))), EngineCall.Inspect.class));
+    }
+
+    private long bytesOfAnEvent(int tasks) {
+        run(tasks);
+        return Allocation.leastOf(() -> answer(step(new AgentInput.FromEngine(
+                new EngineEvent.ContainerChanged("id-t1", "web.1.t1"))), EngineCall.Inspect.class,
+                new EngineAnswer.Inspected(container("t1"))));
+    }
+
+    /// Assigns running tasks, and lets the agent find their containers.
+    private void run(int count) {
+        List<AgentOutput> out = new ArrayList<>(step(assignAll("s", 1, IntStream.range(0, count)
+                .mapToObj(i -> TestObjects.task("t" + i, "n1", "run")).map(task -> task.withStatus(
+                        task.status().withState(WALL, TaskState.RUNNING, "started")))
+                .toArray(Task[]::new))));
+        while (!out.isEmpty()) {
+            if (out.removeLast() instanceof AgentOutput.Call(long id, EngineCall.Inspect(var of))) {
+                out.addAll(step(new AgentInput.CallFinished(id,
+                        new EngineAnswer.Inspected(container(of.replace("web.1.", ""))))));
+            }
+        }
     }
 
     private List<AgentOutput> step(AgentInput input) {

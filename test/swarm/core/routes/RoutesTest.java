@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Backend;
@@ -126,7 +127,7 @@ class RoutesTest {
         List<RouteOutput> out = new ArrayList<>();
         routes.tick(now, out);
         assertEquals(List.of(), out, "without tables the kernel is left alone");
-        routes.restore(SavedRoutes.fromBytes(before.saved().toBytes()));
+        routes.restore(SavedRoutes.fromBytes(before.saved().toBytes()), Set.of());
         routes.tick(now, out);
         assertTrue(out.contains(before), out.toString());
     }

@@ -1,0 +1,49 @@
+package swarm.core.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import swarm.core.model.FileReference;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+
+/// Counts the tasks of one node that need each secret and config. No message revokes a file: after
+/// each message with assignments the agent drops the files that no task needs, and the dispatcher
+/// knows which those are. Both use this class for it.
+public final class DependencyUse {
+    /// The ids of the files of each task that has any. A task's files never change.
+    private final TreeMap<TaskId, List<String>> files = new TreeMap<>();
+
+    /// By id, the number of references to a file; never 0.
+    private final TreeMap<String, Integer> references = new TreeMap<>();
+
+    /// The files that have lost their last reference since `takeUnused`.
+    private final TreeSet<String> unused = new TreeSet<>();
+
+    /// Counts the files of a task, unless they are counted already.
+    public void add(Task task) {
+        List<String> ids = task.files().stream().map(FileReference::id).toList();
+        if (!ids.isEmpty() && !files.containsKey(task.id())) {
+            files.put(task.id(), ids);
+            ids.forEach(id -> references.merge(id, 1, Integer::sum));
+            ids.forEach(unused::remove);
+        }
+    }
+
+    public void remove(TaskId task) {
+        for (String id : Optional.ofNullable(files.remove(task)).orElse(List.of())) {
+            if (references.merge(id, -1, Integer::sum) == 0) {
+                references.remove(id);
+                unused.add(id);
+            }
+        }
+    }
+
+    /// Returns the files that were needed at some time since the last call, and no longer are.
+    public List<String> takeUnused() {
+        List<String> taken = List.copyOf(unused);
+        unused.clear();
+        return taken;
+    }
+}
