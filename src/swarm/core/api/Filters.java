@@ -9,6 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import swarm.core.model.StoredObject;
+import swarm.core.store.Table;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -17,6 +19,7 @@ import swarm.json.JsonException;
 /// matches a filter if it matches one of its values; a label filter requires all of them.
 record Filters(SortedMap<String, List<String>> values) {
     private static final String FORMS = "{\"name\":[\"value\"]} or {\"name\":{\"value\":true}}";
+    private static final String STACK = Table.STACK_LABEL + "=";
 
     /// Returns the route of a list request that supports only the filters in `known`.
     static Route list(ApiRequest request, List<String> known, Function<Filters, Query> query) {
@@ -82,6 +85,37 @@ record Filters(SortedMap<String, List<String>> values) {
     /// Returns the values of a filter; empty if it is not used.
     List<String> of(String filter) {
         return values.getOrDefault(filter, List.of());
+    }
+
+    /// Returns the objects that a list must test with its filters, in the order of ids: those that
+    /// an index finds for the filter on a stack, on ids or on names, otherwise all.
+    <T extends StoredObject> Stream<T> candidates(Table<T> table) {
+        Optional<String> stack = of("label").stream()
+                .filter(label -> label.startsWith(STACK) && !label.equals(STACK)).findFirst();
+        if (stack.isPresent()) {
+            return table.inStack(stack.get().substring(STACK.length())).stream();
+        }
+        if (of("id").isEmpty() && of("name").isEmpty() && of("names").isEmpty()) {
+            return table.all().stream();
+        }
+        TreeMap<String, T> found = new TreeMap<>();
+        Stream<T> matches = !of("id").isEmpty()
+                ? of("id").stream().flatMap(prefix -> table.withIdPrefix(prefix).stream())
+                : of(of("name").isEmpty() ? "names" : "name").stream()
+                        .flatMap(name -> mayBeNamed(table, name));
+        matches.forEach(object -> found.put(object.key(), object));
+        return found.values().stream();
+    }
+
+    /// A task is indexed by its service's name, which ends at the first dot of its own. A network's
+    /// filter is a whole name, and may be written as `^name$`.
+    private static <T extends StoredObject> Stream<T> mayBeNamed(Table<T> table, String name) {
+        if (table.kind() == StoredObject.Kind.NETWORK) {
+            return table.named(name.replaceAll("^\\^|\\$$", "")).stream();
+        }
+        return table.kind() == StoredObject.Kind.TASK && name.contains(".")
+                ? table.named(name.substring(0, name.indexOf('.'))).stream()
+                : table.withNamePrefix(name);
     }
 
     /// Whether a text starts with one of the filter's values; true if the filter is not used.

@@ -37,8 +37,8 @@ final class IngressNetwork {
 
     /// Returns the network as it is listed, while a service is on it.
     static Optional<Json.Obj> listed(View view) {
-        return view.services().stream().filter(service -> has(view, service)).findFirst()
-                .map(_ -> NetworkApi.json(NETWORK).with("Ingress", true));
+        return view.servicesThatOnlyPublish().stream().filter(service -> has(view, service))
+                .findFirst().map(_ -> NetworkApi.json(NETWORK).with("Ingress", true));
     }
 
     /// Returns the listed network if a client means it by this name or id.
@@ -50,8 +50,8 @@ final class IngressNetwork {
     /// Returns the service, with the address of a manager that is ready if it is on the network.
     static Service shown(View view, Service service) {
         Stream<Node> managers = !has(view, service) ? Stream.empty()
-                : view.nodes().stream().filter(node -> node.manager().isPresent()
-                        && node.status().state() == Node.State.READY);
+                : view.managers().stream()
+                        .filter(node -> node.status().state() == Node.State.READY);
         return managers.flatMap(node -> address(node).stream()).findFirst()
                 .map(address -> service.withVirtualIps(
                         List.of(new VirtualIp(NETWORK.id(), address)))).orElse(service);
@@ -60,7 +60,7 @@ final class IngressNetwork {
     /// Returns a task's JSON, with the address of its node while it runs on the network.
     static Json.Obj shown(View view, Task task, Json.Obj json) {
         boolean attached = task.state() == TaskState.RUNNING && task.networks().isEmpty()
-                && view.service(task.serviceId()).filter(IngressNetwork::onlyPublishes).isPresent();
+                && view.service(task.serviceId()).filter(Service::onlyPublishes).isPresent();
         return task.nodeId().filter(_ -> attached).flatMap(view::node)
                 .flatMap(IngressNetwork::address).map(address -> json.with("NetworksAttachments",
                         new Json.Arr(List.of(attachment(address))))).orElse(json);
@@ -75,13 +75,8 @@ final class IngressNetwork {
 
     /// The port works only while a task runs.
     private static boolean has(View view, Service service) {
-        return onlyPublishes(service) && view.tasksOf(service.id()).stream()
+        return service.onlyPublishes() && view.tasksOf(service.id()).stream()
                 .anyMatch(task -> task.state() == TaskState.RUNNING);
-    }
-
-    private static boolean onlyPublishes(Service service) {
-        return service.endpoint().virtualIps().isEmpty()
-                && service.endpoint().ports().stream().anyMatch(port -> !port.onHost());
     }
 
     /// Clients reject the whole answer if an address is malformed.

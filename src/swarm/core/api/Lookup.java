@@ -8,6 +8,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
+import swarm.core.store.Table;
 import swarm.core.store.View;
 
 /// The result of looking up the object that a client names. The text is the whole id, otherwise the
@@ -29,28 +30,29 @@ public sealed interface Lookup<T> {
 
     /// Finds a node. Its name is its host name, which several nodes may have.
     static Lookup<Node> node(View view, String text) {
-        return among("node", view.nodes(), text, node -> node.description().hostname());
+        return among(view.nodeTable(), text, node -> node.description().hostname());
     }
 
     /// Finds a service. Two names cannot differ in case alone, but the lookup is case-sensitive.
     static Lookup<Service> service(View view, String text) {
-        return among("service", view.services(), text, service -> service.spec().name());
+        return among(view.serviceTable(), text, service -> service.spec().name());
     }
 
     /// Finds a secret or a config.
     static Lookup<Dependency> dependency(View view, StoredObject.Kind kind, String text) {
-        return among(Messages.lowerCase(kind), view.dependencies(kind), text,
-                some -> some.spec().name());
+        return among(view.dependencyTable(kind), text, some -> some.spec().name());
     }
 
     /// Finds a network of the swarm.
     static Lookup<Network> network(View view, String text) {
-        return among("network", view.networks(), text, Network::name);
+        return among(view.networkTable(), text, Network::name);
     }
 
     /// Finds a task. Its name is the name of its container.
     static Lookup<Task> task(View view, String text) {
-        return among("task", view.tasks(), text, Task::containerName);
+        Table<Task> tasks = view.taskTable();
+        return among(tasks, text, tasks.find(text.substring(text.lastIndexOf('.') + 1)).stream()
+                .filter(task -> task.containerName().equals(text)).toList());
     }
 
     /// Finds the tasks whose output is requested.
@@ -61,16 +63,18 @@ public sealed interface Lookup<T> {
                         service -> new Found<>(view.tasksOf(service.id())), Failed::new);
     }
 
-    /// Finds an object of any kind, by the first of the three ways that has a match.
-    static <T extends StoredObject> Lookup<T> among(String kind, List<T> all, String text,
+    private static <T extends StoredObject> Lookup<T> among(Table<T> table, String text,
             Function<T, String> name) {
-        List<T> found = all.stream().filter(object -> object.key().equals(text)).toList();
-        if (found.isEmpty()) {
-            found = all.stream().filter(object -> name.apply(object).equals(text)).toList();
-        }
-        if (found.isEmpty()) {
-            found = all.stream().filter(object -> object.key().startsWith(text)).toList();
-        }
+        return among(table, text, table.named(text).stream()
+                .filter(object -> name.apply(object).equals(text)).toList());
+    }
+
+    /// Finds an object of any kind, by the first of the three ways that has a match.
+    private static <T extends StoredObject> Lookup<T> among(Table<T> table, String text,
+            List<T> named) {
+        String kind = Messages.lowerCase(table.kind());
+        List<T> found = table.find(text).map(List::of)
+                .orElseGet(() -> named.isEmpty() ? table.withIdPrefix(text) : named);
         return switch (found.size()) {
             case 0 -> new Failed<>(Messages.notFound(kind, text));
             case 1 -> new Found<>(found.getFirst());

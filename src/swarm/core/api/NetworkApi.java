@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.Network;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -30,8 +31,8 @@ final class NetworkApi {
     /// The nodes that have containers on the network. (Docker's `PeerInfo`)
     private static List<Json> peers(Network network, View view) {
         TreeSet<NodeId> nodes = new TreeSet<>();
-        view.tasks().stream().filter(task -> !task.state().terminal() && isOn(task, network))
-                .forEach(task -> task.nodeId().ifPresent(nodes::add));
+        view.nodes().stream().map(Node::id).filter(id -> !view.activeTasks(network, id).isEmpty())
+                .forEach(nodes::add);
         network.attachments().forEach(container -> nodes.add(container.node()));
         return nodes.stream().flatMap(id -> view.node(id).stream()).<Json>map(node -> Json.obj()
                 .with("Name", node.description().hostname()).with("IP", node.status().addr()))
@@ -57,21 +58,15 @@ final class NetworkApi {
     /// Returns a service, a task or a container on the network. The tasks of a service that was
     /// removed do not count, nor those that are to stop.
     static Optional<String> user(Network network, View view) {
-        return view.services().stream().filter(service -> service.spec().taskTemplate().networks()
-                .stream().anyMatch(its -> its.target().equals(network.id()))).findFirst()
+        return view.servicesOn(network).stream().findFirst()
                 .map(service -> "service " + service.id())
-                .or(() -> view.tasks().stream().filter(task -> !task.state().terminal()
-                        && !task.desiredState().after(TaskState.RUNNING)
-                        && view.service(task.serviceId()).isPresent() && isOn(task, network))
+                .or(() -> view.activeTasks(network)
+                        .filter(task -> !task.desiredState().after(TaskState.RUNNING)
+                                && view.service(task.serviceId()).isPresent())
                         .findFirst().map(Task::id).map(TaskId::text)
                         .or(() -> view.attachments(network).stream().findFirst()
                                 .map(Network.Attachment::id))
                         .map(id -> "task " + id));
-    }
-
-    private static boolean isOn(Task task, Network network) {
-        return task.networks().stream()
-                .anyMatch(attached -> attached.network().id().equals(network.id()));
     }
 
     /// A network as Docker's `NetworkResource`, which is not how it shows one in a task.

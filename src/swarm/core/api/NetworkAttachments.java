@@ -73,7 +73,7 @@ public final class NetworkAttachments {
     public static WriteOperation update(NodeId node, List<Network.AttachmentStatus> statuses) {
         return (latestView, _) -> {
             List<Change> changes = new ArrayList<>();
-            for (Network network : latestView.networks()) {
+            for (Network network : latestView.networksAttachedOn(node)) {
                 List<Network.Attachment> now = network.attachments().stream().map(known ->
                         statuses.stream().filter(status -> status.id().equals(known.id())
                                 && known.node().equals(node))
@@ -89,21 +89,23 @@ public final class NetworkAttachments {
     /// Releases the addresses of these containers of a node, on one network or, if that is empty,
     /// on all.
     public static WriteOperation detach(NodeId node, List<String> ids, String from) {
-        return (latestView, _) -> new WriteResult.Propose(detach(latestView, (network, known) ->
-                known.node().equals(node) && ids.contains(known.id())
-                && (from.isEmpty() || from.equals(network.id()))), ApiResponse.empty(200));
+        return (latestView, _) -> new WriteResult.Propose(detach(latestView, node,
+                (network, known) -> ids.contains(known.id())
+                        && (from.isEmpty() || from.equals(network.id()))), ApiResponse.empty(200));
     }
 
     /// Returns the changes that release the addresses of all containers of a node.
     static List<Change> detachAll(View view, NodeId node) {
-        return detach(view, (_, known) -> known.node().equals(node));
+        return detach(view, node, (_, _) -> true);
     }
 
-    private static List<Change> detach(View view, BiPredicate<Network, Network.Attachment> gone) {
+    private static List<Change> detach(View view, NodeId node,
+            BiPredicate<Network, Network.Attachment> gone) {
         List<Change> changes = new ArrayList<>();
-        for (Network network : view.networks()) {
+        for (Network network : view.networksAttachedOn(node)) {
             List<Network.Attachment> left = network.attachments().stream()
-                    .filter(known -> !gone.test(network, known)).toList();
+                    .filter(known -> !(known.node().equals(node) && gone.test(network, known)))
+                    .toList();
             if (left.size() < network.attachments().size()) {
                 changes.add(new Change.Update(network.withAttachments(left)));
             }

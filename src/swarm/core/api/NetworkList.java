@@ -19,9 +19,10 @@ public record NetworkList(Filters filters) implements Query {
 
     @Override public ApiResponse answer(View view, QuorumStatus quorum) {
         return filters.unknown(FILTERS).orElseGet(() -> ApiResponse.list(selected(Stream.concat(
-                view.networks().stream().filter(network -> filters.has("dangling",
-                        Boolean.toString(NetworkApi.user(network, view).isEmpty())))
-                .map(NetworkApi::json),
+                filters.candidates(view.networkTable())
+                        .filter(network -> filters.has("dangling",
+                                Boolean.toString(NetworkApi.user(network, view).isEmpty())))
+                        .map(NetworkApi::json),
                 IngressNetwork.listed(view).filter(_ -> filters.has("dangling", "false"))
                         .stream()))));
     }

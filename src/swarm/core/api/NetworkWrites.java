@@ -70,7 +70,7 @@ final class NetworkWrites {
     static Route create(ApiRequest request) {
         return RequestBody.read(request, Kind.class, kind -> kind.ofTheSwarm()
                 ? RequestBody.read(request, Wanted.class, NetworkWrites::create)
-                : new Route.Stale((view, _) -> view.networks().stream()
+                : new Route.Stale((view, _) -> view.networkTable().named(kind.name()).stream()
                         .anyMatch(its -> its.name().equals(kind.name()))
                         ? Messages.networkExists(kind.name())
                         : Messages.notFound("network", kind.name())));
@@ -144,20 +144,19 @@ final class NetworkWrites {
     /// The error if the name, the tunnel's number or the subnet is in use. Departs: Docker takes
     /// such a number or subnet, and the network is never ready.
     private static Optional<ApiResponse> conflict(Wanted wanted, View latestView) {
-        if (latestView.networks().stream()
-                .anyMatch(its -> its.name().equalsIgnoreCase(wanted.name()))) {
+        if (!latestView.networkTable().named(wanted.name()).isEmpty()) {
             return Optional.of(Messages.networkExists(wanted.name()));
         }
         AddressAllocator allocator = new AddressAllocator(latestView);
         String vxlanId = wanted.options().getOrDefault(Network.VXLAN_OPTION, "");
-        if (allocator.vxlanIds().stream().anyMatch(id -> vxlanId.equals(id.toString()))) {
+        if (!vxlanId.isEmpty()
+                && latestView.allocations().toUnusedVxlanId(Long.parseLong(vxlanId)) > 0) {
             return Optional.of(ApiResponse.error(400, "cannot create network " + wanted.name()
                     + ": another network has the VXLAN id " + vxlanId + "; choose another --opt "
                     + Network.VXLAN_OPTION));
         }
         Optional<Subnet> subnet = Subnet.parse(wanted.range().subnet());
-        return subnet.flatMap(asked -> latestView.networks().stream()
-                        .filter(its -> its.subnet().overlaps(asked)).findFirst()
+        return subnet.flatMap(asked -> latestView.allocations().networkIn(asked)
                         .map(its -> "network " + its.name() + " (" + its.subnet() + ")")
                         .or(() -> allocator.nodeSubnets().stream()
                                 .filter(asked::overlaps).findFirst()

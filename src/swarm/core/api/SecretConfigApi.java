@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Dependency;
 import swarm.core.model.Ids;
-import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
@@ -34,8 +33,9 @@ enum SecretConfigApi {
     }
 
     Route list(ApiRequest request) {
-        return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(view
-                .dependencies(kind).stream().filter(some -> matches(asked, some)).map(this::json)));
+        return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(
+                asked.candidates(view.dependencyTable(kind)).filter(some -> matches(asked, some))
+                        .map(this::json)));
     }
 
     private static boolean matches(Filters asked, Dependency some) {
@@ -72,8 +72,7 @@ enum SecretConfigApi {
         if (!wrong.isEmpty()) {
             return Optional.of(GrpcCode.INVALID_ARGUMENT.error(wrong));
         }
-        return latestView.dependencies(kind).stream()
-                .filter(some -> some.spec().name().equalsIgnoreCase(spec.name())).findFirst()
+        return latestView.dependencyTable(kind).named(spec.name()).stream().findFirst()
                 .map(_ -> GrpcCode.ALREADY_EXISTS.error(Messages.lowerCase(kind) + " " + spec.name()
                         + " already exists"));
     }
@@ -113,10 +112,8 @@ enum SecretConfigApi {
     }
 
     private WriteResult remove(View latestView, Dependency some) {
-        List<String> users = latestView.services().stream().map(Service::spec)
-                .filter(spec -> spec.taskTemplate().container().files().stream()
-                        .anyMatch(file -> file.id().equals(some.id())))
-                .map(spec -> spec.name()).toList();
+        List<String> users = latestView.servicesUsing(some).stream()
+                .map(service -> service.spec().name()).toList();
         return users.isEmpty()
                 ? new WriteResult.Propose(List.of(Change.Delete.of(some)), ApiResponse.empty(204))
                 : new WriteResult.Refuse(

@@ -23,7 +23,7 @@ final class ServiceApi {
     static Route list(ApiRequest request) {
         boolean status = request.flag("status");
         return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(
-                view.services().stream().filter(service -> matches(filters, service))
+                filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
                 .map(service -> IngressNetwork.shown(view, service))
                 .map(service -> !status ? json(service, false) : json(service, false)
                         .with("ServiceStatus", status(view, service)))));

@@ -23,8 +23,9 @@ final class ServiceNetworks {
     }
 
     private static Optional<Network> ofTheSwarm(View latestView, NetworkAttachment its) {
-        return latestView.network(its.target()).or(() -> latestView.networks().stream()
-                .filter(network -> network.name().equals(its.target())).findFirst());
+        return latestView.network(its.target())
+                .or(() -> latestView.networkTable().named(its.target()).stream()
+                        .filter(network -> network.name().equals(its.target())).findFirst());
     }
 
     /// Returns the error for the first rule that the spec breaks; empty if it is valid.

@@ -44,8 +44,7 @@ public final class SystemInfo {
     /// every state of the swarm.
     public static Json.Obj manager(Json.Obj engineInfo, View view, QuorumStatus quorum,
             String addr) {
-        List<Node> managers = view.nodes().stream()
-                .filter(node -> node.manager().isPresent()).toList();
+        List<Node> managers = view.managers();
         List<Remote> remote = managers.stream().map(node -> new Remote(node.key(),
                 node.manager().map(Node.Manager::addr).orElse(""))).toList();
         Json.Obj swarm = member(quorum.self().text(), addr, "active", true)

@@ -45,7 +45,7 @@ final class TaskApi {
                         node -> nodes.add(node.id())))
                 .or(() -> filters.unknownValue("desired-state",
                         Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList()))
-                .orElseGet(() -> ApiResponse.list(candidates(view, services, nodes)
+                .orElseGet(() -> ApiResponse.list(candidates(view, filters, services, nodes)
                         .filter(task -> !leftOver(view, task) && matches(view, filters, task))
                         .map(task -> json(view, task))));
     }
@@ -65,12 +65,12 @@ final class TaskApi {
 
     /// Returns the tasks of the given services and nodes in the order of
     /// ids, by the narrowest index.
-    private static Stream<Task> candidates(View view, TreeSet<ServiceId> services,
+    private static Stream<Task> candidates(View view, Filters filters, TreeSet<ServiceId> services,
             TreeSet<NodeId> nodes) {
         Stream<Task> tasks = !services.isEmpty()
                 ? services.stream().flatMap(id -> view.tasksOf(id).stream())
                 : !nodes.isEmpty() ? nodes.stream().flatMap(id -> view.tasksOn(id).stream())
-                : view.tasks().stream();
+                : filters.candidates(view.taskTable());
         return tasks.filter(task -> nodes.isEmpty()
                 || task.nodeId().filter(nodes::contains).isPresent())
                 .sorted(Comparator.comparing(Task::id));

@@ -2,8 +2,8 @@ package swarm.core.api;
 
 import java.util.Optional;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
+import swarm.core.store.Totals;
 import swarm.core.store.View;
 
 /// Limits the number of tasks that the services of a swarm may request. The limit is above real
@@ -22,10 +22,7 @@ final class TaskLimit {
         if (wanted <= now) {
             return Optional.empty();
         }
-        long others = -now;
-        for (Service service : view.services()) {
-            others += tasks(view, service.spec());
-        }
+        long others = view.totals().tasks(view.nodes().size()) - now;
         return others + wanted <= TASKS_MAX ? Optional.empty()
                 : Optional.of(GrpcCode.INVALID_ARGUMENT.error("cannot run that many tasks: a swarm "
                         + "runs at most " + TASKS_MAX + ", and its other services have " + others
@@ -33,15 +30,6 @@ final class TaskLimit {
     }
 
     private static long tasks(View view, ServiceSpec spec) {
-        return switch (spec.modeOrReplicated()) {
-            case ServiceMode.Replicated(Optional<Long> replicas) -> bounded(replicas.orElse(1L));
-            case ServiceMode.ReplicatedJob(_, Optional<Long> total) -> bounded(total.orElse(1L));
-            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> view.nodes().size();
-        };
-    }
-
-    /// Caps a number of tasks. The numbers are unsigned, and their sum must not overflow.
-    private static long bounded(long count) {
-        return Long.compareUnsigned(count, TASKS_MAX) > 0 ? TASKS_MAX + 1 : count;
+        return Totals.of(spec, 0).tasks(view.nodes().size());
     }
 }

@@ -55,6 +55,12 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 .findFirst().map(its -> its.addr().replaceFirst("/.*", ""));
     }
 
+    /// Returns whether the service publishes a port on every node and has no virtual address.
+    public boolean onlyPublishes() {
+        return endpoint.virtualIps().isEmpty()
+                && endpoint.ports().stream().anyMatch(port -> !port.onHost());
+    }
+
     /// Returns the settings by which tasks are replaced now: those for rollbacks during a rollback.
     public UpdateConfig updateConfig() {
         return rollingBack() ? spec.rollback() : spec.update();

@@ -13,7 +13,6 @@ public record Subnet(long first, int bits) {
 
     private static final int ADDRESS_BITS = 32;
     private static final int BYTE_MAX = 255;
-    private static final String CIDR = "[0-9]{1,3}(\\.[0-9]{1,3}){3}/[0-9]{1,2}";
 
     /// The bits after the prefix are cleared.
     public Subnet {
@@ -22,13 +21,10 @@ public record Subnet(long first, int bits) {
 
     /// The subnet of an address with a prefix length; empty if the text is malformed.
     public static Optional<Subnet> parse(String text) {
-        if (!text.matches(CIDR)) {
-            return Optional.empty();
-        }
         int slash = text.indexOf('/');
-        int bits = Integer.parseInt(text.substring(slash + 1));
-        long address = number(text.substring(0, slash));
-        return address < 0 || bits > ADDRESS_BITS ? Optional.empty()
+        int bits = slash < 0 ? -1 : decimal(text, slash + 1, text.length(), 2);
+        long address = slash < 0 ? -1 : number(text, slash);
+        return address < 0 || bits < 0 || bits > ADDRESS_BITS ? Optional.empty()
                 : Optional.of(new Subnet(address, bits));
     }
 
@@ -57,7 +53,8 @@ public record Subnet(long first, int bits) {
 
     /// The distance of an address from the first; a prefix length behind it is ignored.
     public long offset(String address) {
-        return number(address.replaceFirst("/.*", "")) - first;
+        int slash = address.indexOf('/');
+        return number(address, slash < 0 ? address.length() : slash) - first;
     }
 
     /// Whether a host of this subnet can have an address.
@@ -76,16 +73,30 @@ public record Subnet(long first, int bits) {
         return address(0) + "/" + bits;
     }
 
-    /// -1 if a part is more than a byte.
-    private static long number(String address) {
+    /// Returns the address that a text has before `end`; -1 if it is malformed. The store's indexes
+    /// read addresses at each change of a task, and a regular expression is too slow for that.
+    private static long number(String text, int end) {
         long number = 0;
-        for (String part : address.split("\\.")) {
-            int value = Integer.parseInt(part);
-            if (value > BYTE_MAX) {
+        int from = 0;
+        for (int part = 1; part <= Integer.BYTES; part++) {
+            int to = part < Integer.BYTES ? text.indexOf('.', from, end) : end;
+            int value = decimal(text, from, to, 3);
+            if (value < 0 || value > BYTE_MAX) {
                 return -1;
             }
-            number = number << 8 | value;
+            number = number << Byte.SIZE | value;
+            from = to + 1;
         }
         return number;
+    }
+
+    /// Returns the number in a part of a text; -1 unless the part is 1 to `digitsMax` digits.
+    private static int decimal(String text, int from, int to, int digitsMax) {
+        int value = from < to && to - from <= digitsMax ? 0 : -1;
+        for (int at = from; at < to && value >= 0; at++) {
+            char digit = text.charAt(at);
+            value = digit >= '0' && digit <= '9' ? value * 10 + digit - '0' : -1;
+        }
+        return value;
     }
 }

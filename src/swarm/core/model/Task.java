@@ -111,6 +111,17 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return status.state();
     }
 
+    /// Returns the id of the task's container; "" if it has none yet.
+    public String containerId() {
+        return status.containerStatus().map(TaskStatus.ContainerStatus::containerId).orElse("");
+    }
+
+    /// Returns whether the task's addresses are in use. A node that is disconnected restarts a
+    /// failed task by itself, with the same addresses, as long as the task is wanted.
+    public boolean holdsAddresses() {
+        return !state().terminal() || !desiredState.after(TaskState.RUNNING);
+    }
+
     /// Returns whether the task should no longer run or complete.
     public boolean shouldStop() {
         return desiredState.after(TaskState.COMPLETE);

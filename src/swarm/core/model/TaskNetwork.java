@@ -9,7 +9,7 @@ import swarm.json.Since;
 public record TaskNetwork(Network network, List<String> addresses) {
     /// The address without the prefix length.
     public String address() {
-        return addresses.getFirst().replaceFirst("/.*", "");
+        return addresses.getFirst().split("/", 2)[0];
     }
 
     /// Returns the hardware address of the interface with an IPv4 address, as Docker's engines

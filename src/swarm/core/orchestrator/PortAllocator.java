@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Service;
 import swarm.core.scheduler.AddressAllocator;
@@ -37,14 +38,14 @@ public final class PortAllocator {
         if (asked.isEmpty()) {
             return Optional.empty();
         }
-        TreeMap<String, Use> others = others(service, latestView);
         return tooMany(service, latestView).or(() -> asked.stream()
-                .flatMap(port -> user(port, others).stream()).findFirst().map(use -> "port '"
+                .flatMap(port -> user(port, service, latestView).stream()).findFirst()
+                .map(use -> "port '"
                         + use.port().publishedPort() + "' is already in use by service '"
                         + use.service().spec().name() + "' (" + use.service().id() + ") as "
                         + (use.port().onHost() ? "a host-published port" : "an ingress port")))
                 .or(() -> Optional.of("no port from " + DYNAMIC_MIN + " to " + DYNAMIC_MAX
-                        + " is free to be published").filter(_ -> ports(service, others, latestView)
+                        + " is free to be published").filter(_ -> ports(service, latestView)
                         .stream().anyMatch(PortAllocator::dynamic)));
     }
 
@@ -52,8 +53,7 @@ public final class PortAllocator {
     private static Optional<String> tooMany(Service service, View latestView) {
         int asked = service.spec().endpoint().ports().size();
         int before = former(service, latestView).size();
-        int others = latestView.services().stream()
-                .mapToInt(each -> each.endpoint().ports().size()).sum() - before;
+        long others = latestView.totals().ports() - before;
         if (asked <= before || asked <= SERVICE_PORTS_MAX && others + asked <= PORTS_MAX) {
             return Optional.empty();
         }
@@ -67,25 +67,31 @@ public final class PortAllocator {
     /// not available gets 0 and is not published.
     public static Service allocate(Service service, View latestView) {
         List<PortConfig> ports = service.spec().endpoint().ports().isEmpty() ? List.of()
-                : ports(service, others(service, latestView), latestView);
+                : ports(service, latestView);
         return new AddressAllocator(latestView).withVirtualIps(service.withPorts(ports));
     }
 
     /// Allocates in the order of priority: given numbers, former numbers, free numbers.
-    private static List<PortConfig> ports(Service service, TreeMap<String, Use> others,
-            View latestView) {
+    private static List<PortConfig> ports(Service service, View latestView) {
         List<PortConfig> asked = service.spec().endpoint().ports();
-        TreeSet<String> taken = new TreeSet<>(others.navigableKeySet());
+        TreeSet<String> taken = new TreeSet<>();
         asked.forEach(port -> taken.add(port.publishedKey()));
+        Predicate<PortConfig> take = port -> other(port, service, latestView).isEmpty()
+                && taken.add(port.publishedKey());
         TreeMap<String, Deque<PortConfig>> former = new TreeMap<>();
-        former(service, latestView).stream().filter(port -> port.publishedPort() != 0)
-                .forEach(port -> former.computeIfAbsent(port.published(0).toString(),
-                        _ -> new ArrayDeque<>()).add(port));
+        TreeSet<Long> own = new TreeSet<>();
+        for (PortConfig port : former(service, latestView)) {
+            if (port.publishedPort() != 0) {
+                former.computeIfAbsent(port.published(0).toString(), _ -> new ArrayDeque<>())
+                        .add(port);
+                own.add(port.publishedPort());
+            }
+        }
         List<PortConfig> ports = new ArrayList<>(asked);
-        ports.replaceAll(port -> dynamic(port) ? kept(port, former, taken) : port);
+        ports.replaceAll(port -> dynamic(port) ? kept(port, former, take) : port);
         TreeMap<String, Long> lowest = new TreeMap<>();
-        ports.replaceAll(port -> dynamic(port) ? lowestFree(port, lowest, taken)
-                : user(port, others).isPresent() ? port.published(0) : port);
+        ports.replaceAll(port -> dynamic(port) ? lowestFree(port, lowest, own, take, latestView)
+                : user(port, service, latestView).isPresent() ? port.published(0) : port);
         return ports;
     }
 
@@ -95,23 +101,26 @@ public final class PortAllocator {
 
     /// Returns the port with the number that it had before, or without one if that is taken.
     private static PortConfig kept(PortConfig port, TreeMap<String, Deque<PortConfig>> former,
-            TreeSet<String> taken) {
+            Predicate<PortConfig> take) {
         Deque<PortConfig> same = former.getOrDefault(port.toString(), new ArrayDeque<>());
         while (!same.isEmpty()) {
             PortConfig before = same.removeFirst();
-            if (taken.add(before.publishedKey())) {
+            if (take.test(before)) {
                 return before;
             }
         }
         return port;
     }
 
-    /// `lowest` has for each protocol the number at which the last search ended.
+    /// `lowest` has for each protocol the number at which the last search ended. The search skips
+    /// the numbers in use, except the service's `own`, which it may have given up.
     private static PortConfig lowestFree(PortConfig port, TreeMap<String, Long> lowest,
-            TreeSet<String> taken) {
+            TreeSet<Long> own, Predicate<PortConfig> take, View latestView) {
         long number = lowest.getOrDefault(port.protocolOrTcp(), DYNAMIC_MIN);
-        while (number <= DYNAMIC_MAX && !taken.add(port.published(number).publishedKey())) {
-            number++;
+        while (number <= DYNAMIC_MAX && !take.test(port.published(number))) {
+            long next = number + 1;
+            long unused = next + latestView.allocations().toUnusedPort(port.published(next));
+            number = Math.min(unused, Optional.ofNullable(own.ceiling(next)).orElse(unused));
         }
         lowest.put(port.protocolOrTcp(), number);
         return number > DYNAMIC_MAX ? port : port.published(number);
@@ -122,19 +131,23 @@ public final class PortAllocator {
                 .orElse(List.of());
     }
 
-    /// Returns the first user of each port number among the other services.
-    private static TreeMap<String, Use> others(Service service, View latestView) {
-        TreeMap<String, Use> uses = new TreeMap<>();
-        latestView.services().stream().filter(other -> !other.id().equals(service.id()))
-                .forEach(other -> other.endpoint().ports()
-                        .forEach(port ->
-                                uses.putIfAbsent(port.publishedKey(), new Use(other, port))));
-        return uses;
+    /// Returns the first of the other services that publish a port's number.
+    private static Optional<Service> other(PortConfig port, Service service, View latestView) {
+        return latestView.allocations().publishers(port).stream()
+                .filter(other -> !other.id().equals(service.id())).findFirst();
     }
 
     /// Returns the use that keeps a port from getting its number.
-    private static Optional<Use> user(PortConfig port, TreeMap<String, Use> others) {
-        return Optional.ofNullable(others.get(port.publishedKey())).filter(use ->
-                port.publishedPort() != 0 && !(port.onHost() && use.port().onHost()));
+    private static Optional<Use> user(PortConfig port, Service service, View latestView) {
+        return other(port, service, latestView).filter(_ -> port.publishedPort() != 0)
+                .flatMap(other -> use(other, port))
+                .filter(use -> !(port.onHost() && use.port().onHost()));
+    }
+
+    private static Optional<Use> use(Service other, PortConfig port) {
+        return other.endpoint().ports().stream().filter(its ->
+                its.publishedPort() == port.publishedPort()
+                && its.protocolOrTcp().equals(port.protocolOrTcp()))
+                .findFirst().map(its -> new Use(other, its));
     }
 }

@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.LongUnaryOperator;
 import swarm.core.model.Cluster;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
 import swarm.core.model.Subnet;
-import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskSpec;
-import swarm.core.model.TaskState;
 import swarm.core.model.VirtualIp;
+import swarm.core.store.Allocations;
 import swarm.core.store.View;
 
 /// Chooses what the swarm's networks need: a subnet and a tunnel number for each network, an
@@ -40,24 +39,19 @@ public final class AddressAllocator {
     private static final int SITE_BITS = 16;
 
     private final View latestView;
-    /// By subnet, the offsets of the addresses that are in use; filled when first needed.
-    private final TreeMap<String, TreeSet<Long>> used = new TreeMap<>();
-    /// By subnet, those among them that only replaced tasks have, and that are chosen last. A node
-    /// that is cut off may start such a task again before it learns of the replacement.
-    private final TreeMap<String, TreeSet<Long>> lastResort = new TreeMap<>();
+    private final Allocations allocations;
+    /// By network id; added when first needed.
+    private final TreeMap<String, Search> searches = new TreeMap<>();
 
     public AddressAllocator(View latestView) {
         this.latestView = latestView;
+        this.allocations = latestView.allocations();
     }
 
     /// A subnet from the swarm's address pool that no network uses and no node can reach otherwise;
     /// empty if there is none. Subnets of the nodes' sites are chosen last.
     public Optional<Subnet> subnet() {
-        List<Subnet> avoided = new ArrayList<>(latestView.networks().stream().map(Network::subnet)
-                .toList());
-        holders().flatMap(task -> task.networks().stream())
-                .forEach(network -> avoided.add(network.network().subnet()));
-        avoided.addAll(Subnet.RESERVED);
+        List<Subnet> avoided = new ArrayList<>(Subnet.RESERVED);
         List<Subnet> nodes = nodeSubnets();
         List<Subnet> sites = new ArrayList<>(avoided);
         nodes.forEach(subnet -> sites.add(
@@ -74,15 +68,35 @@ public final class AddressAllocator {
                 .toList();
         for (Subnet pool : pools.isEmpty() ? List.of(POOL, SPARE_POOL) : pools) {
             int bits = (int) Math.max(size, pool.bits());
-            boolean covered = avoided.stream()
-                    .anyMatch(its -> its.bits() <= pool.bits() && its.overlaps(pool));
-            long count = covered ? 0 : 1L << bits - pool.bits();
-            for (long i = 0; i < count; i++) {
-                Subnet subnet = pool.part((latestView.index() + i) % count << 32 - bits, bits);
-                if (avoided.stream().noneMatch(subnet::overlaps)) {
-                    return Optional.of(subnet);
-                }
+            long step = new Subnet(0, bits).size();
+            long start = latestView.index() % (pool.size() / step) * step;
+            Optional<Subnet> free = firstFree(start, pool.size(),
+                    offset -> usedFrom(pool.part(offset, bits), avoided))
+                    .map(offset -> pool.part(offset, bits));
+            if (free.isPresent()) {
+                return free;
             }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the number of addresses to skip from the first of a subnet; 0 if it is free.
+    private long usedFrom(Subnet subnet, List<Subnet> avoided) {
+        return avoided.stream().filter(subnet::overlaps).findFirst()
+                .map(its -> Math.max(subnet.size(), its.first() + its.size() - subnet.first()))
+                .orElseGet(() -> allocations.usedFrom(subnet));
+    }
+
+    /// Returns the first free number below `count`, from `start` on and then from 0. `used` returns
+    /// how many numbers to skip from a number on; 0 if that one is free.
+    private static Optional<Long> firstFree(long start, long count, LongUnaryOperator used) {
+        long at = start;
+        while (at < start + count) {
+            long skip = used.applyAsLong(at % count);
+            if (skip == 0) {
+                return Optional.of(at % count);
+            }
+            at += Math.min(skip, count - at % count);
         }
         return Optional.empty();
     }
@@ -90,27 +104,15 @@ public final class AddressAllocator {
     /// The subnets that the nodes reach by their interfaces and routes.
     public List<Subnet> nodeSubnets() {
         return latestView.nodes().stream()
-                .flatMap(node -> node.description().engine().subnets().stream())
-                        .flatMap(text -> Subnet.parse(text).stream()).distinct().toList();
-    }
-
-    /// The tunnel numbers that are in use.
-    public TreeSet<Long> vxlanIds() {
-        TreeSet<Long> taken = new TreeSet<>();
-        latestView.networks().forEach(network -> taken.add(network.vxlanId()));
-        holders().flatMap(task -> task.networks().stream())
-                .forEach(network -> taken.add(network.network().vxlanId()));
-        return taken;
+                .flatMap(node -> node.description().engine().subnets().stream()).distinct()
+                .flatMap(text -> Subnet.parse(text).stream()).toList();
     }
 
     /// A tunnel number that no network uses.
     public long vxlanId() {
-        TreeSet<Long> taken = vxlanIds();
-        long id = VXLAN_ID_MIN + latestView.index() % (VXLAN_ID_MAX - VXLAN_ID_MIN);
-        while (taken.contains(id)) {
-            id = id == VXLAN_ID_MAX ? VXLAN_ID_MIN : id + 1;
-        }
-        return id;
+        return VXLAN_ID_MIN + firstFree(latestView.index() % (VXLAN_ID_MAX - VXLAN_ID_MIN),
+                VXLAN_ID_MAX - VXLAN_ID_MIN + 1,
+                number -> allocations.toUnusedVxlanId(VXLAN_ID_MIN + number)).orElseThrow();
     }
 
     /// The service with an address on each of its networks: the one that it had, or a new one. It
@@ -152,62 +154,69 @@ public final class AddressAllocator {
 
     /// The next free address of the range, with the prefix length; it is in use from now on.
     public Optional<String> address(Network network) {
-        Subnet subnet = network.subnet();
-        Subnet range = network.range();
-        long begin = Math.max(1, range.first() - subnet.first());
-        long end = network.engineRange().filter(range::overlaps).map(Subnet::first)
-                .orElse(range.first() + range.size()) - subnet.first();
-        long count = Math.min(end, subnet.size() - 1) - begin;
-        TreeSet<Long> taken = used.computeIfAbsent(subnet.toString(), _ -> used(network));
-        for (long i = 0; i < count; i++) {
-            long offset = begin + (latestView.index() + i) % count;
-            if (taken.add(offset)) {
-                return Optional.of(subnet.address(offset) + "/" + subnet.bits());
-            }
-        }
-        TreeSet<Long> released = lastResort.put(subnet.toString(), new TreeSet<>());
-        return taken.removeAll(released) ? address(network) : Optional.empty();
+        return search(network).next();
     }
 
     /// An address that a user has chosen, with the prefix length; empty if it is in use.
     public Optional<String> chosen(Network network, String address) {
         Subnet subnet = network.subnet();
         long offset = subnet.offset(address);
-        boolean free = used.computeIfAbsent(subnet.toString(), _ -> used(network)).add(offset)
-                || lastResort.get(subnet.toString()).remove(offset);
+        boolean free = allocations.toUnheldAddress(subnet, offset) == 0
+                && search(network).taken.add(offset);
         return free ? Optional.of(address + "/" + subnet.bits()) : Optional.empty();
     }
 
-    /// Tasks of a network that was removed hold their addresses as well: the user may have made
-    /// another one with the same subnet.
-    private TreeSet<Long> used(Network network) {
-        Subnet subnet = network.subnet();
-        TreeSet<Long> offsets = new TreeSet<>();
-        offsets.add(subnet.offset(network.gateway()));
-        latestView.services().stream().flatMap(service -> service.endpoint().virtualIps().stream())
-                .filter(address -> address.networkId().equals(network.id()))
-                .forEach(address -> offsets.add(subnet.offset(address.addr())));
-        latestView.attachments(network).forEach(container ->
-                offsets.add(subnet.offset(container.address())));
-        offsets.addAll(offsets(holders(), subnet));
-        TreeSet<Long> replaced = offsets(
-                latestView.tasks().stream().filter(task -> task.state().terminal()), subnet);
-        replaced.removeAll(offsets);
-        lastResort.put(subnet.toString(), replaced);
-        offsets.addAll(replaced);
-        return offsets;
+    private Search search(Network network) {
+        return searches.computeIfAbsent(network.id(), _ -> new Search(network));
     }
 
-    private static TreeSet<Long> offsets(Stream<Task> tasks, Subnet subnet) {
-        return new TreeSet<>(tasks.flatMap(task -> task.networks().stream())
-                .filter(attached -> attached.network().subnet().equals(subnet))
-                .map(attached -> subnet.offset(attached.address())).toList());
-    }
+    /// The search for addresses on one network. Tasks of a network that was removed count as well:
+    /// the user may have made another one with the same subnet.
+    private final class Search {
+        private final Subnet subnet;
+        /// The offset of the range in the subnet, and its number of addresses.
+        private final long begin;
+        private final long count;
+        /// The offsets that are in use although no task or service of the view has them: those of
+        /// the gateway, of containers that are not tasks, and those chosen by this search.
+        private final TreeSet<Long> taken = new TreeSet<>();
+        /// The position in the range at which the search continues.
+        private long position;
+        /// Whether only addresses of replaced tasks are left. They are chosen last, because a node
+        /// that is cut off may start such a task again before it learns of the replacement.
+        private boolean lastResort;
 
-    /// The tasks whose addresses are in use. A node that is disconnected restarts a failed task by
-    /// itself, with the same addresses, as long as the task is wanted.
-    private Stream<Task> holders() {
-        return latestView.tasks().stream().filter(task -> !task.state().terminal()
-                || !task.desiredState().after(TaskState.RUNNING));
+        Search(Network network) {
+            subnet = network.subnet();
+            Subnet range = network.range();
+            begin = Math.max(1, range.first() - subnet.first());
+            long end = network.engineRange().filter(range::overlaps).map(Subnet::first)
+                    .orElse(range.first() + range.size()) - subnet.first();
+            count = Math.max(0, Math.min(end, subnet.size() - 1) - begin);
+            position = latestView.index() % Math.max(1, count);
+            taken.add(subnet.offset(network.gateway()));
+            latestView.attachments(network).forEach(its -> taken.add(subnet.offset(its.address())));
+        }
+
+        Optional<String> next() {
+            Optional<Long> free = firstFree(position, count, at -> usedFrom(begin + at));
+            if (free.isEmpty() && !lastResort) {
+                lastResort = true;
+                return next();
+            }
+            free.ifPresent(at -> {
+                position = at;
+                taken.add(begin + at);
+            });
+            return free.map(at -> subnet.address(begin + at) + "/" + subnet.bits());
+        }
+
+        private long usedFrom(long offset) {
+            if (taken.contains(offset)) {
+                return 1;
+            }
+            return lastResort ? allocations.toUnheldAddress(subnet, offset)
+                    : allocations.toUnusedAddress(subnet, offset);
+        }
     }
 }

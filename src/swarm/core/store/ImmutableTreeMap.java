@@ -1,10 +1,9 @@
 package swarm.core.store;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /// An immutable sorted map. It is an AVL tree: a change copies the path from the root and shares
 /// the rest. In a view of 100,000 tasks a change thus costs some twenty small objects, and a
@@ -41,35 +40,26 @@ sealed interface ImmutableTreeMap<K extends Comparable<K>, V> {
         throw new NoSuchElementException();
     }
 
+    /// Returns the number of keys below a key.
+    default int rank(K key) {
+        int below = 0;
+        ImmutableTreeMap<K, V> tree = this;
+        while (tree instanceof Branch<K, V> branch) {
+            boolean right = key.compareTo(branch.key) > 0;
+            below += right ? branch.left.size() + 1 : 0;
+            tree = right ? branch.right : branch.left;
+        }
+        return below;
+    }
+
     /// Returns the values in the order of their keys.
     default List<V> values() {
-        List<V> all = new ArrayList<>(size());
-        collect(_ -> true, _ -> true, all);
-        return all;
+        return new Slice<>(this, 0, size(), Function.identity());
     }
 
     /// Returns the values whose keys are at least `from` and below `to`, in order.
     default List<V> between(K from, K to) {
-        List<V> found = new ArrayList<>();
-        collect(key -> key.compareTo(from) >= 0, key -> key.compareTo(to) < 0, found);
-        return found;
-    }
-
-    /// Adds the values whose keys satisfy both bounds, in order.
-    private void collect(Predicate<K> lower, Predicate<K> upper, List<V> into) {
-        if (this instanceof Branch<K, V> branch) {
-            boolean notBefore = lower.test(branch.key);
-            boolean notAfter = upper.test(branch.key);
-            if (notBefore) {
-                branch.left.collect(lower, upper, into);
-            }
-            if (notBefore && notAfter) {
-                into.add(branch.value);
-            }
-            if (notAfter) {
-                branch.right.collect(lower, upper, into);
-            }
-        }
+        return new Slice<>(this, rank(from), rank(to), Function.identity());
     }
 
     /// The map without entries.

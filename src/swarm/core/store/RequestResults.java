@@ -52,6 +52,11 @@ public final class RequestResults {
         return new RequestResults(requests, ages, result.number() + 1);
     }
 
+    /// Returns the request ids of the last outcomes, at most `count`, oldest first.
+    List<String> lastIds(int count) {
+        return byAge.between(next - count, next).stream().map(RequestResult::requestId).toList();
+    }
+
     /// Returns all outcomes, oldest first, for a snapshot.
     List<RequestResult> all() {
         return byAge.values();

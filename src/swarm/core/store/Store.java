@@ -128,9 +128,6 @@ public final class Store {
                 return refused(Outcome.Reason.NAME_TAKEN, object.key());
             }
             StoredObject stored = object.withMeta(new Version(index), before.createdAt(), at);
-            if (!View.Indexes.samePlace(before, stored)) {
-                now = now.without(before);
-            }
             now = now.with(stored);
             events.add(new StoreEvent.Updated(before, stored));
             return Optional.empty();

@@ -7,7 +7,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.model.TaskStatus;
 import swarm.core.store.View;
 import swarm.http.Request;
 
@@ -44,24 +43,20 @@ public record ContainerCall(String version, String container, String exec, Strin
     /// logs` show it. Of a slot's tasks, one that runs comes first, then the newest.
     public Optional<Task> task(View view) {
         int dot = container.indexOf('.');
-        List<Task> candidates = dot < 0 ? ID.matcher(container).matches() ? view.tasks() : List.of()
+        List<Task> candidates = dot < 0
+                ? ID.matcher(container).matches() ? view.tasksWithContainer(container).toList()
+                        : List.of()
                 : view.serviceNamed(container.substring(0, dot))
                         .map(service -> view.tasksOf(service.id())).orElse(List.of());
-        return candidates.stream().filter(task -> !containerOf(task).isEmpty() && names(task))
+        return candidates.stream().filter(task -> !task.containerId().isEmpty() && names(task))
                 .max(Comparator.comparing((Task task) -> task.state() == TaskState.RUNNING)
                         .thenComparing(task -> task.firstVersion().index()));
     }
 
     private boolean names(Task task) {
         long dots = container.chars().filter(letter -> letter == '.').count();
-        return dots == 0 ? containerOf(task).startsWith(container)
+        return dots == 0 ? task.containerId().startsWith(container)
                 : task.containerName().startsWith(dots == 1 ? container + "." : container);
-    }
-
-    /// Returns the id of a task's container; "" if it has none yet.
-    public static String containerOf(Task task) {
-        return task.status().containerStatus().map(TaskStatus.ContainerStatus::containerId)
-                .orElse("");
     }
 
     /// Returns the target of this call for the container with this id.

@@ -25,7 +25,7 @@ record TaskContainers(Optional<SwarmNode> member, EngineGateway gateway) impleme
             gateway.passThrough().handle(exchange);
             return;
         }
-        exchange.retarget(call.get().target(ContainerCall.containerOf(task.get())));
+        exchange.retarget(call.get().target(task.get().containerId()));
         NodeId node = task.get().nodeId().orElseThrow();
         if (node.equals(member.get().state().node()) && call.get().exec().isEmpty()) {
             gateway.passThrough().handle(exchange);

@@ -41,7 +41,7 @@ final class ContainerCallTest {
     /// Returns the digit of the container that a name means; "" if it means none.
     private String found(String name) {
         return call("/v1.41/containers/" + name + "/json").orElseThrow().task(leader.view)
-                .map(task -> ContainerCall.containerOf(task).substring(0, 1)).orElse("");
+                .map(task -> task.containerId().substring(0, 1)).orElse("");
     }
 
     private static Optional<ContainerCall> call(String target) {

@@ -1,0 +1,162 @@
+package swarm.core.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.function.Function;
+import swarm.core.model.Cluster;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Dependency;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Subnet;
+import swarm.core.model.Task;
+import swarm.core.model.TaskNetwork;
+import swarm.core.store.IndexTree.Key;
+
+/// The secondary indexes of the store. Each is defined by a function from an object to its keys;
+/// [Tables] keeps them up to date. They are not stored: a snapshot's objects build them again.
+///
+/// The functions run twice for every change of every object, and must accept all that any release
+/// has stored. (swarmkit manager/state/store/memory.go)
+enum Index {
+    /// Objects by kind and name in lower case. A task is found by the name of its service.
+    NAME(Index::name),
+    /// Objects by kind and stack.
+    STACK(Index::stack),
+    MANAGERS(of(Node.class, node -> when(node.manager().isPresent(), ""))),
+    TASKS_BY_SERVICE(of(Task.class, task -> List.of(Key.of(task.serviceId().text())))),
+    TASKS_BY_NODE(of(Task.class, task ->
+            task.nodeId().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
+    TASKS_BY_CONTAINER(of(Task.class, task ->
+            when(!task.containerId().isEmpty(), task.containerId()))),
+    /// Tasks that have not ended, by network and node.
+    TASKS_BY_NETWORK(of(Task.class, task -> task.state().terminal() ? List.of()
+            : each(task.networks(), its -> onNetwork(its.network().id(),
+                    task.nodeId().map(NodeId::text).orElse(""))))),
+    SERVICES_BY_NETWORK(of(Service.class, service ->
+            each(service.spec().taskTemplate().networks(), its -> Key.of(its.target())))),
+    SERVICES_BY_DEPENDENCY(of(Service.class, service -> each(service.spec().taskTemplate()
+            .containerSpec().map(ContainerSpec::files).orElse(List.of()),
+            file -> Key.of(file.id())))),
+    SERVICES_BY_PORT(of(Service.class, service -> each(service.endpoint().ports(),
+            port -> new Key(port.protocolOrTcp(), port.publishedPort())))),
+    SERVICES_THAT_ONLY_PUBLISH(of(Service.class, service -> when(service.onlyPublishes(), ""))),
+    /// Networks by the nodes of their containers that are not tasks.
+    NETWORKS_BY_NODE(of(Network.class, network ->
+            each(network.attachments(), its -> Key.of(its.node().text())))),
+    NETWORKS_BY_SUBNET(of(Network.class, network -> List.of(subnet(network.subnet())))),
+    /// The subnets of networks, and of tasks that hold addresses.
+    SUBNETS(object -> each(networks(object), network -> subnet(network.subnet()))),
+    /// The tunnel numbers of the same objects.
+    VXLAN_IDS(object -> each(networks(object), network -> Key.of(network.vxlanId()))),
+    /// The addresses of services and of all tasks.
+    ADDRESSES(Index::addresses),
+    /// The same without those of tasks that have ended for good.
+    HELD_ADDRESSES(object -> object instanceof Task task && !task.holdsAddresses() ? List.of()
+            : addresses(object));
+
+    private final Function<StoredObject, List<Key>> keys;
+
+    Index(Function<StoredObject, List<Key>> keys) {
+        this.keys = keys;
+    }
+
+    /// Returns an object's keys in this index; none if the index does not have the object.
+    List<Key> keys(StoredObject object) {
+        return keys.apply(object);
+    }
+
+    /// The key of a name, or of the beginning of names.
+    static Key name(StoredObject.Kind kind, String name) {
+        return Key.of(kind + "/" + name.toLowerCase(Locale.ROOT));
+    }
+
+    static Key stack(StoredObject.Kind kind, String stack) {
+        return new Key(stack, kind.ordinal());
+    }
+
+    static Key onNetwork(String network, String node) {
+        return Key.of(network + "/" + node);
+    }
+
+    /// The key of a subnet. Neighbours of the same size have consecutive numbers.
+    static Key subnet(Subnet subnet) {
+        return Key.of((long) subnet.bits() << Integer.SIZE | subnet.first() / subnet.size());
+    }
+
+    /// The key of an address of a subnet. Neighbours have consecutive numbers.
+    static Key address(Subnet subnet, long offset) {
+        return Key.of((long) subnet.bits() << Integer.SIZE | subnet.first() + offset);
+    }
+
+    private static List<Key> name(StoredObject object) {
+        return switch (object) {
+            case Node node -> List.of(name(node.kind(), node.description().hostname()));
+            case Service service -> List.of(name(service.kind(), service.spec().name()));
+            case Task task -> List.of(name(task.kind(), task.serviceName()));
+            case Dependency some -> List.of(name(some.kind(), some.spec().name()));
+            case Network network -> List.of(name(network.kind(), network.name()));
+            case Cluster _, DataLocation _ -> List.of();
+        };
+    }
+
+    private static List<Key> stack(StoredObject object) {
+        return switch (object) {
+            case Service service -> stack(object, service.spec().labels());
+            case Task task -> stack(object, task.serviceLabels());
+            case Dependency some -> stack(object, some.spec().labels());
+            case Network network -> stack(object, network.spec().labels());
+            case Cluster _, Node _, DataLocation _ -> List.of();
+        };
+    }
+
+    private static List<Key> stack(StoredObject object, SortedMap<String, String> labels) {
+        String stack = labels.getOrDefault(Table.STACK_LABEL, "");
+        return stack.isEmpty() ? List.of() : List.of(stack(object.kind(), stack));
+    }
+
+    private static List<Network> networks(StoredObject object) {
+        return switch (object) {
+            case Network network -> List.of(network);
+            case Task task when task.holdsAddresses() ->
+                    each(task.networks(), TaskNetwork::network);
+            case Cluster _, Node _, Service _, Task _, Dependency _, DataLocation _ -> List.of();
+        };
+    }
+
+    private static List<Key> addresses(StoredObject object) {
+        return switch (object) {
+            case Service service -> each(service.endpoint().virtualIps(), its ->
+                    address(Subnet.parse(its.addr()).orElseThrow(), its.addr()));
+            case Task task -> each(task.networks(), its ->
+                    address(its.network().subnet(), its.addresses().getFirst()));
+            case Cluster _, Node _, Network _, Dependency _, DataLocation _ -> List.of();
+        };
+    }
+
+    private static Key address(Subnet subnet, String address) {
+        return address(subnet, subnet.offset(address));
+    }
+
+    private static <T> Function<StoredObject, List<Key>> of(Class<T> type,
+            Function<T, List<Key>> keys) {
+        return object -> type.isInstance(object) ? keys.apply(type.cast(object)) : List.of();
+    }
+
+    private static List<Key> when(boolean indexed, String text) {
+        return indexed ? List.of(Key.of(text)) : List.of();
+    }
+
+    /// Maps a list. A stream would cost several times as much for the usual one or two items.
+    private static <T, R> List<R> each(List<T> items, Function<T, R> function) {
+        List<R> results = new ArrayList<>(items.size());
+        items.forEach(item -> results.add(function.apply(item)));
+        return results;
+    }
+}
