@@ -43,6 +43,9 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     private static final Filter HOST_PORTS = new Filter("host-mode port already in use on NODES",
             (node, task) -> !node.portTaken(task));
 
+    /// The filters that may admit a node again when a task of any service stops on it.
+    static final List<Filter> ROOM = List.of(MAX_TASKS, RESOURCES, HOST_PORTS);
+
     /// Returns all filters for the spec of a task, in the order of their evaluation. Only the first
     /// one that fails is reported for a node.
     static List<Filter> of(Task task, View view) {
@@ -63,7 +66,16 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     }
 
     static boolean allAdmit(List<Filter> filters, NodeInfo node, Task task) {
-        return filters.stream().allMatch(filter -> filter.admits(node, task));
+        return firstRejecting(filters, node, task) == filters.size();
+    }
+
+    /// Returns the index of the first filter that rejects the node, or the number of filters.
+    static int firstRejecting(List<Filter> filters, NodeInfo node, Task task) {
+        int index = 0;
+        while (index < filters.size() && filters.get(index).admits(node, task)) {
+            index++;
+        }
+        return index;
     }
 
     /// Returns why nodes were rejected. `nodes` names them: "3 nodes".

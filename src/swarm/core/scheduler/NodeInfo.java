@@ -84,10 +84,17 @@ final class NodeInfo {
         if (!task.shouldStop()) {
             active += by;
             activeOf.merge(task.serviceId(), by, Integer::sum);
+            activeOf.remove(task.serviceId(), 0);
         }
         for (String port : hostPorts(task)) {
             hostPorts.merge(port, by, Integer::sum);
         }
+    }
+
+    /// Returns whether [Filter#ROOM] may admit more now that the task has stopped.
+    boolean gainsRoomFrom(Task task) {
+        return active >= TASKS_MAX - 1 || !task.spec().reservations().equals(Resources.NONE)
+                || !hostPorts(task).isEmpty();
     }
 
     /// Returns the number of the service's tasks on the node that should run or complete.
@@ -133,7 +140,8 @@ final class NodeInfo {
 
     /// Returns the number of recent failures of this service and spec version on the node.
     int failures(Task task, long now) {
-        return (int) failures.getOrDefault(failureKey(task), new ArrayDeque<>()).stream()
+        return failures.isEmpty() ? 0
+                : (int) failures.getOrDefault(failureKey(task), new ArrayDeque<>()).stream()
                 .filter(time -> time > now - FAILURE_MS).count();
     }
 
@@ -142,7 +150,7 @@ final class NodeInfo {
     }
 
     /// Returns the ports that the task binds on its node, as `number/protocol`.
-    private static List<String> hostPorts(Task task) {
+    static List<String> hostPorts(Task task) {
         return task.endpoint().stream().flatMap(endpoint -> endpoint.hostPorts().stream())
                 .filter(port -> port.publishedPort() != 0)
                 .map(PortConfig::publishedKey).toList();

@@ -28,12 +28,9 @@ final class PlacementTree {
     private final long now;
     private final Branch root;
 
-    /// A node, with the service's failures on it if there are many, otherwise 0.
-    private record Candidate(NodeInfo node, int faults, Task task) {
-        int ofService() {
-            return node.activeOf(task.serviceId());
-        }
-    }
+    /// A node, with the service's failures on it if there are many, otherwise 0, and the number
+    /// of the service's tasks on it.
+    private record Candidate(NodeInfo node, int faults, int ofService) { }
 
     /// Builds the tree of all nodes for tasks like this one. Nodes rejected by
     /// `fits` are only counted.
@@ -66,7 +63,8 @@ final class PlacementTree {
     /// Creates a candidate. Its failures count only from [NodeInfo#FAILURES_MAX] on.
     private Candidate candidate(NodeInfo node) {
         int failures = node.failures(task, now);
-        return new Candidate(node, failures >= NodeInfo.FAILURES_MAX ? failures : 0, task);
+        return new Candidate(node, failures >= NodeInfo.FAILURES_MAX ? failures : 0,
+                node.activeOf(task.serviceId()));
     }
 
     /// A subtree: either nodes, or branches by the value of a label.
@@ -106,7 +104,7 @@ final class PlacementTree {
         /// Picks the best node. Nodes that do not fit are dropped, because they will not fit later
         /// in this series either. The node picked last is first put back into the queue.
         private Optional<NodeInfo> pickNode(Predicate<NodeInfo> fits) {
-            last.ifPresent(nodes::add);
+            last.ifPresent(picked -> nodes.add(candidate(picked.node())));
             last = Optional.empty();
             while (!nodes.isEmpty() && last.isEmpty()) {
                 last = Optional.of(nodes.remove()).filter(next -> fits.test(next.node()));

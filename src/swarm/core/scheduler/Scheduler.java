@@ -1,13 +1,12 @@
 package swarm.core.scheduler;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
@@ -26,14 +25,13 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Assigns pending tasks to nodes. Identical tasks (same service and spec version) are placed
-/// together. A task that fits on no node stays pending with the reason in its status, and is tried
-/// again when a node or another task changes. Tasks created for a certain node are only confirmed.
-/// Tasks with data come first, and [DataAffinity] decides whether they may go to any node.
-/// (swarmkit design/scheduler.md, manager/scheduler)
+/// Assigns pending tasks to nodes. Identical tasks are placed together, as a [TaskGroup], and the
+/// groups take turns. A task that fits on no node stays pending with the reason in its status, and
+/// is tried again after a change that it [Need]s. New tasks do not wait for such retries. Tasks
+/// created for a certain node are only confirmed. Tasks with data come first, and [DataAffinity]
+/// decides whether they may go to any node. (swarmkit design/scheduler.md, manager/scheduler)
 public final class Scheduler implements ControlLoop {
     private static final String ASSIGNED = "scheduler assigned task to node";
-    private static final String NO_ADDRESS = "a network of the service has no free address";
     private static final String CONFIRMED = "scheduler confirmed task can run on preassigned node";
 
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
@@ -42,14 +40,15 @@ public final class Scheduler implements ControlLoop {
     private final TreeSet<NodeId> obeying = new TreeSet<>();
     private final DataLocations locations = new DataLocations();
     private final DataAffinity affinity = new DataAffinity(locations, nodes);
-    /// Tasks with data to schedule. Those that may go to any node are passed on to `pending`.
+    /// Tasks with data to schedule. Those that may go to any node are passed on to `groups`.
     private final TreeSet<TaskId> pendingWithData = new TreeSet<>();
-    /// Tasks with data that were not assigned. Tried again after a change.
-    private final TreeSet<TaskId> waitingWithData = new TreeSet<>();
-    /// Tasks to schedule, by service and spec version.
-    private final TreeMap<String, TreeSet<TaskId>> pending = new TreeMap<>();
-    /// Tasks that fitted on no node, by service and spec version. Tried again after a change.
-    private final TreeMap<String, TreeSet<TaskId>> unplaceable = new TreeMap<>();
+    /// Tasks with data that have a verdict and no node yet.
+    private final Retries<TaskId> waitingWithData = new Retries<>();
+    private final GroupQueue groups = new GroupQueue();
+    /// The nodes on which a task has released room. Emptied when no retry is due.
+    private final TreeSet<NodeId> freed = new TreeSet<>();
+    /// Whether a node was added to `freed` since the last decision.
+    private boolean roomReleased;
     /// Tasks added to their node's counts when they were placed, until the change is applied.
     private final TreeSet<TaskId> placed = new TreeSet<>();
     /// Tasks that were shut down before they had a node. The scheduler reports their
@@ -67,8 +66,10 @@ public final class Scheduler implements ControlLoop {
         locations.onStart(view);
     }
 
+    /// The tasks that an earlier leader has left pending count as retries.
     @Override public void onStart(Task task, View view, Moment moment) {
         add(task);
+        groups.postpone(task);
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
@@ -77,29 +78,26 @@ public final class Scheduler implements ControlLoop {
             case StoreEvent.Updated(Task before, Task task) -> change(before, task);
             case StoreEvent.Deleted(Task task) -> {
                 locations.onDeleted(task);
+                dequeue(task);
                 info(task).ifPresent(node -> node.remove(task));
-                if (!task.state().terminal()) {
-                    retry();
-                }
+                onStopped(task);
             }
             case StoreEvent.Deleted(Node node) -> {
                 nodes.remove(node.id());
                 obeying.remove(node.id());
-                retry();
+                onNode(node.id());
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
             case StoreEvent.Updated(Node before, Node node) -> {
                 affinity.onNode(before, node);
                 changed(node, view);
             }
-            // The time to wait for data may have changed.
-            case StoreEvent.Updated(Service _, Service _) -> retryWithData();
-            // After these two, a network may have a free address again.
+            case StoreEvent.Updated(Service before, Service _) -> onService(before, view);
             case StoreEvent.Deleted(Service service) -> {
                 locations.onDeleted(service);
-                retry();
+                onService(service, view);
             }
-            case StoreEvent.Updated(Network _, Network _) -> retry();
+            case StoreEvent.Updated(Network _, Network network) -> wake(Need.address(network));
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
         if (event.object() instanceof DataLocation) {
@@ -111,7 +109,7 @@ public final class Scheduler implements ControlLoop {
     /// Takes the news that a node has registered, and whether it obeys settings of the host.
     public void onRegistered(NodeId node, boolean obeys) {
         if (obeys ? obeying.add(node) : obeying.remove(node)) {
-            retry();
+            onNode(node);
         }
     }
 
@@ -124,7 +122,19 @@ public final class Scheduler implements ControlLoop {
         } else {
             info.update(node);
         }
-        retry();
+        onNode(node.id());
+    }
+
+    private void onNode(NodeId node) {
+        tree = Optional.empty();
+        wake(Need.NODES);
+        wake(Need.node(node));
+    }
+
+    /// The service may have released its addresses, or changed the time to wait for data.
+    private void onService(Service before, View view) {
+        wake(Need.service(before.id()));
+        Need.addresses(before.spec().taskTemplate(), view).forEach(this::wake);
     }
 
     private void add(Task task) {
@@ -132,7 +142,7 @@ public final class Scheduler implements ControlLoop {
         if (pending(task) && DataLocation.isKeptFor(task)) {
             pendingWithData.add(task.id());
         } else if (pending(task)) {
-            enqueue(task);
+            groups.add(task);
         } else if (task.state().before(TaskState.ASSIGNED)) {
             cancelled.add(task.id());
         } else {
@@ -140,8 +150,10 @@ public final class Scheduler implements ControlLoop {
         }
     }
 
-    private void enqueue(Task task) {
-        pending.computeIfAbsent(group(task), _ -> new TreeSet<>()).add(task.id());
+    private void dequeue(Task task) {
+        pendingWithData.remove(task.id());
+        waitingWithData.cancel(task.id());
+        groups.remove(task);
     }
 
     private void change(Task before, Task task) {
@@ -151,8 +163,11 @@ public final class Scheduler implements ControlLoop {
         }
         info(before).ifPresent(node -> node.remove(before));
         info(task).ifPresent(node -> node.add(task));
-        if (pending(before) && task.state().before(TaskState.ASSIGNED) && !pending(task)) {
-            cancelled.add(task.id());
+        if (pending(before) && !pending(task)) {
+            dequeue(before);
+            if (task.state().before(TaskState.ASSIGNED)) {
+                cancelled.add(task.id());
+            }
         }
         if (task.shouldStop()) {
             affinity.onUnwanted(task);
@@ -161,202 +176,248 @@ public final class Scheduler implements ControlLoop {
         if (ended && task.state().failure()) {
             info(task).ifPresent(node -> node.failed(task, lastNow));
         }
-        if (ended || task.desiredState() != before.desiredState()) {
-            retry();
+        if (ended || task.shouldStop() && !before.shouldStop()) {
+            onStopped(before);
+        } else if (task.state() != before.state() && DataLocation.isKeptFor(task)) {
+            wake(Need.slot(task));
         }
     }
 
-    /// Schedules all unplaceable tasks again, because a node may have become less full.
-    private void retry() {
+    /// Wakes the tasks that may need what a task releases when it is told to stop, ends or is
+    /// deleted. A pending task with data may have held room on the node with its data.
+    private void onStopped(Task before) {
         tree = Optional.empty();
-        unplaceable.forEach((group, tasks) ->
-                pending.computeIfAbsent(group, _ -> new TreeSet<>()).addAll(tasks));
-        unplaceable.clear();
-        retryWithData();
+        before.networks().forEach(its -> wake(Need.address(its.network())));
+        boolean data = DataLocation.isKeptFor(before);
+        if (data) {
+            wake(Need.slot(before));
+        }
+        Optional<NodeInfo> host = data && pending(before)
+                ? locations.of(before).map(its -> nodes.get(its.node())) : info(before);
+        host.filter(_ -> !before.state().terminal()).ifPresent(node -> {
+            wake(Need.service(before.serviceId()));
+            wake(Need.node(node.node().id()));
+            if (node.gainsRoomFrom(before)) {
+                freed.add(node.node().id());
+                roomReleased = true;
+            }
+        });
     }
 
-    private void retryWithData() {
-        pendingWithData.addAll(waitingWithData);
-        waitingWithData.clear();
+    private void wake(Need need) {
+        groups.waiting.wake(need);
+        waitingWithData.wake(need);
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         lastNow = moment.nowMs();
-        if (!cancelled.isEmpty()) {
-            List<Change> ended = end(view, moment);
-            if (!ended.isEmpty()) {
-                return List.of(Transaction.of(ended));
-            }
-        }
         locations.update(view);
         if (affinity.takeDue(moment.nowMs())) {
-            retryWithData();
+            wake(Need.TIME);
         }
-        while (!pendingWithData.isEmpty()) {
+        if (roomReleased) {
+            roomReleased = false;
+            groups.waiting.wake(Need.Kind.ROOM);
+            waitingWithData.wake(Need.Kind.ROOM);
+        }
+        Batch batch = new Batch(view, moment);
+        endCancelled(batch);
+        if (batch.changes.isEmpty()) {
+            placeWithData(batch);
+        }
+        if (batch.changes.isEmpty() && !anyWithData()) {
+            placeGroups(batch);
+        }
+        if (!busy()) {
             tree = Optional.empty();
-            List<Change> changes = placeWithData(view, moment);
-            if (!changes.isEmpty()) {
-                return List.of(Transaction.of(changes));
-            }
+            freed.clear();
         }
-        while (!pending.isEmpty()) {
-            Map.Entry<String, TreeSet<TaskId>> group = pending.firstEntry();
-            List<Task> tasks = take(group.getValue(), view);
-            if (group.getValue().isEmpty()) {
-                pending.remove(group.getKey());
-            }
-            List<Change> changes = tasks.isEmpty() ? List.of() : place(tasks, view, moment);
-            if (!changes.isEmpty()) {
-                return List.of(Transaction.of(changes));
-            }
-        }
-        tree = Optional.empty();
-        return locations.save(view, moment.nowMs());
+        return batch.changes.isEmpty() ? locations.save(view, moment.nowMs())
+                : List.of(Transaction.of(batch.changes));
     }
 
     @Override public long deadline() {
-        return Math.min(affinity.deadline(), locations.deadline());
+        return busy() ? 0 : Math.min(affinity.deadline(), locations.deadline());
     }
 
-    /// Returns the changes that set tasks without a node to SHUTDOWN.
-    private List<Change> end(View view, Moment moment) {
-        List<Change> ended = new ArrayList<>();
-        while (!cancelled.isEmpty() && ended.size() < BATCH_CHANGES) {
-            view.task(cancelled.pollFirst()).filter(task -> task.state().before(TaskState.ASSIGNED)
+    private boolean busy() {
+        return !cancelled.isEmpty() || anyWithData() || groups.anyDue();
+    }
+
+    private boolean anyWithData() {
+        return !pendingWithData.isEmpty() || waitingWithData.anyDue();
+    }
+
+    /// Sets tasks without a node to SHUTDOWN.
+    private void endCancelled(Batch batch) {
+        for (int i = 0; i < BATCH_CHANGES && !cancelled.isEmpty(); i++) {
+            batch.view.task(cancelled.pollFirst()).filter(task ->
+                    task.state().before(TaskState.ASSIGNED)
                     && task.desiredState() != TaskState.REMOVE).ifPresent(task ->
-                    ended.add(new Change.TaskUpdate(
-                            task.withStatus(task.status().withState(moment.wallClock(),
-                                    TaskState.SHUTDOWN, "shutdown")))));
+                    batch.changes.add(new Change.TaskUpdate(task.withStatus(task.status()
+                            .withState(batch.moment.wallClock(), TaskState.SHUTDOWN,
+                                    "shutdown")))));
         }
-        return ended;
     }
 
-    /// Removes and returns the next tasks of a group that still need a node, lowest slots first.
-    private static List<Task> take(TreeSet<TaskId> group, View view) {
-        List<Task> tasks = new ArrayList<>();
-        while (!group.isEmpty() && tasks.size() < BATCH_CHANGES) {
-            view.task(group.pollFirst()).filter(Scheduler::pending).ifPresent(tasks::add);
+    /// Returns whether a woken need is still met. Room may have been too little, or is taken again.
+    private boolean met(Need need, Task task, Batch batch) {
+        if (need.kind() != Need.Kind.ROOM) {
+            return true;
         }
-        tasks.sort(Comparator.comparing(Task::slot).thenComparing(Task::id));
-        return tasks;
+        batch.nodes += freed.size() + 1;
+        return freed.stream().filter(nodes::containsKey)
+                .anyMatch(node -> Filter.allAdmit(Filter.ROOM, nodes.get(node), task));
     }
 
-    /// Returns the changes for the next tasks with data. It takes one task of a slot at a time,
-    /// because a verdict depends on the slot's other tasks.
-    private List<Change> placeWithData(View view, Moment moment) {
-        List<Change> changes = new ArrayList<>();
-        AddressAllocator addresses = new AddressAllocator(view);
+    /// Decides for the next tasks with data. It takes one task of a slot at a time, because a
+    /// verdict depends on the slot's other tasks.
+    private void placeWithData(Batch batch) {
         TreeSet<String> slots = new TreeSet<>();
-        while (!pendingWithData.isEmpty() && changes.size() < BATCH_CHANGES / 2) {
-            Optional<Task> task = view.task(pendingWithData.first()).filter(Scheduler::pending);
-            if (task.isPresent() && !slots.add(DataLocation.key(task.get()))) {
-                break;
+        while (anyWithData() && batch.tasks < BATCH_CHANGES / 2) {
+            if (pendingWithData.isEmpty()) {
+                waitingWithData.take((need, id) -> met(need, batch.read(id), batch))
+                        .ifPresent(pendingWithData::add);
+                continue;
             }
-            pendingWithData.removeFirst();
-            task.ifPresent(its -> changes.addAll(placeWithData(its, addresses, view, moment)));
+            Task task = batch.read(pendingWithData.first());
+            if (!slots.add(DataLocation.key(task))) {
+                return;
+            }
+            dequeue(task);
+            tree = Optional.empty();
+            placeWithData(task, batch);
         }
-        return changes;
     }
 
-    private List<Change> placeWithData(Task task, AddressAllocator addresses, View view,
-            Moment moment) {
-        return switch (affinity.decide(task, view, moment.nowMs())) {
+    private void placeWithData(Task task, Batch batch) {
+        switch (affinity.decide(task, batch.view, batch.moment.nowMs())) {
             case DataAffinity.Verdict.Free _ -> {
-                enqueue(task);
-                yield List.of();
+                groups.add(task);
+                awaitWithData(task, task.status(), List.of(), batch);
             }
-            case DataAffinity.Verdict.Return(NodeInfo node) -> addresses.attach(task.spec())
-                    .map(networks -> assign(task.withNetworks(networks), node, moment))
-                    .or(() -> refuse(task, NO_ADDRESS)).stream().toList();
-            case DataAffinity.Verdict.Wait _ -> refuse(task, "").stream().toList();
+            case DataAffinity.Verdict.Return(NodeInfo node) -> assign(task, node, batch)
+                    .ifPresent(refusal -> awaitWithData(task, task.status().withErr(refusal.err()),
+                            refusal.needs(), batch));
+            case DataAffinity.Verdict.Wait _ ->
+                awaitWithData(task, task.status().withErr(""), List.of(), batch);
             case DataAffinity.Verdict.WaitForData(Problem problem) ->
-                refuse(task, task.status().withProblem(problem)).stream().toList();
+                awaitWithData(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
             case DataAffinity.Verdict.StopFirst(List<Task> old) -> {
-                waitingWithData.add(task.id());
-                yield old.stream().<Change>map(its ->
-                        new Change.TaskUpdate(its.withDesired(TaskState.SHUTDOWN))).toList();
+                awaitWithData(task, task.status(), List.of(), batch);
+                old.forEach(its -> batch.changes.add(
+                        new Change.TaskUpdate(its.withDesired(TaskState.SHUTDOWN))));
             }
-        };
+        }
     }
 
-    private List<Change> place(List<Task> tasks, View view, Moment moment) {
-        Task first = tasks.getFirst();
-        List<Filter> filters = Filter.of(first, view);
-        PlacementTree best = tree.filter(kept -> kept.isFor(first)).orElseGet(() ->
-                new PlacementTree(first, List.copyOf(nodes.values()),
-                        node -> Filter.allAdmit(filters, node, first), moment.nowMs()));
-        tree = Optional.of(best);
-        List<Change> changes = new ArrayList<>();
-        Optional<String> full = Optional.empty();
-        AddressAllocator addresses = new AddressAllocator(view);
-        for (Task task : tasks) {
-            Optional<List<TaskNetwork>> networks = addresses.attach(task.spec());
-            boolean bound = task.nodeId().isPresent();
-            Optional<NodeInfo> node = networks.isEmpty() ? Optional.empty() : bound
-                    ? info(task).filter(own -> Filter.allAdmit(filters, own, task))
-                    : best.pick(candidate -> Filter.allAdmit(filters, candidate, task));
-            if (networks.isEmpty()) {
-                refuse(task, NO_ADDRESS).ifPresent(changes::add);
-            } else if (node.isPresent()) {
-                changes.add(assign(task.withNetworks(networks.get()), node.get(), moment));
+    /// Lets a task with data wait for `more`, and for all that the verdict about it depends on.
+    private void awaitWithData(Task task, TaskStatus status, List<Need> more, Batch batch) {
+        List<Need> needs = new ArrayList<>(more);
+        needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
+        locations.of(task).ifPresent(location -> needs.add(Need.node(location.node())));
+        locations.tasksOf(DataLocation.key(task), batch.view)
+                .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
+        waitingWithData.await(task.id(), needs);
+        batch.explain(task, status);
+    }
+
+    /// Gives each ready group a turn, then those whose retry is due. One of these joins the ready
+    /// groups in each decision, so that new tasks cannot keep them waiting for ever.
+    private void placeGroups(Batch batch) {
+        groups.retryNext((need, task) -> met(need, task, batch));
+        while (batch.takesGroup() && groups.anyDue()) {
+            if (groups.anyReady()) {
+                place(groups.take(), batch);
             } else {
-                String err = full.filter(_ -> !bound).orElseGet(() -> explain(task, filters));
-                full = bound ? full : Optional.of(err);
-                refuse(task, err).ifPresent(changes::add);
+                groups.retryNext((need, task) -> met(need, task, batch));
             }
         }
-        return changes;
     }
 
-    /// Assigns a task to a node and updates the node's counts at once, for the next task.
-    private Change assign(Task task, NodeInfo node, Moment moment) {
+    /// Places tasks of a group until one is refused or the batch is full. The tasks of a removed
+    /// service are left to the orchestrator, which removes them.
+    private void place(TaskGroup group, Batch batch) {
+        if (batch.view.service(group.first().serviceId()).isEmpty()) {
+            batch.tasks++;
+            return;
+        }
+        List<Filter> filters = Filter.of(group.first(), batch.view);
+        while (!group.isEmpty() && batch.takesTask()) {
+            Task task = batch.read(group.first().id());
+            Optional<Refusal> refusal = pick(task, filters, batch)
+                    .map(node -> assign(task, node, batch))
+                    .orElseGet(() -> Optional.of(Refusal.noNode(task, filters, candidates(task))));
+            if (refusal.isPresent()) {
+                refuse(group, refusal.get(), batch);
+                return;
+            }
+            dequeue(task);
+        }
+        groups.putBack(group);
+    }
+
+    private Collection<NodeInfo> candidates(Task task) {
+        return task.nodeId().isPresent() ? info(task).stream().toList() : nodes.values();
+    }
+
+    /// Returns the best node for a task, or its own node if that admits it.
+    private Optional<NodeInfo> pick(Task task, List<Filter> filters, Batch batch) {
+        Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task);
+        if (task.nodeId().isPresent()) {
+            tree = Optional.empty();
+            return info(task).filter(fits);
+        }
+        if (tree.filter(kept -> kept.isFor(task)).isEmpty()) {
+            batch.nodes += nodes.size();
+            tree = Optional.of(new PlacementTree(task, List.copyOf(nodes.values()), fits,
+                    batch.moment.nowMs()));
+        }
+        return tree.get().pick(fits);
+    }
+
+    /// Gives a task its addresses and its node, and updates the node's counts at once, for the next
+    /// task. Returns the refusal if a network is full.
+    private Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
+        Optional<List<TaskNetwork>> networks = batch.addresses.attach(task.spec());
+        if (networks.isEmpty()) {
+            tree = Optional.empty();
+            return Optional.of(Refusal.noAddress(task, batch.view));
+        }
         String message = task.nodeId().isPresent() ? CONFIRMED : ASSIGNED;
-        Task placed = task.withNode(node.node().id()).withGenericResources(node.generic(task))
-                .withStatus(TaskStatus.of(moment.wallClock(), TaskState.ASSIGNED, message));
-        node.add(placed);
-        this.placed.add(task.id());
-        return Change.TaskUpdate.assigned(placed);
+        Task assigned = task.withNetworks(networks.get()).withNode(node.node().id())
+                .withGenericResources(node.generic(task))
+                .withStatus(TaskStatus.of(batch.moment.wallClock(), TaskState.ASSIGNED, message));
+        node.add(assigned);
+        placed.add(task.id());
+        batch.changes.add(Change.TaskUpdate.assigned(assigned));
+        return Optional.empty();
     }
 
-    /// Stores why a task fits on no node, unless its status already says so.
-    private Optional<Change> refuse(Task task, String err) {
-        return refuse(task, task.status().withErr(err));
-    }
-
-    private Optional<Change> refuse(Task task, TaskStatus status) {
-        (DataLocation.isKeptFor(task) ? waitingWithData
-                : unplaceable.computeIfAbsent(group(task), _ -> new TreeSet<>())).add(task.id());
-        return status.err().equals(task.status().err()) ? Optional.empty()
-                : Optional.of(new Change.TaskUpdate(task.withStatus(status)));
-    }
-
-    /// Returns Docker's message: the reasons with their number of nodes, most nodes first.
-    private String explain(Task task, List<Filter> filters) {
-        int[] rejected = new int[filters.size()];
-        for (NodeInfo node : nodes.values()) {
-            if (task.nodeId().isEmpty() || task.nodeId().get().equals(node.node().id())) {
-                IntStream.range(0, filters.size()).filter(i -> !filters.get(i).admits(node, task))
-                        .findFirst().ifPresent(i -> rejected[i]++);
+    /// Stores the reason in the group's tasks, as far as the batch allows, and lets them wait.
+    /// Tasks with data wait one by one, because each needs a new verdict.
+    private void refuse(TaskGroup group, Refusal refusal, Batch batch) {
+        group.refuse(refusal.err());
+        while (group.anyUnexplained() && batch.takesTask()) {
+            Task task = batch.read(group.explainNext().id());
+            TaskStatus status = task.status().withErr(refusal.err());
+            if (DataLocation.isKeptFor(task)) {
+                dequeue(task);
+                awaitWithData(task, status, refusal.needs(), batch);
+            } else {
+                batch.explain(task, status);
             }
         }
-        List<String> reasons = IntStream.range(0, filters.size()).filter(i -> rejected[i] > 0)
-                .boxed().sorted(Comparator.comparing(i -> -rejected[i]))
-                .map(i -> filters.get(i).explain(counted(rejected[i]))).toList();
-        return reasons.isEmpty() ? "no suitable node"
-                : "no suitable node (" + String.join("; ", reasons) + ")";
-    }
-
-    private static String counted(int nodes) {
-        return nodes == 1 ? "1 node" : nodes + " nodes";
+        if (group.anyUnexplained()) {
+            groups.putBack(group);
+        } else {
+            groups.await(group, refusal.needs());
+        }
     }
 
     /// Returns whether the task needs to be scheduled. A task that is no longer wanted does not.
     private static boolean pending(Task task) {
         return task.state().before(TaskState.ASSIGNED) && !task.shouldStop();
-    }
-
-    private static String group(Task task) {
-        return task.serviceId() + "/" + task.specVersion().index();
     }
 
     private Optional<NodeInfo> info(Task task) {

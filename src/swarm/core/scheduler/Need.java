@@ -1,0 +1,55 @@
+package swarm.core.scheduler;
+
+import java.util.List;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Network;
+import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
+import swarm.core.store.View;
+
+/// A change after which a waiting task may fit, or has another reason to wait.
+record Need(Kind kind, String of) implements Comparable<Need> {
+    /// Any node is added, changed or removed.
+    static final Need NODES = new Need(Kind.NODES, "");
+    /// A wait for data is over.
+    static final Need TIME = new Need(Kind.TIME, "");
+
+    enum Kind { NODES, TIME, NODE, ROOM, SERVICE, SLOT, ADDRESS }
+
+    /// This node changes, or one of its tasks stops.
+    static Need node(NodeId node) {
+        return new Need(Kind.NODE, node.text());
+    }
+
+    /// Some node gets room for the task. Equal for tasks with equal reservations and host ports.
+    static Need room(Task task) {
+        return new Need(Kind.ROOM, task.spec().reservations() + " " + NodeInfo.hostPorts(task));
+    }
+
+    /// The service changes, or one of its tasks stops.
+    static Need service(ServiceId service) {
+        return new Need(Kind.SERVICE, service.text());
+    }
+
+    /// Another task of the same slot with data runs or stops.
+    static Need slot(Task task) {
+        return new Need(Kind.SLOT, DataLocation.key(task));
+    }
+
+    /// An address of the network's subnet is released.
+    static Need address(Network network) {
+        return new Need(Kind.ADDRESS, network.subnet().toString());
+    }
+
+    /// The same for each network of a spec.
+    static List<Need> addresses(TaskSpec spec, View view) {
+        return spec.networks().stream().flatMap(its -> view.network(its.target()).stream())
+                .map(Need::address).toList();
+    }
+
+    @Override public int compareTo(Need other) {
+        return kind == other.kind ? of.compareTo(other.of) : kind.compareTo(other.kind);
+    }
+}
