@@ -97,7 +97,7 @@ public final class Agent {
         watch = new EngineMonitor(config, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
             machines.add(new TaskMachine(config, savedTask, true, now));
-            held.use.add(savedTask.task());
+            held.use.put(savedTask.task());
         }
     }
 
@@ -317,10 +317,12 @@ public final class Agent {
         if (!machines.ids().contains(task.id())) {
             machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status()), begun,
                     now));
-            held.use.add(task);
         }
         TaskMachine machine = machines.wake(task.id()).orElseThrow();
         machine.assign(task);
+        if (!machine.forgotten()) {
+            held.use.put(machine.task());
+        }
         if (machine.status().newerThan(task.status())
                 || machine.status().explains(task.status())) {
             reporter.put(task.id(), machine.status());

@@ -1,5 +1,7 @@
 package swarm.core.dispatcher;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,11 @@ public final class Dispatcher implements ControlLoop {
     /// Maximum number of undecided registrations: more than the largest swarm has nodes.
     private static final int REGISTERING_MAX = 10_000;
 
+    /// A change of routes may go to every node. So with many nodes, changes are collected for a
+    /// millisecond per this many sessions, up to a maximum, and sent together.
+    private static final int SESSIONS_PER_MS = 4;
+    private static final long COLLECT_MS_MAX = 250;
+
     private final Liveness liveness = new Liveness();
     private final FlapDamping damping = new FlapDamping();
 
@@ -73,6 +80,14 @@ public final class Dispatcher implements ControlLoop {
     private boolean certified = true;
 
     private final RoutePublisher routes = new RoutePublisher();
+    private final FullSets fullSets = new FullSets();
+
+    /// No changes of routes are sent before this time, in monotonic ms.
+    private long collectUntil = Long.MIN_VALUE;
+
+    /// When to continue with routes that the last step has held back, and with all assignments,
+    /// which must follow them; NEVER if it has held back none.
+    private long routesAt = NEVER;
 
     /// The current heartbeat period in ms, from the cluster's spec.
     private long periodMs = 1_000;
@@ -258,7 +273,11 @@ public final class Dispatcher implements ControlLoop {
         }
         NodeSession.SharedState shared =
                 new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
-        refreshRoutes(committed);
+        fullSets.tick(moment.nowMs());
+        if (!publishRoutes(committed, moment.nowMs())) {
+            busy.values().forEach(session -> send(session, session.tell(committed, shared), told));
+            return told;
+        }
         tell(committed, shared, moment, told);
         if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
             routes.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
@@ -268,32 +287,38 @@ public final class Dispatcher implements ControlLoop {
         return told;
     }
 
-    /// Wakes the sessions whose published ports or networks have changed.
-    private void refreshRoutes(View committed) {
-        RoutePublisher.Changes changes = routes.refresh(committed);
-        if (!changes.isEmpty()) {
-            sessions.forEach((node, session) -> {
-                if (session.routes.onChanges(changes, committed)) {
-                    busy.put(node, session);
-                }
+    /// Hands the changes of routes to the sessions. Returns false if they are held back.
+    private boolean publishRoutes(View committed, long now) {
+        routesAt = !routes.refresh(committed) ? 0
+                : routes.hasChanges() && now < collectUntil ? collectUntil : NEVER;
+        if (routesAt == NEVER && routes.hasChanges()) {
+            routes.takeChanges(committed).ifPresent(changes -> {
+                collectUntil = now + Math.min(sessions.size() / SESSIONS_PER_MS, COLLECT_MS_MAX);
+                wakeAll(session -> session.routes.onChanges(changes));
             });
         }
+        return routesAt == NEVER;
     }
 
     private void tell(View committed, NodeSession.SharedState shared, Moment moment,
             List<Outgoing> told) {
         busy.values().removeIf(session -> {
-            for (AgentMessage.ToAgent message : session.tell(committed, shared, moment.nowMs())) {
-                told.add(new Outgoing(session.agent(), message));
-            }
+            send(session, session.tell(committed, shared), told);
+            send(session, session.assign(committed, fullSets, moment.nowMs()), told);
             return session.idle();
         });
+    }
+
+    private static void send(NodeSession to, List<AgentMessage.ToAgent> messages,
+            List<Outgoing> told) {
+        messages.forEach(message -> told.add(new Outgoing(to.agent(), message)));
     }
 
     @Override public long deadline() {
         boolean pending = !registering.isEmpty() || !fresh.isEmpty()
                 || busy.values().stream().anyMatch(NodeSession::pending);
-        return pending ? 0 : liveness.deadline();
+        long sendAt = Math.min(routesAt, fullSets.deadline());
+        return pending ? 0 : Math.min(liveness.deadline(), sendAt);
     }
 
     /// Updates the managers' addresses. Checks the nodes once per change, not once per session.
@@ -336,8 +361,10 @@ public final class Dispatcher implements ControlLoop {
             }
             case AgentMessage.UpdateTaskStatus updateTaskStatus ->
                 session.reports(updateTaskStatus);
-            case AgentMessage.AssignmentsAck assignmentsAck ->
+            case AgentMessage.AssignmentsAck assignmentsAck -> {
                 session.acknowledges(assignmentsAck.number(), now);
+                fullSets.onAcknowledged(from.node());
+            }
             case AgentMessage.RoutesApplied applied -> session.routes.onConfirmed(applied.round());
         }
     }
@@ -430,8 +457,14 @@ public final class Dispatcher implements ControlLoop {
     }
 
     private void orphans(View latestView, Moment moment, List<Change> changes) {
+        int read = 0;
         for (NodeId node : liveness.downForADay(moment.nowMs())) {
-            List<Task> left = latestView.tasksOn(node).stream().filter(task ->
+            if (read >= BATCH_CHANGES) {
+                return;
+            }
+            List<Task> all = latestView.tasksOn(node);
+            read += all.size();
+            List<Task> left = all.stream().filter(task ->
                     NodeSession.assigned(task) && !task.state().terminal()).toList();
             for (Task task : left) {
                 if (changes.size() >= BATCH_CHANGES) {

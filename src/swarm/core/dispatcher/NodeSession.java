@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
+import swarm.core.model.FileReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.NodeProblems;
@@ -15,6 +16,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
 import swarm.core.store.View;
@@ -78,6 +80,9 @@ final class NodeSession {
     /// The ids of secrets and configs that the agent has, and of those that it still needs.
     private final SortedSet<String> given = new TreeSet<>();
     private final SortedSet<String> needed = new TreeSet<>();
+
+    /// The files of the tasks that were sent. Replaced with each full set.
+    private DependencyUse use = new DependencyUse();
 
     NodeSession(String id, AgentId agent, String addr, AgentMessage.Register register,
             RoutePublisher publisher) {
@@ -151,7 +156,7 @@ final class NodeSession {
 
     /// Returns the last round of withdrawn routes that does not wait for this node.
     long settledRound() {
-        return granted ? routes.settledRound() : 0;
+        return granted && !fullDue ? routes.settledRound() : 0;
     }
 
     void changed(TaskId task) {
@@ -170,7 +175,7 @@ final class NodeSession {
     /// Returns whether there is nothing to send or to wait for until the next event.
     boolean idle() {
         return granted && !pending() && proposed.isEmpty() && sent == acknowledged && !fullDue
-                && !membershipDue && changed.isEmpty() && needed.isEmpty() && !routes.pending();
+                && !membershipDue && changed.isEmpty() && needed.isEmpty();
     }
 
     /// Returns the node record with this session's data, if that changes
@@ -195,8 +200,8 @@ final class NodeSession {
         return taken;
     }
 
-    /// Returns the messages that this committed view allows.
-    List<AgentMessage.ToAgent> tell(View committed, SharedState shared, long now) {
+    /// Returns the messages about the session that this committed view allows.
+    List<AgentMessage.ToAgent> tell(View committed, SharedState shared) {
         List<AgentMessage.ToAgent> told = new ArrayList<>();
         if (!granted) {
             granted = committed.node(node).filter(this::matches).isPresent();
@@ -214,12 +219,26 @@ final class NodeSession {
             told.add(new AgentMessage.TaskStatusAck(id, updateTaskStatus.number()));
             proposed = Optional.empty();
         });
+        return told;
+    }
+
+    /// Returns the messages with routes, tasks and files, in this order. The routes must be those
+    /// of the committed view. An agent that waits for a full set is sent nothing before it.
+    List<AgentMessage.ToAgent> assign(View committed, FullSets fullSets, long now) {
         fullDue |= sent > acknowledged && now - movedAt >= LOST_MS;
-        told.addAll(routes.messages(committed, description, fullDue));
-        assignments(committed, now).ifPresent(message -> {
-            told.add(message);
-            need(committed);
-        });
+        if (!granted || fullDue && !fullSets.admit()) {
+            return List.of();
+        }
+        List<AgentMessage.ToAgent> told =
+                new ArrayList<>(routes.messages(committed, description, fullDue));
+        if (fullDue) {
+            List<Task> tasks = committed.tasksOn(node);
+            fullSets.onSent(node, tasks.size(),
+                    told.stream().mapToInt(SessionRoutes::size).sum(), now);
+            told.add(fullSet(tasks.stream().filter(NodeSession::assigned).toList(), now));
+        } else if (!changed.isEmpty() && sent - acknowledged < WINDOW) {
+            told.add(changes(committed, now));
+        }
         files(committed, now, told);
         return told;
     }
@@ -259,14 +278,17 @@ final class NodeSession {
                 new AgentMessage.RoleAndManagers(id, row.spec().role(), managers));
     }
 
-    /// Finds the secrets and configs that the node's tasks need and the agent lacks. The agent uses
-    /// the same rule and deletes those that no task needs.
-    private void need(View committed) {
-        needed.clear();
-        committed.tasksOn(node).stream().filter(NodeSession::assigned)
-                .forEach(task -> task.files().forEach(file -> needed.add(file.id())));
-        given.retainAll(needed);
-        needed.removeAll(given);
+    /// Finds the secrets and configs that the node's tasks need and the agent lacks, after it has
+    /// received these tasks and dropped what no task needs.
+    private void need(List<Task> tasks, List<TaskId> gone) {
+        tasks.forEach(use::put);
+        gone.forEach(use::remove);
+        for (String file : use.takeUnused()) {
+            given.remove(file);
+            needed.remove(file);
+        }
+        tasks.stream().flatMap(task -> task.files().stream()).map(FileReference::id)
+                .filter(file -> !given.contains(file)).forEach(needed::add);
     }
 
     /// Sends each file in its own message, because it may be large.
@@ -285,20 +307,19 @@ final class NodeSession {
         return ++sent;
     }
 
-    private Optional<AgentMessage.ToAgent> assignments(View committed, long now) {
-        if (fullDue) {
-            fullDue = false;
-            changed.clear();
-            given.clear();
-            acknowledged = sent++;
-            movedAt = now;
-            List<Task> tasks = committed.tasksOn(node).stream()
-                    .filter(NodeSession::assigned).toList();
-            return Optional.of(new AgentMessage.AssignAll(id, sent, tasks));
-        }
-        if (changed.isEmpty() || sent - acknowledged >= WINDOW) {
-            return Optional.empty();
-        }
+    private AgentMessage.AssignAll fullSet(List<Task> tasks, long now) {
+        fullDue = false;
+        changed.clear();
+        given.clear();
+        needed.clear();
+        use = new DependencyUse();
+        need(tasks, List.of());
+        acknowledged = sent++;
+        movedAt = now;
+        return new AgentMessage.AssignAll(id, sent, tasks);
+    }
+
+    private AgentMessage.AssignChanges changes(View committed, long now) {
         List<Task> tasks = new ArrayList<>();
         List<TaskId> gone = new ArrayList<>();
         for (TaskId task : changed) {
@@ -306,6 +327,7 @@ final class NodeSession {
                     .ifPresentOrElse(tasks::add, () -> gone.add(task));
         }
         changed.clear();
-        return Optional.of(new AgentMessage.AssignChanges(id, next(now), tasks, gone));
+        need(tasks, gone);
+        return new AgentMessage.AssignChanges(id, next(now), tasks, gone);
     }
 }

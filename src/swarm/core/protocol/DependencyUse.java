@@ -12,7 +12,7 @@ import swarm.core.model.TaskId;
 /// each message with assignments the agent drops the files that no task needs, and the dispatcher
 /// knows which those are. Both use this class for it.
 public final class DependencyUse {
-    /// The ids of the files of each task that has any. A task's files never change.
+    /// The ids of the files of each task that has any.
     private final TreeMap<TaskId, List<String>> files = new TreeMap<>();
 
     /// By id, the number of references to a file; never 0.
@@ -21,10 +21,11 @@ public final class DependencyUse {
     /// The files that have lost their last reference since `takeUnused`.
     private final TreeSet<String> unused = new TreeSet<>();
 
-    /// Counts the files of a task, unless they are counted already.
-    public void add(Task task) {
+    /// Counts the files that a task needs now, instead of those that it has needed.
+    public void put(Task task) {
+        remove(task.id());
         List<String> ids = task.files().stream().map(FileReference::id).toList();
-        if (!ids.isEmpty() && !files.containsKey(task.id())) {
+        if (!ids.isEmpty()) {
             files.put(task.id(), ids);
             ids.forEach(id -> references.merge(id, 1, Integer::sum));
             ids.forEach(unused::remove);

@@ -3,26 +3,61 @@ package swarm.core.routes;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import swarm.core.model.Backend;
 import swarm.core.model.HostSettings;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Task;
-import swarm.core.store.View;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
 
 /// The [ServingTasks] behind published ports. A service's ports can change without its tasks.
 final class Backends {
-    private Backends() { }
+    private final TreeMap<TaskId, Backend> backends = new TreeMap<>();
 
-    static TaskIndex<Backend> index(ServingTasks serving) {
-        return new TaskIndex<>(service -> !service.endpoint().ports().isEmpty(),
-                task -> !task.status().portStatus().inner().isEmpty(),
-                (task, view) -> serving.contains(task) ? of(task, view) : Optional.empty());
+    /// The tasks whose backends have changed since `takeChanges`.
+    private final TreeSet<TaskId> changed = new TreeSet<>();
+
+    /// The complete state as a message; empty if it has changed since it was last needed.
+    private Optional<AgentMessage.PortBackends> all = Optional.empty();
+
+    /// Takes a task, which is empty if it does not serve.
+    void update(TaskId id, Optional<PlacedTask> serving) {
+        Optional<Backend> now = serving.flatMap(Backends::of);
+        if (!now.equals(Optional.ofNullable(backends.get(id)))) {
+            now.ifPresentOrElse(backend -> backends.put(id, backend), () -> backends.remove(id));
+            changed.add(id);
+            all = Optional.empty();
+        }
     }
 
-    private static Optional<Backend> of(Task task, View view) {
+    boolean hasChanged() {
+        return !changed.isEmpty();
+    }
+
+    /// Returns the changes since the last call; empty if there are none.
+    Optional<AgentMessage.PortBackends> takeChanges() {
+        if (changed.isEmpty()) {
+            return Optional.empty();
+        }
+        AgentMessage.PortBackends message = new AgentMessage.PortBackends(false,
+                changed.stream().filter(backends::containsKey).map(backends::get).toList(),
+                changed.stream().filter(task -> !backends.containsKey(task)).toList());
+        changed.clear();
+        return Optional.of(message);
+    }
+
+    AgentMessage.PortBackends all() {
+        all = all.or(() -> Optional.of(
+                new AgentMessage.PortBackends(true, List.copyOf(backends.values()), List.of())));
+        return all.orElseThrow();
+    }
+
+    private static Optional<Backend> of(PlacedTask placed) {
+        Task task = placed.task();
         TreeMap<String, PortConfig> own = new TreeMap<>();
         task.status().portStatus().inner().forEach(port -> own.putIfAbsent(port.targetKey(), port));
-        List<PortConfig> ports = view.service(task.serviceId()).stream()
+        List<PortConfig> ports = placed.service().stream()
                 .flatMap(service -> service.endpoint().ports().stream())
                 .flatMap(port -> led(port, own).stream()).toList();
         return ports.isEmpty() ? Optional.empty() : Optional.of(new Backend(task.id(),

@@ -1,19 +1,18 @@
 package swarm.core.routes;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
-import swarm.core.model.NodeId;
 import swarm.core.model.Release;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
@@ -30,82 +29,88 @@ import swarm.core.store.View;
 /// started. A task counts from its assignment until it has ended: it can use the network before it
 /// is RUNNING, and while it stops.
 final class NetworkEndpoints {
-    private final ServingTasks serving;
-    private final TaskIndex<SortedMap<String, Attached>> tasks =
-            new TaskIndex<>(_ -> true, task -> !task.networks().isEmpty(), this::of);
-    /// By network id.
+    /// By network id. No network is empty.
     private final TreeMap<String, TreeMap<TaskId, Attached>> networks = new TreeMap<>();
-    /// By the address of a host, the containers that it has on each network, by network id.
-    private final TreeMap<String, TreeMap<String, TreeSet<TaskId>>> hosts = new TreeMap<>();
-    /// Networks whose users' containers may have changed since the last `refresh`.
+
+    /// The ids of the networks of each task that is on any.
+    private final TreeMap<TaskId, List<String>> tasks = new TreeMap<>();
+
+    /// The users' containers on each network that has any in its record, by network id.
+    private final TreeMap<String, List<TaskId>> containers = new TreeMap<>();
+
+    /// By the address of a host, the number of its containers on each network; never 0.
+    private final TreeMap<String, TreeMap<String, Integer>> hosts = new TreeMap<>();
+
+    /// Networks whose users' containers may have changed since `refreshContainers`.
     private final TreeSet<String> changedNetworks = new TreeSet<>();
-    /// Whether a node has changed, and perhaps its address, since then.
-    private boolean nodesChanged;
+
+    /// By network id, the endpoints that have changed since `takeChanges`; empty for removed ones.
+    private final TreeMap<String, TreeMap<TaskId, Optional<Attached>>> changed = new TreeMap<>();
+
+    /// The complete state of networks that have not changed since it was last needed.
+    private final TreeMap<String, AgentMessage.NetworkUpdate> complete = new TreeMap<>();
 
     private record Attached(Network network, NetworkEndpoint endpoint) { }
 
-    NetworkEndpoints(ServingTasks serving) {
-        this.serving = serving;
-    }
-
-    /// Marks a task's endpoints as changed.
-    void touch(Task task) {
-        tasks.touch(task);
-    }
-
-    void onStart(View view) {
-        // Those of removed services and networks stop, and use the network until they have ended.
-        view.tasks().forEach(tasks::touch);
-        view.networks().forEach(network -> changedNetworks.add(network.id()));
+    /// Takes a network that a new leader has found.
+    void onStart(Network network) {
+        if (!network.attachments().isEmpty()) {
+            changedNetworks.add(network.id());
+        }
     }
 
     void onCommitted(StoreEvent event) {
-        tasks.onCommitted(event);
         switch (event.object()) {
             case Network network -> changedNetworks.add(network.id());
-            case Node _ -> nodesChanged = true;
+            case Node node when !(event instanceof StoreEvent.Updated(Node before, Node _))
+                    || !before.host().equals(node.host()) ->
+                changedNetworks.addAll(containers.keySet());
             case StoredObject _ -> { }
         }
     }
 
-    /// Updates the endpoints of changed objects. Returns the tasks whose endpoints changed, by
-    /// network id.
-    SortedMap<String, TreeSet<TaskId>> refresh(View committed) {
-        TreeMap<String, TreeSet<TaskId>> changed = new TreeMap<>();
-        for (TaskIndex.Changed<SortedMap<String, Attached>> each : tasks.refresh(committed)) {
-            Stream.of(each.before(), each.now()).flatMap(Optional::stream)
-                    .flatMap(endpoints -> endpoints.keySet().stream()).distinct()
-                    .forEach(network -> put(network, each.task(),
-                            each.now().map(now -> now.get(network)), changed));
+    /// Takes a task as committed, and whether it is one of the [ServingTasks].
+    void update(TaskId id, Optional<PlacedTask> placed, boolean serves) {
+        SortedMap<String, Attached> now = placed.filter(its -> !its.task().networks().isEmpty())
+                .map(its -> of(its, serves)).orElse(Collections.emptySortedMap());
+        Optional.ofNullable(tasks.remove(id)).orElse(List.of()).stream()
+                .filter(network -> !now.containsKey(network))
+                .forEach(network -> put(network, id, Optional.empty()));
+        now.forEach((network, attached) -> put(network, id, Optional.of(attached)));
+        if (!now.isEmpty()) {
+            tasks.put(id, List.copyOf(now.keySet()));
         }
-        committed.networks().stream().filter(network -> nodesChanged
-                && !network.attachments().isEmpty())
-                .forEach(network -> changedNetworks.add(network.id()));
+    }
+
+    /// Updates the endpoints of users' containers.
+    void refreshContainers(View committed) {
         for (String network : changedNetworks) {
             TreeMap<TaskId, Attached> now = containers(network, committed);
-            Stream.concat(now.keySet().stream(), List.copyOf(networks.getOrDefault(network,
-                    new TreeMap<>()).values()).stream().map(Attached::endpoint)
-                    .filter(NetworkEndpoint::attached).map(NetworkEndpoint::task)).distinct()
-                    .forEach(id -> put(network, id, Optional.ofNullable(now.get(id)), changed));
+            Optional.ofNullable(containers.remove(network)).orElse(List.of()).stream()
+                    .filter(id -> !now.containsKey(id))
+                    .forEach(id -> put(network, id, Optional.empty()));
+            now.forEach((id, attached) -> put(network, id, Optional.of(attached)));
+            if (committed.network(network).filter(its -> !its.attachments().isEmpty())
+                    .isPresent()) {
+                containers.put(network, List.copyOf(now.keySet()));
+            }
         }
         changedNetworks.clear();
-        nodesChanged = false;
-        networks.values().removeIf(all -> all.isEmpty());
-        return changed;
     }
 
     /// Replaces an endpoint, or removes it if there is none now.
-    private void put(String network, TaskId task, Optional<Attached> now,
-            SortedMap<String, TreeSet<TaskId>> changed) {
+    private void put(String network, TaskId task, Optional<Attached> now) {
         TreeMap<TaskId, Attached> all = networks.computeIfAbsent(network, _ -> new TreeMap<>());
         Optional<Attached> before = Optional.ofNullable(all.remove(task));
-        before.ifPresent(attached -> on(attached, network).remove(task));
-        now.ifPresent(attached -> {
-            all.put(task, attached);
-            on(attached, network).add(task);
-        });
+        now.ifPresent(attached -> all.put(task, attached));
+        if (all.isEmpty()) {
+            networks.remove(network);
+        }
         if (!now.equals(before)) {
-            changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(task);
+            before.ifPresent(attached -> count(attached, -1));
+            now.ifPresent(attached -> count(attached, 1));
+            changed.computeIfAbsent(network, _ -> new TreeMap<>()).put(task, now);
+            complete.remove(network);
         }
     }
 
@@ -122,62 +127,78 @@ final class NetworkEndpoints {
         return containers;
     }
 
-    private TreeSet<TaskId> on(Attached attached, String network) {
-        return hosts.computeIfAbsent(attached.endpoint().host(), _ -> new TreeMap<>())
-                .computeIfAbsent(network, _ -> new TreeSet<>());
+    private void count(Attached attached, int change) {
+        String host = attached.endpoint().host();
+        TreeMap<String, Integer> counts = hosts.computeIfAbsent(host, _ -> new TreeMap<>());
+        if (counts.merge(attached.network().id(), change, Integer::sum) == 0) {
+            counts.remove(attached.network().id());
+        }
+        if (counts.isEmpty()) {
+            hosts.remove(host);
+        }
     }
 
     /// Returns the ids of the networks that containers on a node's host are attached to. Several
-    /// nodes of a test lab may share the host; each of them needs all of its networks. A node that
-    /// was downgraded gets no encrypted network.
-    Set<String> networksOf(NodeId id, View committed) {
-        TreeSet<String> used = new TreeSet<>();
-        committed.node(id).ifPresent(node -> hosts.getOrDefault(node.host(), new TreeMap<>())
-                .forEach((network, tasks) -> {
-                    if (!tasks.isEmpty() && (Release.encrypts(node)
-                            || !networks.get(network).get(tasks.first()).network().encrypted())) {
-                        used.add(network);
-                    }
-                }));
-        return used;
+    /// nodes of a test lab may share the host; each of them needs all of its networks.
+    Set<String> networksOf(Node node) {
+        return hosts.getOrDefault(node.host(), new TreeMap<>()).keySet();
+    }
+
+    /// Whether a node is to be sent a network. A node that was downgraded gets no encrypted one.
+    boolean isNeeded(String network, Node node) {
+        return networksOf(node).contains(network)
+                && (Release.encrypts(node) || !network(network).encrypted());
+    }
+
+    private Network network(String id) {
+        return networks.get(id).firstEntry().getValue().network();
     }
 
     /// Returns the complete state of a network that has tasks.
     AgentMessage.NetworkUpdate all(String network) {
-        List<Attached> all = List.copyOf(networks.get(network).values());
-        return new AgentMessage.NetworkUpdate(network, Optional.of(all.getFirst().network()),
-                all.stream().map(Attached::endpoint).toList(), List.of());
+        return complete.computeIfAbsent(network, _ -> new AgentMessage.NetworkUpdate(network,
+                Optional.of(network(network)),
+                networks.get(network).values().stream().map(Attached::endpoint).toList(),
+                List.of()));
     }
 
-    /// Returns the state of these tasks on a network.
-    AgentMessage.NetworkUpdate changes(String network, Set<TaskId> changed) {
-        TreeMap<TaskId, Attached> now = networks.getOrDefault(network, new TreeMap<>());
-        return new AgentMessage.NetworkUpdate(network, Optional.empty(),
-                changed.stream().filter(now::containsKey).map(task -> now.get(task).endpoint())
-                .toList(), changed.stream().filter(task -> !now.containsKey(task)).toList());
+    boolean hasChanged() {
+        return !changed.isEmpty();
     }
 
-    private Optional<SortedMap<String, Attached>> of(Task task, View view) {
-        Optional<Node> node = view.nodeOf(task)
-                .filter(_ -> !task.state().terminal() && !task.networks().isEmpty());
-        if (node.isEmpty()) {
-            return Optional.empty();
-        }
-        Optional<Service> service = view.service(task.serviceId());
-        boolean running = service.isPresent() && serving.contains(task);
-        List<String> names = names(task, node.get());
+    /// Returns the changes since the last call, by network id.
+    SortedMap<String, AgentMessage.NetworkUpdate> takeChanges() {
+        TreeMap<String, AgentMessage.NetworkUpdate> updates = new TreeMap<>();
+        changed.forEach((network, endpoints) -> {
+            List<NetworkEndpoint> news = new ArrayList<>();
+            List<TaskId> gone = new ArrayList<>();
+            endpoints.forEach((task, now) ->
+                    now.map(Attached::endpoint).ifPresentOrElse(news::add, () -> gone.add(task)));
+            updates.put(network,
+                    new AgentMessage.NetworkUpdate(network, Optional.empty(), news, gone));
+        });
+        changed.clear();
+        return updates;
+    }
+
+    private static SortedMap<String, Attached> of(PlacedTask placed, boolean serves) {
+        Task task = placed.task();
+        Node node = placed.node();
+        Optional<Service> service = placed.service();
+        boolean running = service.isPresent() && serves;
+        List<String> names = names(task, node);
         List<String> nameservers = task.spec().container().dnsConfig()
                 .map(ContainerSpec.DnsConfig::nameservers).orElse(List.of());
         TreeMap<String, Attached> endpoints = new TreeMap<>();
         for (TaskNetwork attached : task.networks()) {
             String network = attached.network().id();
             endpoints.put(network, new Attached(attached.network(), new NetworkEndpoint(task.id(),
-                    attached.address(), node.get().id(), node.get().host(), names,
+                    attached.address(), node.id(), node.host(), names,
                     serviceNames(task, network),
                     service.flatMap(its -> its.virtualIp(network)).orElse(""), nameservers,
                     running, false, false)));
         }
-        return Optional.of(endpoints);
+        return endpoints;
     }
 
     /// Returns the name of the task's container, its host name if the service sets one, and its

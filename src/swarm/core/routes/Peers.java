@@ -14,6 +14,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
@@ -29,6 +30,9 @@ public final class Peers {
     /// Counts the changes, from 1. `change` leads from the previous version to this one.
     private long version = 1;
     private AgentMessage.Peers change = new AgentMessage.Peers(true, List.of(), List.of(), false);
+    /// The services with a port on all nodes.
+    private final TreeSet<ServiceId> publishing = new TreeSet<>();
+
     /// What has to be computed again.
     private boolean nodesChanged = true;
     private boolean portsChanged = true;
@@ -36,9 +40,21 @@ public final class Peers {
     void onCommitted(StoreEvent event) {
         switch (event.object()) {
             case Node _ -> nodesChanged = true;
-            case Service _, Cluster _ -> portsChanged = true;
+            case Cluster _ -> portsChanged = true;
+            case Service service when event instanceof StoreEvent.Deleted ->
+                portsChanged |= publishing.remove(service.id());
+            case Service service -> onService(service);
             case StoredObject _ -> { }
         }
+    }
+
+    void onService(Service service) {
+        portsChanged |= service.endpoint().ports().stream().allMatch(PortConfig::onHost)
+                ? publishing.remove(service.id()) : publishing.add(service.id());
+    }
+
+    boolean mayHaveChanged() {
+        return nodesChanged || portsChanged;
     }
 
     /// Updates the table. Returns whether it has changed.
@@ -70,10 +86,9 @@ public final class Peers {
                 : new AgentMessage.Peers(true, List.copyOf(peers.values()), List.of(), forwarding));
     }
 
-    private static boolean forwards(View view) {
+    private boolean forwards(View view) {
         return view.cluster().filter(Cluster::kernelForwarding).isPresent()
-                && view.services().stream().anyMatch(service ->
-                        !service.endpoint().ports().stream().allMatch(PortConfig::onHost));
+                && !publishing.isEmpty();
     }
 
     /// Returns the peers; none in a swarm in which no node could use them. Nodes that share a

@@ -1,61 +1,126 @@
 package swarm.core.routes;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeSet;
-import swarm.core.model.Backend;
+import java.util.stream.Stream;
+import swarm.core.model.Network;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.View;
 
 /// The leader's part of the routes. It follows the committed view, and knows which tasks serve each
 /// published port and network, and which tasks must wait with their stop until no node routes to
 /// them. [SessionRoutes] makes the messages for one agent from it.
+///
+/// It may need several steps to catch up with the view. Its state must not be sent before it has.
 public final class RoutePublisher {
+    /// The most objects that a step reads besides those that have changed. Each takes some
+    /// microseconds.
+    private static final int READS_MAX = 500;
+
+    private final StaleTasks stale = new StaleTasks();
     private final ServingTasks serving = new ServingTasks();
     final Withdrawals withdrawals = new Withdrawals();
     final Peers peers = new Peers();
-    /// The tasks behind published ports.
-    final TaskIndex<Backend> backends = Backends.index(serving);
-    /// The tasks on the swarm's networks.
-    final NetworkEndpoints endpoints = new NetworkEndpoints(serving);
 
-    /// What has changed since the last [#refresh]: the nodes, the tasks behind published ports, and
-    /// the tasks on networks, by network id.
-    public record Changes(boolean peers, List<TaskId> backends,
-            SortedMap<String, TreeSet<TaskId>> endpoints) {
-        public boolean isEmpty() {
-            return !peers && backends.isEmpty() && endpoints.isEmpty();
-        }
+    /// The tasks behind published ports.
+    final Backends backends = new Backends();
+
+    /// The tasks on the swarm's networks.
+    final NetworkEndpoints endpoints = new NetworkEndpoints();
+
+    /// The objects of the leader's first view that are still to be read; no iterator is at its end.
+    private final ArrayDeque<Iterator<? extends StoredObject>> unread = new ArrayDeque<>();
+
+    /// What has changed between two calls of [#takeChanges]: the nodes, the tasks behind published
+    /// ports, and the tasks on networks, by network id. All agents are sent the same objects.
+    public record Changes(boolean peers, Optional<AgentMessage.PortBackends> backends,
+            SortedMap<String, AgentMessage.NetworkUpdate> networks) {
+        static final Changes NONE =
+                new Changes(false, Optional.empty(), Collections.emptySortedMap());
     }
 
     public void onStart(View view) {
-        serving.onStart(view);
-        withdrawals.onStart(view);
-        backends.onStart(view);
-        endpoints.onStart(view);
+        Stream.of(view.services(), view.networks(), view.tasks()).filter(all -> !all.isEmpty())
+                .forEach(all -> unread.add(all.iterator()));
     }
 
     public void onCommitted(StoreEvent event) {
-        serving.onCommitted(event);
+        stale.onCommitted(event);
         withdrawals.onCommitted(event);
         peers.onCommitted(event);
-        backends.onCommitted(event);
         endpoints.onCommitted(event);
     }
 
-    /// Applies the events since the last call.
-    public Changes refresh(View committed) {
-        boolean peersChanged = peers.refresh(committed);
-        for (Task task : serving.refresh(committed)) {
-            backends.touch(task);
-            endpoints.touch(task);
+    /// Applies the events since the last call, as far as one step may. Returns whether the state is
+    /// that of the view now.
+    public boolean refresh(View committed) {
+        stale.takeChanged().forEach(task -> update(task, committed));
+        for (int reads = 0; reads < READS_MAX && isBehind(); reads++) {
+            if (unread.isEmpty()) {
+                stale.read(committed).ifPresent(task -> refresh(task, committed));
+            } else {
+                readFirstView(committed);
+            }
         }
-        return new Changes(peersChanged,
-                backends.refresh(committed).stream().map(TaskIndex.Changed::task).toList(),
-                endpoints.refresh(committed));
+        endpoints.refreshContainers(committed);
+        return !isBehind();
+    }
+
+    private boolean isBehind() {
+        return !unread.isEmpty() || stale.anyUnread();
+    }
+
+    /// Reads one object. If it has changed since the first view, the committed one counts.
+    private void readFirstView(View committed) {
+        switch (unread.getFirst().next()) {
+            case Service service -> committed.service(service.id()).ifPresent(peers::onService);
+            case Network network -> endpoints.onStart(network);
+            case Task task -> refresh(task, committed).ifPresent(withdrawals::onStart);
+            case StoredObject _ -> { }
+        }
+        if (!unread.getFirst().hasNext()) {
+            unread.removeFirst();
+        }
+    }
+
+    /// Updates the routes of a task that may have any, and returns it as committed.
+    private Optional<Task> refresh(Task task, View committed) {
+        return ServingTasks.hasClients(task) && !task.state().terminal()
+                ? update(task.id(), committed) : Optional.empty();
+    }
+
+    private Optional<Task> update(TaskId id, View committed) {
+        Optional<Task> task = committed.task(id);
+        Optional<Node> node = task.flatMap(committed::nodeOf);
+        Optional<PlacedTask> placed = node.filter(_ -> !task.get().state().terminal()).map(its ->
+                new PlacedTask(task.get(), its, committed.service(task.get().serviceId())));
+        serving.update(id, placed).ifPresent(stale::add);
+        backends.update(id, placed.filter(_ -> serving.contains(id)));
+        endpoints.update(id, placed, serving.contains(id));
+        return task;
+    }
+
+    /// Whether [#takeChanges] may return any.
+    public boolean hasChanges() {
+        return peers.mayHaveChanged() || backends.hasChanged() || endpoints.hasChanged();
+    }
+
+    /// Returns the changes since the last call; empty if there are none. Every agent that has the
+    /// earlier state must be sent them before the next [#refresh].
+    public Optional<Changes> takeChanges(View committed) {
+        return Optional.of(new Changes(peers.refresh(committed), backends.takeChanges(),
+                endpoints.takeChanges())).filter(changes -> !changes.equals(Changes.NONE));
     }
 
     /// Whether a task waits with its stop until the agents have confirmed a round.

@@ -1,14 +1,14 @@
 package swarm.core.routes;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Cluster;
-import swarm.core.model.TaskId;
+import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 
@@ -18,48 +18,63 @@ final class SessionNetworks {
     /// The port of the tunnels between the nodes. (RFC 7348, section 5)
     private static final long VXLAN_PORT = 4_789;
 
+    private final NetworkEndpoints endpoints;
+
     /// The ids of the networks that were sent.
     private final TreeSet<String> sent = new TreeSet<>();
-    /// By network id, the tasks to send: of networks that were sent, or that the host now needs.
-    private final TreeMap<String, TreeSet<TaskId>> changed = new TreeMap<>();
 
-    /// Records the changed endpoints that concern a host whose tasks are on the networks `needed`.
-    void changed(SortedMap<String, TreeSet<TaskId>> endpoints, Set<String> needed) {
-        endpoints.forEach((network, tasks) -> {
-            if (sent.contains(network) || needed.contains(network)) {
-                changed.computeIfAbsent(network, _ -> new TreeSet<>()).addAll(tasks);
-            }
-        });
+    /// The node as it was when its networks were checked last; empty before the first time.
+    private Optional<Node> sentTo = Optional.empty();
+
+    SessionNetworks(NetworkEndpoints endpoints) {
+        this.endpoints = endpoints;
     }
 
-    boolean pending() {
-        return !changed.isEmpty();
-    }
-
-    /// Returns the message to send before the assignments that need it; empty if nothing changed.
-    /// With `all` it is complete: the agent drops every network that it does not name.
-    Optional<AgentMessage.ToAgent> message(View committed, NetworkEndpoints endpoints,
-            Set<String> needed, boolean all) {
-        if (all) {
-            sent.clear();
-        } else if (changed.isEmpty()) {
-            return Optional.empty();
-        }
-        List<AgentMessage.NetworkUpdate> updates = new ArrayList<>();
-        for (String network : needed) {
-            if (!sent.contains(network)) {
-                updates.add(endpoints.all(network));
-            } else if (changed.containsKey(network)) {
-                updates.add(endpoints.changes(network, changed.get(network)));
-            }
-        }
-        sent.stream().filter(network -> !needed.contains(network)).forEach(network ->
-                updates.add(AgentMessage.NetworkUpdate.left(network)));
-        changed.clear();
+    /// Returns the complete state. The agent drops every network that it does not name.
+    AgentMessage.Networks all(Node node, View committed) {
         sent.clear();
-        sent.addAll(needed);
-        long port = committed.cluster().map(Cluster::dataPathPort).filter(chosen -> chosen > 0)
+        return new AgentMessage.Networks(true, port(committed),
+                updates(node, Collections.emptySortedMap()));
+    }
+
+    /// Returns the message with those of the changes that concern the node; empty if none does.
+    Optional<AgentMessage.Networks> changes(Node node, View committed,
+            SortedMap<String, AgentMessage.NetworkUpdate> changes) {
+        return Optional.of(updates(node, changes)).filter(updates -> !updates.isEmpty())
+                .map(updates -> new AgentMessage.Networks(false, port(committed), updates));
+    }
+
+    private List<AgentMessage.NetworkUpdate> updates(Node node,
+            SortedMap<String, AgentMessage.NetworkUpdate> changes) {
+        List<AgentMessage.NetworkUpdate> updates = new ArrayList<>();
+        for (String network : candidates(node, changes.keySet())) {
+            if (!endpoints.isNeeded(network, node)) {
+                if (sent.remove(network)) {
+                    updates.add(AgentMessage.NetworkUpdate.left(network));
+                }
+            } else if (sent.add(network)) {
+                updates.add(endpoints.all(network));
+            } else if (changes.containsKey(network)) {
+                updates.add(changes.get(network));
+            }
+        }
+        sentTo = Optional.of(node);
+        return updates;
+    }
+
+    /// Returns the networks to check: the changed ones or those of the host, whichever are fewer.
+    /// An unchanged node joins or leaves only a network that has changed.
+    private Set<String> candidates(Node node, Set<String> changed) {
+        if (changed.size() < sent.size() && sentTo.equals(Optional.of(node))) {
+            return changed;
+        }
+        TreeSet<String> own = new TreeSet<>(sent);
+        own.addAll(endpoints.networksOf(node));
+        return own;
+    }
+
+    private static long port(View committed) {
+        return committed.cluster().map(Cluster::dataPathPort).filter(chosen -> chosen > 0)
                 .orElse(VXLAN_PORT);
-        return Optional.of(new AgentMessage.Networks(all, port, updates));
     }
 }

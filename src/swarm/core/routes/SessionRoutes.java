@@ -3,13 +3,9 @@ package swarm.core.routes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import swarm.core.model.Backend;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Release;
-import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 
@@ -18,11 +14,11 @@ public final class SessionRoutes {
     private final RoutePublisher publisher;
     private final String session;
     private final NodeId node;
-    private final SessionNetworks networks = new SessionNetworks();
+    private final SessionNetworks networks;
     private final SessionRounds rounds;
 
-    /// Tasks on any node whose published ports changed since the last message.
-    private final SortedSet<TaskId> backendsChanged = new TreeSet<>();
+    /// The changes of this step, until they are sent.
+    private RoutePublisher.Changes changes = RoutePublisher.Changes.NONE;
 
     /// The version of the [Peers] that the agent was sent last; -1 if none.
     private long peersVersion = -1;
@@ -32,20 +28,14 @@ public final class SessionRoutes {
         this.publisher = publisher;
         this.session = session;
         this.node = node;
+        this.networks = new SessionNetworks(publisher.endpoints);
         this.rounds = new SessionRounds(Release.ofAgent(register.version()).confirmsRoutes());
     }
 
-    /// Records the changes that concern this node. Returns whether a message may be due.
-    public boolean onChanges(RoutePublisher.Changes changes, View committed) {
-        backendsChanged.addAll(changes.backends());
-        if (!changes.endpoints().isEmpty()) {
-            networks.changed(changes.endpoints(), publisher.endpoints.networksOf(node, committed));
-        }
-        return changes.peers() || pending();
-    }
-
-    public boolean pending() {
-        return !backendsChanged.isEmpty() || networks.pending();
+    /// Takes the changes for the next [#messages]. That must follow in the same step, or else be
+    /// asked for the complete state.
+    public void onChanges(RoutePublisher.Changes taken) {
+        changes = taken;
     }
 
     public void onConfirmed(long round) {
@@ -66,9 +56,17 @@ public final class SessionRoutes {
             peersVersion = publisher.peers.version();
         }
         int before = told.size();
-        published(publisher.backends, all).ifPresent(told::add);
-        networks.message(committed, publisher.endpoints,
-                publisher.endpoints.networksOf(node, committed), all).ifPresent(told::add);
+        if (all) {
+            told.add(publisher.backends.all());
+            committed.node(node).ifPresent(row -> told.add(networks.all(row, committed)));
+        } else {
+            changes.backends().ifPresent(told::add);
+            Optional.of(node).filter(_ -> changes.peers() || !changes.networks().isEmpty())
+                    .flatMap(committed::node)
+                    .flatMap(row -> networks.changes(row, committed, changes.networks()))
+                    .ifPresent(told::add);
+        }
+        changes = RoutePublisher.Changes.NONE;
         if (told.size() > before) {
             rounds.ask(session, publisher.withdrawals, all).ifPresent(told::add);
         }
@@ -76,17 +74,13 @@ public final class SessionRoutes {
         return told;
     }
 
-    private Optional<AgentMessage.ToAgent> published(TaskIndex<Backend> backends, boolean all) {
-        if (!all && backendsChanged.isEmpty()) {
-            return Optional.empty();
-        }
-        List<TaskId> gone = backendsChanged.stream().filter(task -> backends.find(task).isEmpty())
-                .toList();
-        List<Backend> news = backendsChanged.stream().flatMap(task -> backends.find(task).stream())
-                .toList();
-        backendsChanged.clear();
-        return Optional.of(all
-                ? new AgentMessage.PortBackends(true, backends.all(), List.of())
-                : new AgentMessage.PortBackends(false, news, gone));
+    /// Returns the number of backends and endpoints in a message.
+    public static int size(AgentMessage.ToAgent message) {
+        return switch (message) {
+            case AgentMessage.PortBackends ports -> ports.backends().size();
+            case AgentMessage.Networks all ->
+                all.networks().stream().mapToInt(its -> its.endpoints().size()).sum();
+            case AgentMessage.ToAgent _ -> 0;
+        };
     }
 }

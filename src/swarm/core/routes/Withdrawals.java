@@ -8,7 +8,6 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.store.StoreEvent;
-import swarm.core.store.View;
 
 /// The tasks that should stop, but to which some node may still lead clients. Their agents keep
 /// them running until they are released here.
@@ -25,8 +24,11 @@ final class Withdrawals {
     /// The tasks of all rounds up to this one are released.
     private long released;
 
-    void onStart(View view) {
-        view.tasks().stream().filter(Withdrawals::leaves).forEach(this::add);
+    /// Takes a task that a new leader has found.
+    void onStart(Task task) {
+        if (leaves(task)) {
+            add(task);
+        }
     }
 
     void onCommitted(StoreEvent event) {

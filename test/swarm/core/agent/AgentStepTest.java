@@ -272,6 +272,20 @@ class AgentStepTest {
     }
 
     @Test
+    void secretIsDroppedWhenItsLastTaskIsToStop() {
+        grant("s");
+        Dependency key = TestObjects.secret("key", "x");
+        Task first = TestObjects.task("t1", "n1", List.of(key));
+        step(assignAll("s", 1, first));
+        step(new AgentInput.FromManager(new AgentMessage.AssignDependency("s", 2, key)));
+        step(assignAll("s", 3, first.withDesired(TaskState.SHUTDOWN)));
+        List<AgentOutput> out = step(new AgentInput.FromManager(new AgentMessage.AssignChanges(
+                "s", 4, List.of(TestObjects.task("t2", "n1", List.of(key))), List.of())));
+        assertEquals(List.of(), calls(answer(out, EngineCall.EnsureImage.class,
+                new EngineAnswer.Done()), EngineCall.Create.class));
+    }
+
+    @Test
     void taskReportsAMissingSecret() {
         grant("s");
         Dependency key = TestObjects.secret("key", "x");

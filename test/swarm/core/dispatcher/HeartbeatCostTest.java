@@ -26,12 +26,14 @@ class HeartbeatCostTest extends DispatcherFixture {
         }
         round();
         commit();
-        dispatcher.nextMessages(committed, moment()).forEach(outgoing -> {
-            if (outgoing.message() instanceof AgentMessage.AssignAll all) {
-                receive(outgoing.to()
-                        .node(), new AgentMessage.AssignmentsAck(all.session(), all.number()));
-            }
-        });
+        do {
+            dispatcher.nextMessages(committed, moment()).forEach(outgoing -> {
+                if (outgoing.message() instanceof AgentMessage.AssignAll all) {
+                    receive(outgoing.to().node(),
+                            new AgentMessage.AssignmentsAck(all.session(), all.number()));
+                }
+            });
+        } while (dispatcher.deadline() <= now);
         settle();
         long many = bytesOfAHeartbeat(session);
         assertTrue(many < 2 * few, many + " bytes, and " + few + " in a small swarm");

@@ -1,9 +1,11 @@
 package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
@@ -26,8 +28,7 @@ final class BackendsTest {
     private final LeaderFixture leader = new LeaderFixture(List::of);
     private final NodeId node = leader.node("n1");
     private final ServiceId web = new ServiceId("service");
-    private final ServingTasks serving = new ServingTasks();
-    private final TaskIndex<Backend> backends = Backends.index(serving);
+    private final RoutePublisher publisher = new RoutePublisher();
 
     private static PortConfig port(long target, long published) {
         return new PortConfig("", "tcp", target, published,
@@ -41,9 +42,9 @@ final class BackendsTest {
         Task task = TestObjects.task("t1", "n1", "run");
         leader.write(new Change.Create(task.withStatus(task.status().withPorts(
                 TaskStatus.PortStatus.of(List.of(port(80, 40_001)), "10.0.0.7")))));
-        backends.onStart(leader.view);
-        assertEquals(List.of(), backends.refresh(leader.view), "it does not run yet");
+        publisher.onStart(leader.view);
         leader.events.clear();
+        assertEquals(List.of(), look(), "it does not run yet");
         leader.report(task, TaskState.RUNNING);
         assertEquals(List.of(TASK), look());
     }
@@ -54,17 +55,21 @@ final class BackendsTest {
     }
 
     private List<TaskId> look() {
-        leader.events.forEach(backends::onCommitted);
-        leader.events.forEach(serving::onCommitted);
+        leader.events.forEach(publisher::onCommitted);
         leader.events.clear();
-        serving.refresh(leader.view).forEach(backends::touch);
-        return backends.refresh(leader.view).stream().map(TaskIndex.Changed::task).toList();
+        assertTrue(publisher.refresh(leader.view));
+        return publisher.backends.takeChanges().stream().flatMap(changes -> Stream.concat(
+                changes.backends().stream().map(Backend::task), changes.gone().stream())).toList();
+    }
+
+    private List<Backend> backends() {
+        return publisher.backends.all().backends();
     }
 
     @Test void taskIsReachedThroughThePortOfItsNode() {
         assertEquals(List.of(new Backend(TASK, "web.1.t1", "10.0.0.7",
                 List.of(port(40_001, 8_080))).on(leader.view.task(TASK).orElseThrow().nodeId(),
-                        Optional.empty())), backends.all());
+                        Optional.empty())), backends());
         assertEquals(List.of(), look(), "nothing is news twice");
     }
 
@@ -72,7 +77,7 @@ final class BackendsTest {
         leader.write(new Change.Update(
                 leader.view.task(TASK).orElseThrow().withDesired(TaskState.SHUTDOWN)));
         look();
-        assertEquals(List.of(), backends.all());
+        assertEquals(List.of(), backends());
     }
 
     @Test void tasksOfADownNodeGetConnectionsOnceItIsBack() {
@@ -84,18 +89,18 @@ final class BackendsTest {
         look();
         leader.setStatus(node, Node.State.DOWN);
         assertEquals(List.of(TASK), look());
-        assertEquals(List.of(other.id()), backends.all().stream().map(Backend::task).toList());
+        assertEquals(List.of(other.id()), backends().stream().map(Backend::task).toList());
         leader.setStatus(node, Node.State.READY);
         assertEquals(List.of(TASK), look());
-        assertEquals(2, backends.all().size());
+        assertEquals(2, backends().size());
     }
 
     @Test void changedPublishedPortAppliesToRunningTasks() {
         publish(9_090);
         assertEquals(List.of(TASK), look());
-        assertEquals(List.of(port(40_001, 9_090)), backends.all().getFirst().ports());
+        assertEquals(List.of(port(40_001, 9_090)), backends().getFirst().ports());
         leader.remove(web);
         look();
-        assertEquals(List.of(), backends.all());
+        assertEquals(List.of(), backends());
     }
 }
