@@ -111,7 +111,8 @@ public sealed interface Json {
         private static final Obj EMPTY = new Obj(new LinkedHashMap<>());
 
         public Obj {
-            members = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(members));
+            members = Collections.unmodifiableSequencedMap(
+                    members instanceof NewMembers ? members : new LinkedHashMap<>(members));
         }
 
         /// Returns the member with exactly this name, even if it is `null`.
@@ -141,7 +142,8 @@ public sealed interface Json {
 
         /// Returns a copy with this member added, or replaced at the same position.
         public Obj with(String name, Json value) {
-            LinkedHashMap<String, Json> changed = new LinkedHashMap<>(members);
+            LinkedHashMap<String, Json> changed = new NewMembers();
+            changed.putAll(members);
             changed.put(name, value);
             return new Obj(changed);
         }
@@ -160,7 +162,8 @@ public sealed interface Json {
 
         /// Returns a copy without the member of that name.
         public Obj without(String name) {
-            LinkedHashMap<String, Json> changed = new LinkedHashMap<>(members);
+            LinkedHashMap<String, Json> changed = new NewMembers();
+            changed.putAll(members);
             changed.remove(name);
             return new Obj(changed);
         }

@@ -66,7 +66,7 @@ final class JsonReader {
     }
 
     private Json object() throws JsonException {
-        LinkedHashMap<String, Json> members = new LinkedHashMap<>();
+        LinkedHashMap<String, Json> members = new NewMembers();
         boolean more = enter('}');
         while (more) {
             skipSpace();
@@ -139,9 +139,18 @@ final class JsonReader {
 
     private String string(String expected) throws JsonException {
         pass('"', expected);
+        int start = at;
+        for (char c = peek(); c != '"' && c != '\\' && c >= ' '; c = peek()) {
+            at++;
+        }
+        return peek() == '"' ? text.substring(start, at++) : escapedString(start);
+    }
+
+    /// Reads the rest of a string that begins at `begin` and is not plain text.
+    private String escapedString(int begin) throws JsonException {
         StringBuilder unescaped = new StringBuilder();
         boolean pairs = false;
-        int start = at;
+        int start = begin;
         while (peek() != '"') {
             if (peek() < ' ') {
                 throw unexpected("no control character in a string");
@@ -180,7 +189,8 @@ final class JsonReader {
     }
 
     private void skipSpace() {
-        while (at < text.length() && " \n\r\t".indexOf(text.charAt(at)) >= 0) {
+        while (at < text.length() && text.charAt(at) <= ' '
+                && " \n\r\t".indexOf(text.charAt(at)) >= 0) {
             at++;
         }
     }

@@ -128,44 +128,72 @@ public final class RecordCodec {
         TreeSet<String> lacked = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         Optional.ofNullable(type.getAnnotation(Unsupported.class))
                 .ifPresent(unsupported -> lacked.addAll(List.of(unsupported.value())));
-        return new TypeCodec(Json.NULL, Json.NULL, (value, to) -> {
-            LinkedHashMap<String, Json> members = new LinkedHashMap<>();
-            for (Field field : fields) {
-                if (to.release() < field.since || to.api() && field.hidden) {
-                    continue;
+        LinkedHashMap<String, Integer> places = new LinkedHashMap<>();
+        fields.forEach(field -> places.put(field.name, places.size()));
+        TreeMap<String, Integer> placesInAnyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        placesInAnyCase.putAll(places);
+        return new TypeCodec(Json.NULL, Json.NULL, (value, to) -> write(fields, value, to),
+                (json, from) -> {
+            Json[] given = new Json[fields.size()];
+            Arrays.fill(given, Json.NULL);
+            TreeMap<String, Json> unknown = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            TypeCodec.members(json).forEach((name, member) -> {
+                int exact = places.getOrDefault(name, -1);
+                int place = exact >= 0 ? exact : placesInAnyCase.getOrDefault(name, -1);
+                if (place >= 0) {
+                    given[place] = member;
+                } else if (!from.api() || lacked.contains(name)) {
+                    unknown.put(name, member);
                 }
-                Json json = field.codec.writing().json(field.of(value), to);
-                if (json.equals(Json.NULL) && !field.isOptional()) {
-                    return Json.NULL;
-                }
-                if (field.isWritten(json)) {
-                    members.put(field.name, json);
-                }
-            }
-            return new Json.Obj(members);
-        }, (json, from) -> {
-            TreeMap<String, Json> given = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            given.putAll(TypeCodec.members(json));
-            ArrayList<Object> values = new ArrayList<>();
-            for (Field field : fields) {
-                Optional<Json> found = Optional.ofNullable(given.remove(field.name));
-                values.add(field.codec.read(field.name, found.orElse(Json.NULL), from));
-            }
-            for (Map.Entry<String, Json> rest : given.entrySet()) {
-                if ((!from.api() || lacked.contains(rest.getKey()))
-                        && isSet(rest.getValue())) {
-                    throw JsonException.unknown(rest.getKey());
-                }
-            }
-            return construct(constructor, values.toArray());
+            });
+            return construct(constructor, read(fields, given, unknown, from));
         }, release(fields));
+    }
+
+    private static Json write(List<Field> fields, Object record, JsonView to) {
+        LinkedHashMap<String, Json> members = new NewMembers();
+        for (Field field : fields) {
+            if (to.release() < field.since || to.api() && field.hidden) {
+                continue;
+            }
+            Json json = field.codec.writing().json(field.of(record), to);
+            if (json instanceof Json.Null && !field.isOptional()) {
+                return Json.NULL;
+            }
+            if (field.isWritten(json)) {
+                members.put(field.name, json);
+            }
+        }
+        return new Json.Obj(members);
+    }
+
+    /// Returns the components of a record. `given` has the member of each, and `unknown` the other
+    /// members that must not be set.
+    private static Object[] read(List<Field> fields, Json[] given, TreeMap<String, Json> unknown,
+            JsonView from) throws JsonException {
+        Object[] values = new Object[given.length];
+        for (int place = 0; place < given.length; place++) {
+            Field field = fields.get(place);
+            values[place] = field.codec.read(field.name, given[place], from);
+        }
+        for (Map.Entry<String, Json> member : unknown.entrySet()) {
+            if (isSet(member.getValue())) {
+                throw JsonException.unknown(member.getKey());
+            }
+        }
+        return values;
     }
 
     private static ToIntFunction<Object> release(List<Field> fields) {
         List<Field> later = fields.stream().filter(field ->
                 field.since > 1 || field.codec.release() != TypeCodec.FIRST).toList();
-        return later.isEmpty() ? TypeCodec.FIRST
-                : record -> later.stream().mapToInt(field -> field.release(record)).max().orElse(1);
+        return later.isEmpty() ? TypeCodec.FIRST : record -> {
+            int highest = 1;
+            for (Field field : later) {
+                highest = Math.max(highest, field.release(record));
+            }
+            return highest;
+        };
     }
 
     /// Returns whether a value is set, that is, differs from an absent one. An object is
@@ -186,12 +214,15 @@ public final class RecordCodec {
             }
         }
         TreeMap<String, Object> constants = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        List<Json> byOrdinal = new ArrayList<>();
         for (Object constant : type.getEnumConstants()) {
-            constants.put(names.get(((Enum<?>) constant).name()), constant);
+            String name = names.get(((Enum<?>) constant).name());
+            constants.put(name, constant);
+            byOrdinal.add(new Json.Str(name));
         }
         TypeCodec leaf = TypeCodec.leaf(new Json.Str(""), new Json.Str(""),
                 "one of " + String.join(", ", constants.keySet()),
-                constant -> new Json.Str(names.get(((Enum<?>) constant).name())),
+                constant -> byOrdinal.get(((Enum<?>) constant).ordinal()),
                 json -> Optional.ofNullable(constants.get(json.asStr()))
                 .orElseThrow(IllegalArgumentException::new));
         return later.isEmpty() ? leaf : leaf.since(
@@ -242,7 +273,7 @@ public final class RecordCodec {
         }
 
         private boolean isWritten(Json json) {
-            return always || !json.equals(codec.empty());
+            return always || json != codec.empty() && !json.equals(codec.empty());
         }
 
         /// Returns the lowest release that can read this component of `record`. Earlier ones ignore

@@ -3,7 +3,6 @@ package swarm.json;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /// Converts values of one Java type to JSON and back. `RecordCodec` creates one for each type. Here
 /// are the codecs of simple values, and of groups of values of one type. Those of records and
@@ -39,12 +37,12 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
     static final TypeCodec TEXT = leaf(new Json.Str(""), Json.NULL, "a string",
             value -> new Json.Str((String) value), Json::asStr);
     static final TypeCodec LONG = leaf(Json.Num.of(0), Json.NULL, "a whole number",
-            value -> Json.Num.of((Long) value), json -> Long.valueOf(json.text()));
+            value -> Json.Num.of((Long) value), json -> Long.valueOf(spelling(json)));
     static final TypeCodec INT = leaf(Json.Num.of(0), Json.NULL, "a whole number below 2^31",
-            value -> Json.Num.of((Integer) value), json -> Integer.valueOf(json.text()));
+            value -> Json.Num.of((Integer) value), json -> Integer.valueOf(spelling(json)));
     static final TypeCodec DOUBLE = leaf(Json.Num.of(0), Json.NULL, "a number",
             value -> new Json.Num(new BigDecimal(value.toString()).stripTrailingZeros()
-                    .toPlainString()), json -> finite(json.text()));
+                    .toPlainString()), json -> finite(spelling(json)));
     static final TypeCodec BOOLEAN = leaf(new Json.Bool(false), Json.NULL, "true or false",
             value -> new Json.Bool((Boolean) value), Json::asBool);
     static final TypeCodec BYTES = leaf(new Json.Str(""), Json.NULL, "a string in base 64",
@@ -53,7 +51,7 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
     static final TypeCodec TIME = leaf(new Json.Str("0001-01-01T00:00:00Z"),
             new Json.Str("0001-01-01T00:00:00Z"), "a time as in RFC 3339",
             value -> new Json.Str(TypeCodec.FORMAT.format((Instant) value)),
-            json -> OffsetDateTime.parse(json.asStr()).toInstant());
+            json -> Rfc3339.parse(json.asStr()));
 
     private static final DateTimeFormatter FORMAT =
             new DateTimeFormatterBuilder().appendInstant(-1).toFormatter(Locale.ROOT);
@@ -89,6 +87,10 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
                 ? Json.NULL : writing.json(value, to), reading, release);
     }
 
+    private static String spelling(Json number) {
+        return ((Json.Num) number).spelling();
+    }
+
     private static Double finite(String text) {
         double value = Double.parseDouble(text);
         if (Double.isInfinite(value)) {
@@ -101,9 +103,10 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
         return new TypeCodec(Json.NULL, Json.NULL,
                 (value, to) -> ((Optional<?>) value).map(some -> inner.writing.json(some, to))
                 .orElse(Json.NULL),
-                (json, from) -> json.equals(Json.NULL) || json.equals(inner.none) ? Optional.empty()
-                : Optional.of(inner.reading.value(json, from)),
-                inner.highest(value -> ((Optional<?>) value).stream()));
+                (json, from) -> json instanceof Json.Null || json.equals(inner.none)
+                ? Optional.empty() : Optional.of(inner.reading.value(json, from)),
+                inner.highest(value -> value instanceof Optional<?> some && some.isPresent()
+                        ? List.of(some.get()) : List.of()));
     }
 
     static TypeCodec list(TypeCodec inner) {
@@ -121,13 +124,13 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
                 values.add(inner.read("[" + values.size() + "]", item, from));
             }
             return List.copyOf(values);
-        }, inner.highest(value -> ((List<?>) value).stream()));
+        }, inner.highest(value -> (List<?>) value));
     }
 
     /// Returns the codec of a map. The keys are sorted, as by Go's encoder.
     static TypeCodec table(TypeCodec inner) {
         return new TypeCodec(Json.obj(), Json.NULL, (value, to) -> {
-            LinkedHashMap<String, Json> members = new LinkedHashMap<>();
+            LinkedHashMap<String, Json> members = new NewMembers();
             ((SortedMap<?, ?>) value).forEach(
                     (key, item) -> members.put((String) key, inner.writing.json(item, to)));
             members.values().removeIf(Json.NULL::equals);
@@ -138,19 +141,24 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
                 values.put(member.getKey(), inner.read(member.getKey(), member.getValue(), from));
             }
             return Collections.unmodifiableSortedMap(values);
-        }, inner.highest(value -> ((SortedMap<?, ?>) value).values().stream()));
+        }, inner.highest(value -> ((SortedMap<?, ?>) value).values()));
     }
 
     /// Returns the release function of a group whose items are of this type.
-    private ToIntFunction<Object> highest(Function<Object, Stream<?>> items) {
-        return release == FIRST ? FIRST
-                : group -> items.apply(group).mapToInt(release::applyAsInt).max().orElse(1);
+    private ToIntFunction<Object> highest(Function<Object, Iterable<?>> items) {
+        return release == FIRST ? FIRST : group -> {
+            int highest = 1;
+            for (Object item : items.apply(group)) {
+                highest = Math.max(highest, release.applyAsInt(item));
+            }
+            return highest;
+        };
     }
 
     /// Reads a value. `name` is its position in the paths of errors.
     Object read(String name, Json json, JsonView from) throws JsonException {
         try {
-            return reading.value(json.equals(Json.NULL) ? empty : json, from);
+            return reading.value(json instanceof Json.Null ? empty : json, from);
         } catch (JsonException wrong) {
             throw wrong.inside(name);
         }

@@ -355,7 +355,9 @@ class RecordCodecTest {
         assertEquals(Instant.parse("2026-11-22T18:34:00Z"),
                 read(Stamp.class, "{\"At\":\"2026-11-22T20:34:00+02:00\"}").at);
         for (String none : List.of("", "now", "2026-11-22", "2026-02-30T00:00:00Z",
-                "2026-11-22T20:34:00", "2026-11-22T25:00:00Z", "1700000000")) {
+                "2026-11-22T20:34:00", "2026-11-22T25:00:00Z", "1700000000",
+                "2026-11-22T20:34:60Z", "2026-11-22T20:34:0xZ", "2026-11-22T20:34:00,5Z",
+                "2026-11-22T20:34:00.1234567891Z", "2026-13-22T20:34:00Z")) {
             JsonException wrong = refusal(Stamp.class, "{\"At\":\"" + none + "\"}");
             assertEquals("At: found \"" + none + "\", expected a time as in RFC 3339",
                     wrong.getMessage());
