@@ -9,25 +9,34 @@ final class Agenda {
     private record Planned(long at, Runnable action) { }
 
     private final List<Planned> planned = new ArrayList<>();
+    /// The time of the earliest action.
+    private long next = Long.MAX_VALUE;
 
     void add(long at, Runnable action) {
+        next = Math.min(next, at);
         planned.add(new Planned(at, action));
     }
 
     /// Returns the time of the earliest action; Long.MAX_VALUE if there is none.
     long next() {
-        return planned.stream().mapToLong(Planned::at).min().orElse(Long.MAX_VALUE);
+        return next;
     }
 
     /// Runs the first action that is due, if there is one.
     void runOne(long now) {
-        planned.stream().filter(each -> each.at <= now).findFirst().ifPresent(due -> {
-            planned.remove(due);
-            due.action.run();
-        });
+        for (int place = 0; place < planned.size(); place++) {
+            if (planned.get(place).at <= now) {
+                Planned due = planned.remove(place);
+                next = Long.MAX_VALUE;
+                planned.forEach(rest -> next = Math.min(next, rest.at));
+                due.action.run();
+                return;
+            }
+        }
     }
 
     void clear() {
         planned.clear();
+        next = Long.MAX_VALUE;
     }
 }

@@ -2,6 +2,7 @@ package sim;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class ClusterOracle {
     private final TreeMap<Long, Integer> states = new TreeMap<>();
     private final TreeMap<String, String> answers = new TreeMap<>();
     /// The last seen state of each task, and the index of that state.
-    private final TreeMap<TaskId, Task> tasks = new TreeMap<>();
+    private final HashMap<TaskId, Task> tasks = new HashMap<>();
     private final TreeSet<TaskId> removedTasks = new TreeSet<>();
     private long checkedIndex;
     private long leaders;
@@ -104,11 +105,11 @@ final class ClusterOracle {
         checkedIndex = now.index();
         NetworkOracle.checkAddresses(now);
         tasks.keySet().removeIf(id -> now.task(id).isEmpty() && removedTasks.add(id));
-        TreeMap<String, Integer> slots = new TreeMap<>();
+        HashMap<String, Integer> slots = new HashMap<>();
         for (Task task : now.tasks()) {
-            int inSlot = slots.merge(task.serviceId() + " " + slot(task), 1, Integer::sum);
-            Violation.unless(inSlot <= SLOT_TASKS_MAX_BUSY, "too many tasks in " + slot(task)
-                    + " of " + task.serviceName());
+            int inSlot = slots.merge(task.serviceId().text() + slot(task), 1, Integer::sum);
+            Violation.unless(inSlot <= SLOT_TASKS_MAX_BUSY,
+                    () -> "too many tasks in " + slot(task) + " of " + task.serviceName());
             Task before = tasks.put(task.id(), task);
             if (before == null) {
                 Violation.unless(!removedTasks.contains(task.id()), task.id() + " has come back");

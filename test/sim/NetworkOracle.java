@@ -1,6 +1,7 @@
 package sim;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,12 +26,12 @@ final class NetworkOracle {
     /// Checks that no address is in use twice: by tasks that have not ended, by users' containers,
     /// by services, and by the gateways.
     static void checkAddresses(View view) {
-        TreeMap<String, String> users = new TreeMap<>();
+        HashMap<String, String> users = new HashMap<>();
         view.networks().forEach(network -> use(users, network.gateway(), network.name()));
         view.networks().forEach(network -> view.attachments(network)
                 .forEach(container -> use(users, container.address(), container.id())));
         view.services().forEach(service -> service.endpoint().virtualIps().forEach(address ->
-                use(users, address.addr().replaceFirst("/.*", ""), service.spec().name())));
+                use(users, address.addr().split("/")[0], service.spec().name())));
         for (Task task : view.tasks()) {
             if (!task.state().terminal()) {
                 task.networks().forEach(its -> use(users, its.address(), task.id().text()));
@@ -38,9 +39,10 @@ final class NetworkOracle {
         }
     }
 
-    private static void use(TreeMap<String, String> users, String address, String user) {
+    private static void use(HashMap<String, String> users, String address, String user) {
         String other = users.putIfAbsent(address, user);
-        Violation.unless(other == null, address + " is the address of " + other + " and " + user);
+        Violation.unless(other == null,
+                () -> address + " is the address of " + other + " and " + user);
     }
 
     /// Returns the hosts that lead a published port elsewhere than to exactly the containers that

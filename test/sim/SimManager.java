@@ -51,6 +51,8 @@ final class SimManager {
     private long wakesAtUs = Long.MAX_VALUE;
     /// The view that the daemon's other threads see.
     private View view;
+    /// The addresses of the managers in that view.
+    private List<ManagerAddress> managers = List.of();
 
     /// Whether the host has stopped being a manager.
     private boolean stopped;
@@ -189,9 +191,10 @@ final class SimManager {
     }
 
     private void publish() {
+        boolean changed = view != manager.committed();
         view = manager.committed();
         round.publish(host.epochs, host.addr());
-        List<ManagerAddress> managers = known().managers();
+        managers = changed || managers.isEmpty() ? known().managers() : managers;
         if (!managers.isEmpty()) {
             host.managerAddresses = managers;
         }

@@ -1,5 +1,7 @@
 package sim;
 
+import java.util.function.Supplier;
+
 /// Thrown when an oracle detects a state that must never occur.
 final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -11,6 +13,13 @@ final class Violation extends RuntimeException {
     static void unless(boolean holds, String what) {
         if (!holds) {
             throw new Violation(what);
+        }
+    }
+
+    /// The same for a check that runs so often that its text must not be made in vain.
+    static void unless(boolean holds, Supplier<String> what) {
+        if (!holds) {
+            throw new Violation(what.get());
         }
     }
 }

@@ -1,5 +1,6 @@
 package swarm.core.agent;
 
+import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.model.NodeId;
 
@@ -14,6 +15,8 @@ public final class ContainerLabels {
     /// lets a container inherit the run of a committed image.
     static final String RUN = "io.swarm.run";
 
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+
     private ContainerLabels() { }
 
     /// Returns the value of the owner label.
@@ -24,6 +27,6 @@ public final class ContainerLabels {
     /// Returns the run to which a container belongs.
     static long run(Container container) {
         String run = container.labels().getOrDefault(RUN, "");
-        return run.matches("[0-9]{1,9}") ? Long.parseLong(run) : 0;
+        return NUMBER.matcher(run).matches() ? Long.parseLong(run) : 0;
     }
 }
