@@ -2,6 +2,7 @@ package swarm.node;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import swarm.ca.NodeSubject;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Query;
@@ -264,21 +265,33 @@ public final class LocalManager implements AutoCloseable {
                 ? new ManagerOutput.Answer(token, query.answer(view, quorum)) : reply;
     }
 
-    /// Performs a write; returns `Answer`, `NotLeader` or `NoLeader`.
+    /// Performs a write; returns `Answer`, `NotLeader` or `NoLeader`. The last room of the log is
+    /// kept for removals, which may free the disk, and for the tasks.
     ManagerOutput.Reply write(String requestId, WriteOperation operation, long deadline) {
-        Optional<String> shortage = loop.now().shortage();
-        return shortage.isPresent()
-                ? new ManagerOutput.Answer(0, ApiResponse.error(503, shortage.get()))
-                : loop.clients().ask(token ->
-                        new ManagerInput.Write(token, requestId, operation, deadline),
-                        deadline + MUTE_MS, WriteAnswers.outcomeUnknown(MUTE));
+        WriteOperation allowed = loop.now().shortage().map(LocalManager::diskFull)
+                .map(operation::onlyIfItRemoves).orElse(operation);
+        return ask(token -> new ManagerInput.Write(token, requestId, allowed, deadline), deadline,
+                WriteAnswers.outcomeUnknown(MUTE));
+    }
+
+    /// Returns the manager's reply, or `silent` if there is none. A manager that stands still
+    /// for lack of room is not asked.
+    private ManagerOutput.Reply ask(LongFunction<ManagerInput> question, long deadline,
+            ApiResponse silent) {
+        ManagerLoop.Status now = loop.now();
+        return now.stalled() ? new ManagerOutput.NoLeader(0, diskFull(now.shortage().orElse(MUTE)))
+                : loop.clients().ask(question, deadline + MUTE_MS, silent);
+    }
+
+    private static ApiResponse diskFull(String shortage) {
+        return ApiResponse.error(503, shortage + "; make room on that disk");
     }
 
     /// Returns a `ReadView` that contains every write acknowledged before the call; `NotLeader` or
     /// `NoLeader` if there is none.
     ManagerOutput.Reply read(long deadline) {
-        return loop.clients().ask(token -> new ManagerInput.Read(token, deadline),
-                deadline + MUTE_MS, ApiResponse.error(503, MUTE));
+        return ask(token -> new ManagerInput.Read(token, deadline), deadline,
+                ApiResponse.error(503, MUTE));
     }
 
     /// Returns this manager's own view, which may be out of date, as `ReadView`; an `Answer` with
@@ -317,8 +330,9 @@ public final class LocalManager implements AutoCloseable {
     /// Transfers the leadership to another manager, if this one leads and there is another. Returns
     /// false if no other manager can take it now.
     boolean handOver() {
-        return stopped() || loop.clients().ask(ManagerInput.TransferLeadership::new,
-                deadline() + MUTE_MS, ApiResponse.error(503, MUTE))
+        return stopped() || loop.now().stalled()
+                || ask(ManagerInput.TransferLeadership::new, deadline(),
+                        ApiResponse.error(503, MUTE))
                 instanceof ManagerOutput.Answer(long _, ApiResponse answer)
                 && answer.status() == 200;
     }

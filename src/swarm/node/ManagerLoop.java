@@ -71,9 +71,10 @@ final class ManagerLoop implements AutoCloseable {
     private volatile Status status;
 
     /// The committed state, raft's members according to the log, whether a leader is known, why
-    /// writes are refused if the disk has no room for them, and whether the log has diverged.
+    /// the disk has no room for the log or soon will have none, whether the manager stands still
+    /// for that reason, and whether the log has diverged.
     record Status(View view, Configuration members, boolean hearsLeader,
-            Optional<String> shortage, boolean diverged) { }
+            Optional<String> shortage, boolean stalled, boolean diverged) { }
 
     ManagerLoop(Manager manager, Wal wal, Mailbox<ManagerInput> mailbox, Context around) {
         this.manager = manager;
@@ -120,7 +121,7 @@ final class ManagerLoop implements AutoCloseable {
 
     private Status currentStatus() {
         return new Status(manager.committed(), manager.configuration(), manager.hearsLeader(),
-                wal.outOfSpace(), manager.hasDiverged());
+                wal.outOfSpace(), wal.dirty(), manager.hasDiverged());
     }
 
     KnownNodes known() {

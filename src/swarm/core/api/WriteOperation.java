@@ -1,5 +1,6 @@
 package swarm.core.api;
 
+import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
 
@@ -10,6 +11,16 @@ public interface WriteOperation {
     /// Returns a refusal, or changes with the response that the client gets
     /// once they are committed.
     WriteResult decide(View latestView, Moment moment);
+
+    /// Returns this write, refused with `refusal` if it does anything but remove objects.
+    default WriteOperation onlyIfItRemoves(ApiResponse refusal) {
+        return (latestView, moment) -> {
+            WriteResult result = decide(latestView, moment);
+            return result instanceof WriteResult.Propose(var changes, _)
+                    && !changes.stream().allMatch(change -> change instanceof Change.Delete)
+                    ? new WriteResult.Refuse(refusal) : result;
+        };
+    }
 
     /// A change of the swarm's settings, which may have a new unlock key. The leader must have
     /// saved the result before the client gets a successful response.

@@ -61,10 +61,6 @@ final class PreparedSegment {
         return ready;
     }
 
-    int filled() {
-        return filled;
-    }
-
     long number() {
         return number;
     }
@@ -96,11 +92,30 @@ final class PreparedSegment {
 
     private void fill(int slice) throws IOException {
         if (file.isEmpty()) {
-            file = Optional.of(disk.create(ASIDE));
+            file = Optional.of(openAside());
         }
         file.get().write(filled, ByteBuffer.allocate(slice));
         file.get().sync();
         filled += slice;
+    }
+
+    /// Opens the file to fill. An existing one keeps its blocks, unless it is too large.
+    private Disk.DiskFile openAside() throws IOException {
+        if (disk.list().contains(ASIDE)) {
+            Disk.DiskFile there = disk.open(ASIDE);
+            if (there.size() <= fileBytes) {
+                return there;
+            }
+            there.close();
+        }
+        return disk.create(ASIDE);
+    }
+
+    /// Makes a file that the log no longer needs the one to fill. Call it before the first step.
+    /// Its old name is gone for good before it is overwritten.
+    void reuse(String name) throws IOException {
+        disk.rename(name, ASIDE);
+        disk.syncDirectory();
     }
 
     /// Returns the prepared file, and continues with the next segment.
@@ -111,7 +126,7 @@ final class PreparedSegment {
         return taken;
     }
 
-    /// Closes the file. The next start uses it if it is ready, and deletes it otherwise.
+    /// Closes the file. The next start uses it if it is ready, and fills it again otherwise.
     void close() throws IOException {
         Optional<Disk.DiskFile> open = file;
         forget();

@@ -65,6 +65,8 @@ public final class StateDir implements AutoCloseable {
     /// Where the node leads published ports and the names and addresses of networks.
     public static final String ROUTES = "routes.json";
 
+    /// What past memberships have left in the engine.
+    public static final String LEFTOVERS = "leftovers.json";
     /// The heap with which the daemon ran out of memory.
     public static final String MEMORY = "memory";
     private static final String RAFT = "raft";
@@ -151,9 +153,18 @@ public final class StateDir implements AutoCloseable {
             throw new IOException("the state directory " + root + " is in use by another daemon"
                     + (text.isBlank() ? "" : ", process " + text.strip()));
         }
-        channel.truncate(0);
-        channel.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
+        writePid(channel);
         return taken.get();
+    }
+
+    /// Writes over the former id, which needs no room on most disks. A daemon works without it.
+    private static void writePid(FileChannel lock) throws IOException {
+        try {
+            lock.truncate(lock.write(
+                    StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0));
+        } catch (IOException full) {
+            lock.truncate(0);
+        }
     }
 
     private static Optional<FileLock> tryLock(FileChannel channel) throws IOException {

@@ -17,7 +17,8 @@ import swarm.runtime.Invariant;
 /// were filled with durable zeros before, so the result of a crash can be distinguished from
 /// damage. A start never appends to an old file: it copies the newest segment into a new one.
 /// The copy also ensures that everything it read is on the disk, and not only in the page
-/// cache after a failed sync.
+/// cache after a failed sync. The old file becomes the next segment, so a start needs no room on
+/// the disk. If it does lack room, the log opens nevertheless, and its first sync makes the copy.
 ///
 /// `LogReader` and `SegmentScan` read the log. The node's round keeps the
 /// order of sync and sending.
@@ -40,8 +41,13 @@ public final class Wal implements AutoCloseable {
     private final Deque<LogRecord> pending = new ArrayDeque<>();
     /// The state of the log after all records that were placed in a segment.
     private final LogState placed;
-    /// The segment that is being written. Replaced when it is full.
-    private SegmentWriter current;
+    /// The head of the first segment that this run writes.
+    private final LogRecord.Head firstHead;
+    /// The segment that is being written. Replaced when it is full. Empty until the disk has had
+    /// room for the first one.
+    private Optional<SegmentWriter> current = Optional.empty();
+    /// Whether the copy of the start is durable, and the files that it replaces are released.
+    private boolean copied;
     /// Entries below this index will not be read again. Never decreases.
     private long dropBefore;
     /// Why the disk has refused the last write. Empty if it has not.
@@ -53,14 +59,14 @@ public final class Wal implements AutoCloseable {
     /// precede the snapshot's end.
     public record Opened(Wal wal, RecoveredState recovered) {}
 
-    private Wal(Disk disk, Seal seal, PreparedSegment next, LogReader.ResumePoint resumePoint)
+    private Wal(Disk disk, Seal seal, int segmentBytes, LogReader.ResumePoint resumePoint)
             throws IOException {
         this.disk = disk;
         this.seal = seal;
-        this.next = next;
+        this.next = PreparedSegment.after(disk, segmentBytes, resumePoint.next());
         this.placed = resumePoint.state();
         this.pending.addAll(resumePoint.copied());
-        this.current = begin(resumePoint.head());
+        this.firstHead = resumePoint.head();
     }
 
     /// Creates a log in an empty directory. `segmentBytes` must be a multiple of 512.
@@ -68,10 +74,14 @@ public final class Wal implements AutoCloseable {
         if (LogReader.read(disk, seal, SnapshotMeta.NONE).isPresent()) {
             throw new IOException(disk.pathOf("") + " holds a log already");
         }
-        return start(disk, seal, segmentBytes, LogReader.ResumePoint.empty());
+        Wal wal = new Wal(disk, seal, segmentBytes, LogReader.ResumePoint.empty());
+        wal.sync();
+        return wal;
     }
 
-    /// Opens the log that belongs to `snapshot`, which must be the newest one.
+    /// Opens the log that belongs to `snapshot`, which must be the newest one. If the disk has no
+    /// room for the copy, the log is `dirty`, and `outOfSpace` has the reason. What was recovered
+    /// is then durable only after the next sync, like any other record.
     public static Opened open(Disk disk, Seal seal, int segmentBytes, SnapshotMeta snapshot)
             throws IOException {
         Optional<LogReader> chain = LogReader.read(disk, seal, snapshot);
@@ -80,28 +90,21 @@ public final class Wal implements AutoCloseable {
                     "there should be a log and there is none");
         }
         RecoveredState recoveredState = chain.get().recovered(snapshot);
-        return new Opened(start(disk, seal, segmentBytes, chain.get().start()), recoveredState);
+        Wal wal = new Wal(disk, seal, segmentBytes, chain.get().start());
+        try {
+            wal.sync();
+        } catch (OutOfSpaceException full) {
+            wal.refused = Optional.of(full.getMessage());
+        }
+        return new Opened(wal, recoveredState);
     }
 
-    private static Wal start(Disk disk, Seal seal, int segmentBytes,
-            LogReader.ResumePoint resumePoint)
-            throws IOException {
-        PreparedSegment next = PreparedSegment.after(disk, segmentBytes, resumePoint.next());
-        Wal wal = new Wal(disk, seal, next, resumePoint);
-        wal.sync();
-        wal.removeNeedless();
-        return wal;
-    }
-
-    /// Deletes the unfinished files of a crash and the segment that was copied. These
-    /// deletions, and those in `maintain`, are not synced: if a crash undoes one, the next
-    /// start does not need the file.
-    private void removeNeedless() throws IOException {
+    /// Gives up the segment that was copied and those that a crash has left. The next segment
+    /// takes over the blocks of one of them.
+    private void releaseNeedless() throws IOException {
         for (String name : disk.list()) {
-            Optional<Long> number = LogReader.number(name);
-            if (name.equals(PreparedSegment.ASIDE)
-                    || number.isPresent() && !placed.needs(number.get())) {
-                disk.delete(name);
+            if (LogReader.number(name).filter(number -> !placed.needs(number)).isPresent()) {
+                next.reuse(name);
             }
         }
     }
@@ -143,15 +146,18 @@ public final class Wal implements AutoCloseable {
 
     /// Whether records wait for a sync.
     public boolean dirty() {
-        return !pending.isEmpty() || current.dirty();
+        return !copied || !pending.isEmpty() || current.orElseThrow().dirty();
     }
 
     /// Makes all buffered records durable. If the disk has no room for them, it throws an
     /// [OutOfSpaceException]: the next call continues. After any other failure the log is unusable.
     public void sync() throws IOException {
         requireUsable();
+        if (current.isEmpty()) {
+            begin(firstHead);
+        }
         while (!pending.isEmpty()) {
-            if (current.fits(pending.getFirst())) {
+            if (current.get().fits(pending.getFirst())) {
                 place(pending.removeFirst());
             } else {
                 flush();
@@ -164,34 +170,38 @@ public final class Wal implements AutoCloseable {
     private void place(LogRecord unit) {
         Optional<String> problem = placed.apply(unit);
         Invariant.check(problem.isEmpty(), problem.orElse("records follow one another"));
-        current.place(unit);
+        current.orElseThrow().place(unit);
     }
 
     private void flush() throws IOException {
         try {
-            current.write();
+            current.orElseThrow().write();
             refused = Optional.empty();
         } catch (IOException failure) {
             refused = Optional.of("cannot write to the log: " + failure.getMessage());
             throw new OutOfSpaceException(refused.get());
         }
         try {
-            current.sync();
+            current.orElseThrow().sync();
         } catch (IOException failure) {
             stopped = Optional.of("the log is unusable, because a sync failed: "
                     + failure.getMessage());
             throw failure;
         }
+        if (!copied) {
+            copied = true;
+            releaseNeedless();
+        }
     }
 
     private void roll() throws IOException {
-        SegmentWriter full = current;
-        current = begin(new LogRecord.Head(full.number(), full.records(), 0,
-                placed.hardState(), placed.next()));
+        SegmentWriter full = current.orElseThrow();
+        begin(new LogRecord.Head(full.number(), full.records(), 0, placed.hardState(),
+                placed.next()));
         full.close();
     }
 
-    private SegmentWriter begin(LogRecord.Head head) throws IOException {
+    private void begin(LogRecord.Head head) throws IOException {
         while (!next.ready()) {
             if (!next.step(next.fileBytes())) {
                 throw new OutOfSpaceException(next.shortage().orElseThrow());
@@ -199,29 +209,21 @@ public final class Wal implements AutoCloseable {
         }
         Seal.FileKey key = seal.begin(FileHeader.Kind.LOG, next.fileBytes(), next.number());
         placed.begin(next.number());
-        return new SegmentWriter(next.take(), key, head);
+        current = Optional.of(new SegmentWriter(next.take(), key, head));
     }
 
-    /// Performs one small step of maintenance: fills a part of the next segment, or deletes an old
+    /// Performs one small step of maintenance: deletes an old segment, or fills a part of the next
     /// one. Call it after a round's messages are sent. Returns whether more steps are needed.
+    /// A deletion is not synced: if a crash undoes it, the next start does not need the file.
     public boolean maintain() throws IOException {
         requireUsable();
-        if (preparationBehind()) {
-            return next.step(PreparedSegment.SLICE_BYTES) && preparationBehind();
-        }
-        Optional<Long> needless = placed.obsoleteBefore(dropBefore);
+        Optional<Long> needless = placed.obsoleteBefore(dropBefore).filter(_ -> copied);
         if (needless.isPresent()) {
             disk.delete(LogReader.name(needless.get()));
             placed.dropOldest();
+            return true;
         }
-        return needless.isPresent();
-    }
-
-    /// Whether the next segment must be filled further. It is filled twice as fast as the current
-    /// one, so that it is ready in time and the cost is spread.
-    private boolean preparationBehind() {
-        boolean full = next.filled() == next.fileBytes();
-        return !next.ready() && (full || next.filled() <= 2L * current.used());
+        return !next.ready() && next.step(PreparedSegment.SLICE_BYTES) && !next.ready();
     }
 
     /// Returns the reason why there is no room for the log, or soon will be none. Empty if there is
@@ -237,7 +239,9 @@ public final class Wal implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
-        current.close();
+        if (current.isPresent()) {
+            current.get().close();
+        }
         next.close();
     }
 }

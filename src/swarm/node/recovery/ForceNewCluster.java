@@ -82,6 +82,8 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
         View before = LastKnownView.replayed(SnapshotTransfer.view(old), recoveredState.tail());
         long term = recoveredState.hardState().term() + 1;
         try (Wal wal = opened.wal()) {
+            // Without room for the log, nothing may be changed.
+            wal.sync();
             wal.saveHardState(new HardState(term, Optional.empty()));
             wal.sync();
         }

@@ -147,9 +147,12 @@ class WalCrashTest {
                     .behind(snapshot);
             assertTrue(possible.stream().anyMatch(m -> m.behind(snapshot).equals(found)),
                     () -> when + ": found " + found + ", possible were " + possible);
+            wal = opened.wal();
+            if (wal.outOfSpace().isPresent()) {
+                wal.sync();
+            }
             possible.clear();
             possible.add(found);
-            wal = opened.wal();
             if (found.entries.isEmpty()) {
                 wal.resetTo(found.next);
                 wal.sync();

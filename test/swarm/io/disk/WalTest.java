@@ -397,6 +397,50 @@ class WalTest {
         assertEquals(List.of(1L, 2L, 3L), indexes(reopen(SnapshotMeta.NONE)));
     }
 
+    @Test void restartsOnADiskThatOthersKeepFullNeedNoRoom() throws IOException {
+        Wal wal = Wal.create(disk, seal, SEGMENT_BYTES);
+        for (int index = 1; index <= 5; index++) {
+            while (wal.maintain()) {
+                continue;
+            }
+            assertEquals(Optional.empty(), wal.outOfSpace());
+            disk.crash();
+            disk.capacity(0);
+            wal = Wal.open(disk, seal, SEGMENT_BYTES, SnapshotMeta.NONE).wal();
+            wal.append(List.of(entry(index, 10)));
+            wal.sync();
+        }
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L), indexes(reopen(SnapshotMeta.NONE)));
+    }
+
+    @Test void logWithoutRoomForItsCopyOpensAndSyncsLater() throws IOException {
+        smallLog();
+        disk.crash();
+        disk.capacity(0);
+        assertEquals(List.of(1L, 2L, 3L), indexes(reopen(SnapshotMeta.NONE)));
+        Wal wal = Wal.open(disk, seal, SEGMENT_BYTES, SnapshotMeta.NONE).wal();
+        assertTrue(wal.dirty() && wal.outOfSpace().isPresent());
+        wal.append(List.of(entry(4, 10)));
+        assertThrows(OutOfSpaceException.class, wal::sync);
+        disk.capacity(Long.MAX_VALUE);
+        wal.sync();
+        assertEquals(Optional.empty(), wal.outOfSpace());
+        disk.crash();
+        assertEquals(List.of(1L, 2L, 3L, 4L), indexes(reopen(SnapshotMeta.NONE)));
+    }
+
+    @Test void oldSegmentsAreDeletedOnAFullDisk() throws IOException {
+        Wal wal = smallLog();
+        wal.append(List.of(entry(4, 7000)));
+        wal.sync();
+        disk.capacity(2 * SEGMENT_BYTES);
+        wal.dropBefore(4);
+        while (wal.maintain()) {
+            continue;
+        }
+        assertEquals(List.of(segment(2), segment(3)), disk.list());
+    }
+
     @Test void restartsDoNotPileUpSegments() throws IOException {
         smallLog();
         for (int i = 0; i < 20; i++) {
