@@ -5,13 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.ca.UnlockKey;
-import swarm.core.agent.ContainerLabels;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
 import swarm.core.api.Messages;
 import swarm.core.api.Route;
-import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.manager.Manager;
@@ -21,7 +19,6 @@ import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
-import swarm.io.engine.docker.DockerEngine;
 import swarm.json.Json;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
@@ -51,6 +48,7 @@ public final class Lifecycle implements AutoCloseable {
     private static final long QUORUM_MS = 5_000;
 
     private final NodeContext host;
+    private final Leftovers leftovers;
     /// Present while the node is in a swarm. Set by the current change, read by every connection.
     private volatile Optional<SwarmNode> member = Optional.empty();
     /// Present while the node is in a swarm, but does not start. Set by the current change, read
@@ -70,6 +68,7 @@ public final class Lifecycle implements AutoCloseable {
 
     public Lifecycle(NodeContext host) {
         this.host = host;
+        this.leftovers = new Leftovers(host);
     }
 
     /// Resumes the membership in the state directory, if there is one. If `advertise` or `listen`
@@ -79,6 +78,7 @@ public final class Lifecycle implements AutoCloseable {
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged
     public synchronized void resume(String advertise, String listen) throws IOException {
         Optional<NodeState> state = NodeState.read(host.files());
+        leftovers.resume(state);
         if (state.isPresent()) {
             NodeState self = moved(state.get(), advertise, listen);
             if (!self.equals(state.get())) {
@@ -109,7 +109,9 @@ public final class Lifecycle implements AutoCloseable {
         try {
             startNode(self, Optional.empty());
         } catch (IOException refused) {
-            before.write(host.files());
+            if (!before.equals(self)) {
+                before.write(host.files());
+            }
             throw refused;
         }
     }
@@ -131,6 +133,7 @@ public final class Lifecycle implements AutoCloseable {
     /// Starts the node. A removal is handled on a new thread, because it closes the node, and that
     /// waits for the thread which reports the removal.
     private void startNode(NodeState state, Optional<Route.Join> joins) throws IOException {
+        leftovers.spare(state);
         member = Optional.of(SwarmNode.start(host, state, joins, gone ->
                 Thread.ofVirtual().name("removed").start(() -> removed(gone))));
     }
@@ -191,7 +194,7 @@ public final class Lifecycle implements AutoCloseable {
             throws IOException {
         return switch (command) {
             case Route.Leave leave when leave.force() -> {
-                deleteMembership(node.self());
+                end(node.self(), List.of(), host.dir()::wipe);
                 yield ApiResponse.empty(200);
             }
             case Route.MembershipCommand _ when node.cause() != Suspended.Cause.LOCKED ->
@@ -226,6 +229,7 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     @Override public synchronized void close() throws IOException {
+        leftovers.close();
         if (member.isPresent()) {
             member.get().close();
             member = Optional.empty();
@@ -357,8 +361,7 @@ public final class Lifecycle implements AutoCloseable {
         }
         List<String> attached = leaving.attachments();
         leaving.announceLeave();
-        end(leaving, attached);
-        deleteMembership(leaving.state());
+        end(leaving.state(), attached, host.dir()::wipe);
         if (leaving.membership().mayBeCopy()) {
             // This may be a copy of a running node. Without the key it joins as a new node.
             host.files().remove(StateDir.NODE_KEY);
@@ -372,55 +375,25 @@ public final class Lifecycle implements AutoCloseable {
             host.log().info("this node was removed from the swarm, and leaves it; its state is "
                     + "kept in the directory \"removed\" until it joins or begins another");
             try {
-                end(gone, gone.attachments());
-                host.dir().setAside();
-                removeContainers(gone.state());
-                NodeTraffic.remove(host, gone.state());
+                end(gone.state(), gone.attachments(), host.dir()::setAside);
             } catch (IOException e) {
                 host.fail().accept(e);
             }
         }
     }
 
-    /// Ends the membership. The containers `attached`, which users have started, keep running
-    /// without the swarm's networks.
-    private void end(SwarmNode leaving, List<String> attached) throws IOException {
+    /// Ends the membership, and removes the containers of its tasks. The containers `attached`,
+    /// which users have started, keep running without the swarm's networks.
+    private void end(NodeState self, List<String> attached, IoAction dropFiles) throws IOException {
+        Optional<SwarmNode> leaving = member;
         member = Optional.empty();
-        leaving.close();
-        Optional<DockerEngine> docker = DockerEngine.of(host.engine());
-        if (attached.isEmpty() || docker.isEmpty()) {
-            return;
+        if (leaving.isPresent()) {
+            leaving.get().close();
         }
-        try {
-            docker.get().networks().disconnect(Container.ATTACHMENT, attached);
-        } catch (IOException unavailable) {
-            host.log().warn("containers are still on networks of the swarm", unavailable);
-        }
-    }
-
-    private void deleteMembership(NodeState self) throws IOException {
-        host.dir().wipe();
+        leftovers.add(self, attached);
+        dropFiles.run();
         suspended = Optional.empty();
-        removeContainers(self);
+        leftovers.remove();
         NodeTraffic.remove(host, self);
-    }
-
-    /// Removes the node's containers. A container that cannot be removed now, because the engine is
-    /// unavailable, is logged and left. Its label has the id of a swarm that no longer exists here.
-    private void removeContainers(NodeState state) {
-        EngineAnswer all = host.engine()
-                .perform(new EngineCall.ListContainers(ContainerLabels.LABEL,
-                        ContainerLabels.of(state.cluster(), state.node())));
-        if (!(all instanceof EngineAnswer.Listed(List<Container> containers))) {
-            host.log().info("left the swarm, but its containers could not be listed: " + all);
-            return;
-        }
-        for (Container container : containers.stream().filter(Container::isTask).toList()) {
-            if (host.engine().perform(new EngineCall.Remove(container.id()))
-                    instanceof EngineAnswer.Failed failed) {
-                host.log().info("container " + container.name() + " is left behind: "
-                        + failed.message());
-            }
-        }
     }
 }

@@ -64,6 +64,31 @@ class EngineLossSlow {
         }
     }
 
+    @Test void leaveWithoutTheEngineIsCompletedWhenItReturns() throws IOException {
+        try (TestEngine engine = TestEngine.start();
+                EngineProxy proxy = new EngineProxy(engine.host());
+                Lab lab = Lab.ofContainers(proxy.host())) {
+            lab.start().init();
+            lab.docker("network", "create", "-d", "overlay", "--attachable", "inner").ok();
+            lab.docker("service", "create", "-d", "--name", "web", "--network", "inner",
+                    "--no-resolve-image", "busybox:lab", "sh", "-c", SCRIPT).ok();
+            lab.docker("run", "-d", "--name", "mine", "--network", "inner", "busybox:lab", "sh",
+                    "-c", SCRIPT).ok();
+            Lab.await("it runs", () -> states(lab).equals(List.of("Running")));
+            proxy.set(EngineProxy.Condition.GONE);
+            lab.swarm("leave", "--force").ok();
+            lab.kill();
+            lab.start();
+            proxy.set(EngineProxy.Condition.WELL);
+            Lab.await("only the user's container is left, and no bridge", () ->
+                    engine.docker("ps", "-a", "--format", "{{.Names}} {{.State}}").ok().text()
+                            .equals("mine running")
+                    && engine.docker("network", "ls", "-q", "-f", "name=inner").text().isEmpty());
+            Lab.await("nothing is recorded",
+                    () -> !Files.exists(lab.state().resolve("leftovers.json")));
+        }
+    }
+
     private static long pid(TestEngine engine) throws IOException {
         Path socket = Path.of(engine.host().substring("unix://".length()));
         return Long.parseLong(Files.readString(socket.resolveSibling("pid")).strip());

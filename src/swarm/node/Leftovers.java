@@ -1,0 +1,147 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
+import swarm.core.agent.ContainerLabels;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.io.disk.StateDir;
+import swarm.io.engine.docker.DockerEngine;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.node.membership.NodeContext;
+import swarm.node.membership.NodeState;
+import swarm.runtime.Backoff;
+import swarm.runtime.RetriedWrite;
+import swarm.runtime.Time;
+
+/// What past memberships have left in the engine: the containers of tasks, users' containers on
+/// the swarm's networks, and with them the bridges. They are recorded in a file before a membership
+/// ends, and removed as soon as the engine answers, also by a later daemon.
+///
+/// Threads: [Lifecycle] calls it; a thread of its own repeats a removal that has failed.
+final class Leftovers implements AutoCloseable {
+    /// The pauses between attempts. A returning engine is found soon, and an attempt costs little.
+    private static final long FIRST_MS = 250;
+    private static final long MAX_MS = 5_000;
+
+    /// The owner labels of tasks' containers, and the attachments of users' containers.
+    private record FileContent(List<String> owners, List<String> attachments) {
+        static final FileContent NONE = new FileContent(List.of(), List.of());
+    }
+
+    private final NodeContext host;
+    private final RetriedWrite file;
+    private final ExecutorService retries = Time.threads("leftovers-");
+    /// What is still to be removed. Guarded by this.
+    private FileContent left = FileContent.NONE;
+
+    Leftovers(NodeContext host) {
+        this.host = host;
+        this.file = new RetriedWrite("the containers to remove cannot be saved", host.log());
+    }
+
+    /// Continues the removal that an earlier daemon has recorded, except for the `current`
+    /// membership: that daemon may have ended before the membership did.
+    synchronized void resume(Optional<NodeState> current) {
+        try {
+            Optional<byte[]> saved = host.files().read(StateDir.LEFTOVERS);
+            if (saved.isPresent()) {
+                left = RecordCodec.fromBytes(FileContent.class, saved.get());
+                current.ifPresent(this::spare);
+                retries.execute(this::retry);
+            }
+        } catch (IOException | JsonException e) {
+            host.log().warn("cannot read " + StateDir.LEFTOVERS + "; its containers stay", e);
+        }
+    }
+
+    /// Records the containers of a membership that is about to end.
+    synchronized void add(NodeState ending, List<String> attachments) {
+        set(new FileContent(
+                Stream.concat(left.owners().stream(), Stream.of(owner(ending))).toList(),
+                Stream.concat(left.attachments().stream(), attachments.stream()).toList()));
+    }
+
+    /// Leaves the tasks of a membership to its agent. A node that joins the same swarm again has
+    /// the same owner label as before.
+    synchronized void spare(NodeState member) {
+        set(new FileContent(left.owners().stream().filter(owner -> !owner.equals(owner(member)))
+                .toList(), left.attachments()));
+    }
+
+    /// Removes everything now, or else in the background.
+    void remove() {
+        attempt().ifPresent(why -> {
+            host.log().info("the swarm's containers will be removed later: " + why);
+            retries.execute(this::retry);
+        });
+    }
+
+    private void retry() {
+        Backoff pauses = new Backoff(FIRST_MS, MAX_MS);
+        while (!retries.isShutdown() && attempt().isPresent()) {
+            Time.pause(pauses.nextDelayMs());
+        }
+    }
+
+    /// Returns why something is still left; empty if nothing is.
+    private synchronized Optional<String> attempt() {
+        try {
+            Optional<DockerEngine> docker = DockerEngine.of(host.engine());
+            if (docker.isPresent() && !left.attachments().isEmpty()) {
+                docker.get().networks().disconnect(Container.ATTACHMENT, left.attachments());
+            }
+            for (String owner : left.owners()) {
+                removeTasks(owner);
+            }
+            set(FileContent.NONE);
+            return Optional.empty();
+        } catch (IOException e) {
+            file.retry();
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Removes the containers of an owner's tasks. The engine drops the unused bridges whenever it
+    /// lists or removes containers.
+    ///
+    /// @throws IOException if one is left; the others are removed nevertheless
+    private void removeTasks(String owner) throws IOException {
+        EngineAnswer all =
+                host.engine().perform(new EngineCall.ListContainers(ContainerLabels.LABEL, owner));
+        List<EngineAnswer> answers = !(all instanceof EngineAnswer.Listed(List<Container> found))
+                ? List.of(all) : found.stream().filter(Container::isTask)
+                        .map(task -> host.engine().perform(new EngineCall.Remove(task.id())))
+                        .toList();
+        for (EngineAnswer answer : answers) {
+            if (answer instanceof EngineAnswer.Failed failed) {
+                throw new IOException(failed.message());
+            }
+        }
+    }
+
+    private void set(FileContent now) {
+        if (now.equals(left)) {
+            return;
+        }
+        left = now;
+        file.run(now.equals(FileContent.NONE) ? () -> host.files().remove(StateDir.LEFTOVERS)
+                : () -> host.files().replace(StateDir.LEFTOVERS,
+                        RecordCodec.toBytes(now, JsonView.LOG)));
+    }
+
+    private static String owner(NodeState member) {
+        return ContainerLabels.of(member.cluster(), member.node());
+    }
+
+    @Override public void close() {
+        retries.shutdownNow();
+        retries.close();
+    }
+}
