@@ -105,7 +105,7 @@ mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the test
 	@$(SERIAL) sim.Mutants '$(NAME)'
 
 bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
-	@$(APART) $(ON_PATH) bench.Bench '$(NAME)'
+	@$(APART) $(ON_PATH) -Dbench.form='$(FORM)' -Dbench.n='$(N)' bench.Bench '$(NAME)'
 
 tidy: build/tests.stamp   ## check the style guide and the purity of the core
 	@$(RUN) tidy.TidyTest tidy.PurityTest tidy.TripTest tidy.FaultsTest

@@ -21,7 +21,8 @@ public final class Bench {
             Map.entry("images", ImagesBench::run), Map.entry("mesh", MeshBench::run),
             Map.entry("network", NetworkBench::run), Map.entry("placement", PlacementBench::run),
             Map.entry("replace", ReplacementBench::run),
-            Map.entry("replicas", ReplicasBench::run), Map.entry("wal", WalBench::run)));
+            Map.entry("replicas", ReplicasBench::run), Map.entry("site", SiteBench::run),
+            Map.entry("wal", WalBench::run)));
 
     /// Runs the benchmark and returns its results as text.
     private interface Benchmark {

@@ -1,6 +1,7 @@
 package e2e;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,12 +20,17 @@ import swarm.json.JsonException;
 public final class ApiClient implements AutoCloseable {
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     private static final Timeouts TIMEOUTS = new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS);
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
+    private static final int ANSWER_BYTES_MAX = 256 << 20;
 
     private final HttpClient http;
 
     public ApiClient(Lab lab) {
-        Path socket = Path.of(lab.host().substring("unix://".length()));
+        this(lab.host());
+    }
+
+    /// A client of the socket at `unix://PATH`.
+    public ApiClient(String host) {
+        Path socket = Path.of(host.substring("unix://".length()));
         http = new HttpClient(Endpoint.unix(socket.toString()), TIMEOUTS, 1);
     }
 
@@ -59,6 +65,15 @@ public final class ApiClient implements AutoCloseable {
 
     public Response read(String target) throws IOException {
         return ask("GET", target, "");
+    }
+
+    /// Reads a response, which must have status 200, and returns only the length of its body.
+    public long skip(String target) throws IOException {
+        try (ClientResponse call = http.send(new Request("GET", target, Headers.NONE),
+                new byte[0])) {
+            new Response(call.status(), target).ok();
+            return call.body().transferTo(OutputStream.nullOutputStream());
+        }
     }
 
     /// The objects of a list.

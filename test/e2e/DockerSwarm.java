@@ -1,6 +1,7 @@
 package e2e;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,11 @@ public final class DockerSwarm implements AutoCloseable {
     /// The address of a host's API. Host 0 is the manager.
     public String host(int host) {
         return "unix://" + engines.get(host) + "/docker.sock";
+    }
+
+    /// The pid of a host's `dockerd`.
+    public long pid(int host) throws IOException {
+        return Long.parseLong(Files.readString(engines.get(host).resolve("pid")).strip());
     }
 
     private String docker(int host, String... args) throws IOException {

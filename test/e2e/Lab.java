@@ -130,6 +130,17 @@ public final class Lab implements AutoCloseable {
         command.addAll(jvmFlags(jar, "daemon.aot"));
         command.addAll(List.of("-Xmx256m", "-jar", jar, "daemon"));
         command.addAll(List.of(flags));
+        return launchProgram(command);
+    }
+
+    /// Starts a command that becomes the daemon, such as an installed launcher, and waits until it
+    /// answers.
+    public Lab startProgram(List<String> command) throws IOException {
+        launchProgram(command);
+        return awaitAnswer();
+    }
+
+    private Process launchProgram(List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         builder.environment().putAll(environment);

@@ -54,6 +54,11 @@ public final class TestNetwork implements AutoCloseable {
         return (hidden.contains(host) ? "192.168.9." : "10.77.0.") + (host + 1);
     }
 
+    /// Gives the test's own process an address, so that it reaches the hosts.
+    public void connectSelf() throws IOException {
+        ip("addr", "add", "10.77.0.250/24", "dev", BRIDGE);
+    }
+
     /// Adds a machine that is not in the swarm, and returns the prefix that runs a command on it.
     public List<String> addStranger(String address) throws IOException {
         others.add("swother" + others.size());

@@ -206,7 +206,7 @@ public final class SimEngine {
     }
 
     /// Returns the effect of applying the networks to the bridges of the present containers.
-    Runnable connectBridges() {
+    public Runnable connectBridges() {
         List<SimContainer> present = List.copyOf(containers.values());
         return () -> present.forEach(container -> container.connected = true);
     }

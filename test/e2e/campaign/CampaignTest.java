@@ -34,7 +34,7 @@ class CampaignTest {
         "leaks | N=0 | a whole number from 1 to 100000",
         "mutants | NAME=no(such | a part of a planted bug's name in test/sim/mutants.txt",
         "bench | NAME=nosuch | one of cli, commits, failover, idle, images, "
-                + "mesh, network, placement, replace, replicas, wal"})
+                + "mesh, network, placement, replace, replicas, site, wal"})
         void invalidArgumentIsRefusedInOneSentence(String target, String word, String expected)
                 throws IOException {
             CommandResult result = make(target, word);

@@ -2,14 +2,20 @@ package e2e.campaign;
 
 import e2e.Lab;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,10 +36,14 @@ import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
 import swarm.core.agent.SavedTasks;
+import swarm.core.engine.Container;
+import swarm.core.model.DataPath;
 import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
 import swarm.core.model.TlsInfo;
 import swarm.core.roles.SavedEpoch;
+import swarm.core.routes.RouteOutput;
 import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.EpochTracker;
@@ -42,10 +52,11 @@ import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.json.JsonException;
+import swarm.runtime.Time;
 
 /// Many nodes in one process: real agents with simulated engines. They join real managers with the
 /// worker token and are connected to them over TLS, each with a key of its own.
-final class SimulatedAgents implements AutoCloseable {
+public final class SimulatedAgents implements AutoCloseable {
     /// The number of concurrent joins.
     private static final int JOINS = 8;
     private static final int TRIES_MAX = 20;
@@ -58,12 +69,14 @@ final class SimulatedAgents implements AutoCloseable {
     private static volatile String lastError = "";
 
     /// Joins this many nodes, and returns when all have had a session.
-    static SimulatedAgents join(int count, String manager, String token) throws Exception {
+    public static SimulatedAgents join(int count, String manager, String token)
+            throws InterruptedException, ExecutionException {
         SimulatedAgents agents = new SimulatedAgents();
         try (ExecutorService joins = Executors.newFixedThreadPool(JOINS)) {
             List<Future<Member>> coming = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                coming.add(joins.submit(() -> joined(manager, token).start()));
+                String address = "10.78." + i / 250 + "." + (1 + i % 250);
+                coming.add(joins.submit(() -> joined(manager, token).start(address)));
             }
             for (Future<Member> each : coming) {
                 agents.members.add(each.get());
@@ -107,9 +120,38 @@ final class SimulatedAgents implements AutoCloseable {
         }
     }
 
+    /// Stops the first members and closes their links, as if their network had failed.
+    public void cut(int count) {
+        members.subList(0, count).forEach(Member::stop);
+    }
+
+    /// Lets the members continue that were cut off.
+    public void heal() {
+        members.stream().filter(member -> !member.thread.isAlive()).forEach(Member::resume);
+    }
+
+    /// The names of the containers that run on members that are not cut off.
+    public Set<String> running() {
+        Set<String> names = new HashSet<>();
+        members.stream().filter(member -> member.thread.isAlive())
+                .forEach(member -> names.addAll(member.running()));
+        return names;
+    }
+
+    /// Ends the container with this name, as a crash would.
+    public void kill(String container) {
+        members.forEach(member -> member.kill(container));
+    }
+
+    /// The processor time of all members' agents and engines, since they were last cut off.
+    public double processorMs() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return members.stream().mapToLong(member ->
+                threads.getThreadCpuTime(member.thread.threadId())).sum() / 1e6;
+    }
 
     /// The number of members whose session was granted after a moment of System.nanoTime.
-    long inSessionSince(long ns) {
+    public long inSessionSince(long ns) {
         return sessionTimes().filter(since -> since - ns > 0).count();
     }
 
@@ -129,23 +171,24 @@ final class SimulatedAgents implements AutoCloseable {
                 + lastError;
     }
 
-    List<String> ids() {
+    public List<String> ids() {
         return members.stream().map(member -> member.id).toList();
     }
 
     @Override public void close() {
-        members.forEach(member -> member.thread.interrupt());
-        members.forEach(member -> member.link.close());
+        members.forEach(Member::stop);
     }
 
-    /// One node.
+    /// One node. Its lock guards the agent and the engine.
     private static final class Member {
         private final String id;
-        private final SimEngine engine = new SimEngine(RANDOM);
+        private final SimEngine engine = new SimEngine(new SplittableRandom());
         private final Agent agent;
-        private final ManagerLink link;
+        private final ManagerLink.Context around;
         private final BlockingQueue<AgentInput> inputs = new LinkedBlockingQueue<>();
-        private final Thread thread = Thread.ofVirtual().unstarted(this::run);
+        /// Both are replaced when the member continues after a cut.
+        private volatile ManagerLink link;
+        private volatile Thread thread;
         /// The addresses of the managers, from the last message of a manager; set by the agent.
         private volatile List<String> managers;
         /// The start of the current session, by System.nanoTime; 0 without a session.
@@ -157,18 +200,44 @@ final class SimulatedAgents implements AutoCloseable {
                     .toList();
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
                     "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, RANDOM, now());
-            link = new ManagerLink(new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
+            around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
                     () -> dialer, _ -> Optional.empty(), inputs::add,
-                    problem -> lastError = problem.getMessage()));
+                    problem -> lastError = problem.getMessage());
         }
 
         /// Runs the member until it has a session, so that the number of
         /// concurrent joins is limited.
-        Member start() throws IOException {
-            inputs.add(new AgentInput.Tick());
-            thread.start();
+        Member start(String address) throws IOException {
+            inputs.add(new AgentInput.DataPathRead(
+                    new DataPath(address, true, List.of(address), 1_500, true)));
+            resume();
             Lab.await("a node that joined has a session", () -> sessionSince != 0);
             return this;
+        }
+
+        void resume() {
+            link = new ManagerLink(around);
+            inputs.add(sessionSince == 0 ? new AgentInput.Tick() : new AgentInput.LinkDown("cut"));
+            thread = Thread.ofPlatform().name("agent-" + id).daemon().start(this::run);
+        }
+
+        void stop() {
+            thread.interrupt();
+            Time.awaitEnd(thread);
+            link.close();
+        }
+
+        synchronized List<String> running() {
+            return engine.containers().stream()
+                    .filter(container -> container.state() == Container.State.RUNNING)
+                    .map(Container::name).toList();
+        }
+
+        synchronized void kill(String container) {
+            if (engine.find(container).isPresent()) {
+                engine.kill(container);
+                inputs.add(new AgentInput.Tick());
+            }
         }
 
         private static long now() {
@@ -178,19 +247,23 @@ final class SimulatedAgents implements AutoCloseable {
         private void run() {
             try {
                 while (true) {
-                    long until = Math.min(agent.deadline(), engine.next());
-                    AgentInput next = inputs.poll(Math.clamp(until - now(), 0, IDLE_MS),
-                            TimeUnit.MILLISECONDS);
-                    if (next != null) {
-                        step(next);
-                    }
-                    engine.run(now()).forEach(this::step);
-                    if (agent.deadline() <= now()) {
-                        step(new AgentInput.Tick());
-                    }
+                    work(Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS)));
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
+            }
+        }
+
+        private synchronized long idleMs() {
+            return Math.clamp(Math.min(agent.deadline(), engine.next()) - now(), 0, IDLE_MS);
+        }
+
+        private synchronized void work(Optional<AgentInput> input) {
+            input.ifPresent(this::step);
+            engine.run(now()).forEach(this::step);
+            engine.calls().clear();
+            if (agent.deadline() <= now()) {
+                step(new AgentInput.Tick());
             }
         }
 
@@ -204,6 +277,12 @@ final class SimulatedAgents implements AutoCloseable {
                     case AgentOutput.RoleAndManagers roleAndManagers ->
                         managers = roleAndManagers.managers();
                     case AgentOutput.Event event -> onEvent(event.event());
+                    case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
+                        engine.connectBridges().run();
+                        inputs.add(new AgentInput.NetworksApplied(number));
+                    }
+                    case AgentOutput.Traffic(RouteOutput.Probe probe) -> inputs.add(
+                            new AgentInput.Probed(probe.peers().stream().map(Peer::node).toList()));
                     case AgentOutput.Traffic _, AgentOutput.ReportAttached _,
                             AgentOutput.ReleaseAddresses _ -> { }
                     case AgentOutput.Save _ -> { }

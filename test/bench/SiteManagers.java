@@ -1,0 +1,117 @@
+package bench;
+
+import e2e.ApiClient;
+import e2e.Lab;
+import e2e.TestNetwork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import swarm.json.Json;
+
+/// Three installed managers without an engine, each on a host of its own, and what their logs say.
+/// The first one leads at the start.
+final class SiteManagers implements AutoCloseable {
+    private static final int MANAGERS = 3;
+    private static final Pattern ELECTION = Pattern.compile("BecameLeader Term=(\\d+)");
+    private static final Pattern STEP = Pattern.compile("long step ([0-9.]+)");
+    private static final Pattern ROUND = Pattern.compile("long round ([0-9.]+)");
+    private static final Pattern PAUSE = Pattern.compile("Pause .* ([0-9.]+)ms");
+
+    private final Installation installed;
+    private final TestNetwork net;
+    private final List<Lab> labs = new ArrayList<>();
+    /// For each manager, the length of its log when it was last read.
+    private final long[] read = new long[MANAGERS];
+
+    /// The elections that were won, and the longest times in ms: the processor time of a step and
+    /// of a round on Raft's thread, and a pause of the garbage collector by the clock.
+    record Report(long elections, double stepMs, double roundMs, double pauseMs) { }
+
+    SiteManagers(Installation installed) throws IOException {
+        this.installed = installed;
+        this.net = TestNetwork.of(MANAGERS);
+    }
+
+    /// Starts the managers and makes them a swarm, in which nodes have this heartbeat.
+    void form(String heartbeat) throws IOException {
+        net.connectSelf();
+        for (int i = 0; i < MANAGERS; i++) {
+            labs.add(Lab.ofProcesses());
+            start(i);
+            try (ApiClient api = new ApiClient(labs.get(i))) {
+                api.ask("POST", i == 0 ? "/swarm/init" : "/swarm/join", """
+                        {"AdvertiseAddr":"%s","ListenAddr":"%1$s","Availability":"drain",
+                        "RemoteAddrs":["%s"],"JoinToken":"%s"}""".formatted(address(i), address(0),
+                        i == 0 ? "" : token("Manager"))).ok();
+            }
+        }
+        labs.getFirst().swarm("update", "--dispatcher-heartbeat", heartbeat).ok();
+    }
+
+    void start(int manager) throws IOException {
+        Lab lab = labs.get(manager);
+        List<String> command = new ArrayList<>(net.on(manager));
+        command.addAll(List.of("env", "_JAVA_OPTIONS=-Xlog:gc:stderr "
+                + StepTimer.option(lab.dir().resolve("timer.jar")) + " "
+                + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
+                installed.program(), "daemon", "--engine", "none", "--hostname", "m" + manager));
+        lab.startProgram(command);
+    }
+
+    Lab lab(int manager) {
+        return labs.get(manager);
+    }
+
+    String address(int manager) {
+        return net.address(manager) + ":2377";
+    }
+
+    /// Returns the token of the role `Manager` or `Worker`.
+    String token(String role) throws IOException {
+        try (ApiClient api = new ApiClient(labs.getFirst())) {
+            return api.read("/swarm").ok().json().asObj().obj("JoinTokens").str(role);
+        }
+    }
+
+    int leader() throws IOException {
+        try (ApiClient api = new ApiClient(labs.getFirst())) {
+            Json.Obj leader = api.list("/nodes").stream().filter(node ->
+                    node.obj("ManagerStatus").bool("Leader")).findFirst().orElseThrow();
+            return Integer.parseInt(leader.obj("Description").str("Hostname").substring(1));
+        }
+    }
+
+    /// Returns what the managers have logged since the last call.
+    Report report() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < MANAGERS; i++) {
+            try (InputStream log = Files.newInputStream(labs.get(i).log())) {
+                log.skipNBytes(read[i]);
+                byte[] added = log.readAllBytes();
+                read[i] += added.length;
+                text.append(new String(added, StandardCharsets.UTF_8));
+            }
+        }
+        return new Report(ELECTION.matcher(text).results().count(), highest(STEP, text),
+                highest(ROUND, text), highest(PAUSE, text));
+    }
+
+    private static double highest(Pattern line, CharSequence text) {
+        return line.matcher(text).results()
+                .mapToDouble(found -> Double.parseDouble(found.group(1))).max().orElse(0);
+    }
+
+    @Override public void close() throws IOException {
+        for (Lab lab : labs) {
+            lab.kill();
+        }
+        for (Lab lab : labs) {
+            lab.close();
+        }
+        net.close();
+    }
+}
