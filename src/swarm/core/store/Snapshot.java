@@ -67,29 +67,32 @@ public final class Snapshot {
     public static View read(List<byte[]> pieces) throws JsonException {
         View view = View.empty();
         List<RequestResults.RequestResult> answers = new ArrayList<>();
-        for (byte[] line : lines(pieces)) {
-            switch (FirstRelease.read(Line.class, line).part()) {
-                case Part.Head head -> view = view.after(head.index(), (int) head.format());
-                case Part.Stored stored -> view = view.with(stored.object());
-                case Part.Answered answered -> answers.add(answered.answer());
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (byte[] piece : pieces) {
+            int begin = 0;
+            for (int at = 0; at < piece.length; at++) {
+                if (piece[at] == '\n') {
+                    line.write(piece, begin, at - begin);
+                    view = add(FirstRelease.read(Line.class, line.toByteArray()), view, answers);
+                    line.reset();
+                    begin = at + 1;
+                }
             }
+            line.write(piece, begin, piece.length - begin);
         }
         return view.withAnswers(RequestResults.of(answers));
     }
 
-    private static List<byte[]> lines(List<byte[]> pieces) {
-        List<byte[]> lines = new ArrayList<>();
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (byte[] piece : pieces) {
-            for (byte b : piece) {
-                line.write(b);
-                if (b == '\n') {
-                    lines.add(line.toByteArray());
-                    line.reset();
-                }
+    /// Returns the view with a line's content. An outcome is added to `answers` instead.
+    private static View add(Line line, View view, List<RequestResults.RequestResult> answers) {
+        return switch (line.part()) {
+            case Part.Head head -> view.after(head.index(), (int) head.format());
+            case Part.Stored stored -> view.with(SharedParts.of(stored.object(), view));
+            case Part.Answered answered -> {
+                answers.add(answered.answer());
+                yield view;
             }
-        }
-        return lines;
+        };
     }
 
     private static byte[] line(Part part) {

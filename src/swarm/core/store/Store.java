@@ -109,7 +109,7 @@ public final class Store {
             if (now.nameTaken(object)) {
                 return refused(Outcome.Reason.NAME_TAKEN, object.key());
             }
-            StoredObject stored = object.withMeta(new Version(index), at, at);
+            StoredObject stored = SharedParts.of(object, now).withMeta(new Version(index), at, at);
             now = now.with(stored);
             events.add(new StoreEvent.Created(stored));
             return Optional.empty();
@@ -127,7 +127,8 @@ public final class Store {
             if (now.nameTaken(object)) {
                 return refused(Outcome.Reason.NAME_TAKEN, object.key());
             }
-            StoredObject stored = object.withMeta(new Version(index), before.createdAt(), at);
+            StoredObject stored = SharedParts.of(object, now)
+                    .withMeta(new Version(index), before.createdAt(), at);
             now = now.with(stored);
             events.add(new StoreEvent.Updated(before, stored));
             return Optional.empty();

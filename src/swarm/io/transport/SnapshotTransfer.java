@@ -11,7 +11,6 @@ import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
-import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Snapshot;
@@ -28,7 +27,7 @@ public final class SnapshotTransfer {
     private final Snapshots snapshots;
     private final Consumer<ManagerInput> manager;
     private final BiConsumer<MemberId, Message> send;
-    /// The snapshot whose pieces were sent last; empty after a newer one was taken.
+    /// The snapshot whose pieces are being sent; empty after its last piece, or a newer snapshot.
     private Optional<Snapshots.Loaded> sending = Optional.empty();
     /// The pieces received from another member.
     private final List<byte[]> arrived = new ArrayList<>();
@@ -58,7 +57,7 @@ public final class SnapshotTransfer {
     /// Makes a view a durable snapshot.
     public void save(ManagerOutput.TakeSnapshot cut) throws IOException {
         sending = Optional.empty();
-        snapshots.write(cut.meta(), Snapshot.write(cut.view()));
+        snapshots.write(cut.meta(), Snapshot.lines(cut.view()));
         manager.accept(cut.taken());
     }
 
@@ -78,8 +77,9 @@ public final class SnapshotTransfer {
                 piece.write(part, begin, end - begin);
                 at += part.length;
             }
-            send.accept(wanted.to(), wanted.header().withData(piece.toByteArray(),
-                    from + piece.size() >= at));
+            boolean last = from + piece.size() >= at;
+            send.accept(wanted.to(), wanted.header().withData(piece.toByteArray(), last));
+            sending = last ? Optional.empty() : sending;
         }
     }
 

@@ -1,0 +1,67 @@
+package swarm.core.store;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskSpec;
+
+/// Replaces the large parts of an object by equal ones that a view has already.
+///
+/// On the leader that creates a task, it shares its spec, labels and networks with its service and
+/// the other tasks. An object that is read from the log or a snapshot has copies of its own. With
+/// these a follower, and every manager after a restart, would need several times the memory.
+final class SharedParts {
+    private SharedParts() { }
+
+    /// Returns an object that equals the given one.
+    static StoredObject of(StoredObject object, View view) {
+        return switch (object) {
+            case Task task -> view.service(task.serviceId())
+                    .map(service -> of(task, service, view)).orElse(task);
+            case Service service -> view.service(service.id())
+                    .map(before -> of(service, before)).orElse(service);
+            case StoredObject _ -> object;
+        };
+    }
+
+    private static Task of(Task task, Service service, View view) {
+        ServiceSpec now = service.spec();
+        ServiceSpec before = service.previousSpec().orElse(now);
+        TaskSpec spec = among(task.spec(), now.taskTemplate(), before.taskTemplate());
+        List<TaskNetwork> networks = task.networks().isEmpty() ? task.networks()
+                : task.networks().stream().map(its -> of(its, view)).toList();
+        return new Task(task.id(), task.version(), task.createdAt(), task.updatedAt(),
+                task.labels(), spec, service.id(), task.slot(), task.nodeId(), task.status(),
+                task.desiredState(), networks, task.genericResources(), task.jobIteration(),
+                among(task.serviceName(), now.name(), before.name()),
+                among(task.serviceLabels(), now.labels(), before.labels()), task.endpoint(),
+                task.specVersion(), task.firstVersion());
+    }
+
+    private static TaskNetwork of(TaskNetwork its, View view) {
+        return view.network(its.network().id())
+                .filter(stored -> stored != its.network() && stored.equals(its.network()))
+                .map(stored -> new TaskNetwork(stored, its.addresses())).orElse(its);
+    }
+
+    /// A service keeps the specs that its tasks share, as long as it has them.
+    private static Service of(Service service, Service before) {
+        ServiceSpec older = before.previousSpec().orElse(before.spec());
+        Optional<ServiceSpec> previous =
+                service.previousSpec().map(spec -> among(spec, before.spec(), older));
+        return new Service(before.id(), service.version(), service.createdAt(),
+                service.updatedAt(), among(service.spec(), before.spec(), older), previous,
+                service.endpoint(), service.updateStatus(), service.jobStatus(),
+                service.specVersion());
+    }
+
+    /// Returns the first of two known values that equals `value`; otherwise `value`.
+    private static <T> T among(T value, T first, T second) {
+        return value == first || value.equals(first) ? first
+                : value == second || value.equals(second) ? second : value;
+    }
+}

@@ -1,0 +1,72 @@
+package swarm.core.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.model.Network;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.Version;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// A follower, and a manager after its restart, has each spec and each network in memory once.
+class SharedPartsTest {
+    private static final ServiceId SERVICE = new ServiceId("service");
+
+    private View view = View.empty();
+
+    @Test
+    void tasksShareTheSpecsAndNetworksThatTheStoreHas() throws JsonException {
+        replay(new Change.Create(TestObjects.network("back", 1, false)));
+        replay(new Change.Create(new Service(SERVICE, Version.NONE, Instant.EPOCH, Instant.EPOCH,
+                spec("old"), Optional.empty(), Service.Endpoint.NONE, Optional.empty(),
+                Optional.empty(), Version.NONE)));
+        replay(new Change.Create(task("old")));
+        Service service = view.service(SERVICE).orElseThrow();
+        replay(new Change.Update(service.withSpec(spec("new"), Optional.empty())));
+        replay(new Change.Create(task("new")));
+        replay(new Change.Create(task("other")));
+        replay(new Change.Update(view.service(SERVICE).orElseThrow()));
+        assertShared(view);
+        assertShared(Snapshot.read(Snapshot.write(view)));
+    }
+
+    private static void assertShared(View view) {
+        Service service = view.service(SERVICE).orElseThrow();
+        Task old = view.task(new TaskId("old")).orElseThrow();
+        Task current = view.task(new TaskId("new")).orElseThrow();
+        assertSame(service.previousSpec().orElseThrow().taskTemplate(), old.spec());
+        assertSame(service.spec().taskTemplate(), current.spec());
+        assertSame(view.networks().getFirst(), current.networks().getFirst().network());
+        assertEquals(spec("other").taskTemplate(),
+                view.task(new TaskId("other")).orElseThrow().spec());
+    }
+
+    private void replay(Change change) {
+        view = Store.replay(view, view.index() + 1, RecordCodec.toBytes(new Command(Instant.EPOCH,
+                List.of(Transaction.of(change))), JsonView.LOG)).view();
+    }
+
+    private Task task(String name) {
+        Network network = view.networks().getFirst();
+        return TestObjects.task(name, "n1", name)
+                .withNetworks(List.of(new TaskNetwork(network, List.of("10.0.1.2/24"))));
+    }
+
+    private static ServiceSpec spec(String argument) {
+        return new ServiceSpec("web", new TreeMap<>(), TestObjects.task("t", "n1", argument).spec(),
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+    }
+}
