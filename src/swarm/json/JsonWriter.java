@@ -73,7 +73,7 @@ final class JsonWriter {
             while (at < text.length() && plain(text.charAt(at))) {
                 at++;
             }
-            out.append(text, begin, at);
+            out.append(text.substring(begin, at));
             if (at < text.length()) {
                 int c = text.codePointAt(at);
                 escaped(c);

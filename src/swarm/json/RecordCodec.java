@@ -27,7 +27,7 @@ import java.util.function.ToIntFunction;
 /// | sealed interface | object with one member, named after the variant |
 /// | enum | `NAME_X` is `"name_x"`, or the name in `@JsonName` |
 /// | `String`, `long`, `double`, `boolean` | string, number, bool |
-/// | `byte[]`, `Instant` | string: base 64, RFC 3339 |
+/// | `byte[]` and `Content`, `Instant` | string: base 64, RFC 3339 |
 /// | `List<T>`, `SortedMap<String, T>` | array, object |
 ///
 /// Writing:
@@ -104,6 +104,7 @@ public final class RecordCodec {
             case "double" -> TypeCodec.DOUBLE;
             case "boolean", "java.lang.Boolean" -> TypeCodec.BOOLEAN;
             case "byte[]" -> TypeCodec.BYTES;
+            case "swarm.json.Content" -> TypeCodec.CONTENT;
             case "java.time.Instant" -> TypeCodec.TIME;
             case "java.util.Optional" -> TypeCodec.optional(codec(inner[0]));
             case "java.util.List" -> TypeCodec.list(codec(inner[0]));

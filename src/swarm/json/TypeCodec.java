@@ -45,6 +45,9 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
                     .toPlainString()), json -> finite(spelling(json)));
     static final TypeCodec BOOLEAN = leaf(new Json.Bool(false), Json.NULL, "true or false",
             value -> new Json.Bool((Boolean) value), Json::asBool);
+    static final TypeCodec CONTENT = leaf(new Json.Str(""), Json.NULL, "a string in base 64",
+            value -> new Json.Str(Base64.getEncoder().encodeToString(((Content) value).bytes())),
+            json -> new Content.Whole(Base64.getDecoder().decode(json.asStr())));
     static final TypeCodec BYTES = leaf(new Json.Str(""), Json.NULL, "a string in base 64",
             value -> new Json.Str(Base64.getEncoder().encodeToString((byte[]) value)),
             json -> Base64.getDecoder().decode(json.asStr()));

@@ -26,6 +26,7 @@ import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
+import swarm.io.transport.ReplyFrames;
 import swarm.io.transport.RpcClient;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
@@ -55,7 +56,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
                 if (opensStream(request) && reply.done() || manager.stopped()) {
                     return;
                 }
-                link.send(reply.frame(link.release()));
+                ReplyFrames.send(link, reply);
             }
         } catch (JsonException | MalformedException e) {
             throw new IOException("a question from " + link.remoteAddress() + " cannot be read: "

@@ -98,7 +98,7 @@ final class StoredTypes {
         if (type instanceof ParameterizedType group) {
             return item(last(group));
         }
-        Class<?> item = (Class<?>) type;
+        Class<?> item = type == Content.class ? byte[].class : (Class<?>) type;
         return item.isAnnotationPresent(JsonValue.class)
                 ? item(item.getRecordComponents()[0].getGenericType()) : item;
     }

@@ -1,18 +1,36 @@
 package swarm.core.api;
 
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import swarm.json.Content;
 import swarm.json.Json;
 import swarm.json.JsonException;
+import swarm.json.JsonName;
 
 /// An HTTP response: a status, a body with its type, and `stale`, which tells the client how old
 /// the state behind it may be. `stale` is empty if the state is current.
-public record ApiResponse(int status, String contentType, byte[] body, String stale) {
+public record ApiResponse(int status, String contentType, @JsonName("Body") Content content,
+        String stale) {
     /// The header that carries `stale`.
     public static final String STALE_HEADER = "Swarm-Stale";
     /// The header that warns of a problem of the node that answers.
     public static final String WARNING_HEADER = "Swarm-Warning";
     private static final String JSON = "application/json";
+
+    public ApiResponse(int status, String contentType, byte[] body, String stale) {
+        this(status, contentType, new Content.Whole(body), stale);
+    }
+
+    /// Returns the whole body. A list is made by this call, so its sender uses `content` instead.
+    public byte[] body() {
+        return content.bytes();
+    }
+
+    /// Returns the same response with another body.
+    public ApiResponse with(Content body) {
+        return new ApiResponse(status, contentType, body, stale);
+    }
 
     /// A response with a JSON body.
     public static ApiResponse json(int status, Json body) {
@@ -24,9 +42,9 @@ public record ApiResponse(int status, String contentType, byte[] body, String st
         return new ApiResponse(status, JSON, (json + "\n").getBytes(StandardCharsets.UTF_8), "");
     }
 
-    /// A response with a list of objects.
-    static ApiResponse list(Stream<? extends Json> objects) {
-        return json(200, new Json.Arr(objects.<Json>map(object -> object).toList()));
+    /// A response with a list of objects, which are made while it is sent.
+    static ApiResponse list(Supplier<Stream<? extends Json>> objects) {
+        return new ApiResponse(200, JSON, new JsonList(objects), "");
     }
 
     /// An error in Docker's form: an object with one message.
@@ -37,15 +55,15 @@ public record ApiResponse(int status, String contentType, byte[] body, String st
     /// Returns an error's message; the whole body if it is not JSON.
     public String message() {
         try {
-            return Json.parse(body).asObj().str("message");
+            return Json.parse(body()).asObj().str("message");
         } catch (JsonException noError) {
-            return new String(body, StandardCharsets.UTF_8);
+            return new String(body(), StandardCharsets.UTF_8);
         }
     }
 
     /// Returns the same response, marked as made from a state that may be old.
     public ApiResponse marked(String staleness) {
-        return new ApiResponse(status, contentType, body, staleness);
+        return new ApiResponse(status, contentType, content, staleness);
     }
 
     /// A response without a body.

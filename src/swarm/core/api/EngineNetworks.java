@@ -24,12 +24,12 @@ public final class EngineNetworks {
     public static ApiResponse list(ApiResponse ofSwarm, ApiResponse ofEngine) {
         return ofSwarm.status() == 400 ? ofSwarm
                 : ofEngine.status() == 400 || ofSwarm.status() != 200 ? ofEngine
-                : ApiResponse.list(Stream.concat(networks(ofSwarm), own(ofEngine)));
+                : ofSwarm.with(JsonList.extended(ofSwarm.content(), own(ofEngine).toList()));
     }
 
     /// The swarm's networks that a node takes part in, from the engine's list of their bridges.
     public static ApiResponse joined(NetworkList asked, ApiResponse bridges) {
-        return bridges.status() != 200 ? bridges : ApiResponse.list(asked.selected(
+        return bridges.status() != 200 ? bridges : ApiResponse.list(() -> asked.selected(
                 networks(bridges).map(EngineNetworks::shown)));
     }
 

@@ -18,13 +18,18 @@ public record NetworkList(Filters filters) implements Query {
     }
 
     @Override public ApiResponse answer(View view, QuorumStatus quorum) {
-        return filters.unknown(FILTERS).orElseGet(() -> ApiResponse.list(selected(Stream.concat(
+        return filters.unknown(FILTERS)
+                .orElseGet(() -> ApiResponse.list(() -> selected(all(view))));
+    }
+
+    private Stream<Json.Obj> all(View view) {
+        return Stream.concat(
                 filters.candidates(view.networkTable())
                         .filter(network -> filters.has("dangling",
                                 Boolean.toString(NetworkApi.user(network, view).isEmpty())))
                         .map(NetworkApi::json),
                 IngressNetwork.listed(view).filter(_ -> filters.has("dangling", "false"))
-                        .stream()))));
+                        .stream());
     }
 
     /// Returns the networks, as clients see them, that the filters select. They do not show whether

@@ -23,7 +23,7 @@ final class NodeApi {
         return Filters.list(request, FILTERS, filters -> (view, quorum) ->
                 filters.unknownValue("role", List.of("worker", "manager"))
                 .or(() -> filters.unknownValue("membership", List.of("pending", "accepted")))
-                .orElseGet(() -> NodeVersions.added(ApiResponse.list(view.nodes().stream()
+                .orElseGet(() -> NodeVersions.added(ApiResponse.list(() -> view.nodes().stream()
                         .filter(node -> matches(filters, node)).map(node -> json(node, quorum))),
                         quorum)));
     }

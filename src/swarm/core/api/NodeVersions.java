@@ -32,7 +32,8 @@ public final class NodeVersions {
         try {
             Json json = Json.parse(answer.body());
             return (json instanceof Json.Arr list
-                    ? ApiResponse.list(list.items().stream().map(node -> added(node, versions)))
+                    ? ApiResponse.list(() -> list.items().stream()
+                            .map(node -> added(node, versions)))
                     : ApiResponse.json(200, added(json, versions))).marked(answer.stale());
         } catch (JsonException damaged) {
             return answer;

@@ -33,7 +33,7 @@ enum SecretConfigApi {
     }
 
     Route list(ApiRequest request) {
-        return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(
+        return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(() ->
                 asked.candidates(view.dependencyTable(kind)).filter(some -> matches(asked, some))
                         .map(this::json)));
     }

@@ -5,7 +5,6 @@ import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
-import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
@@ -22,7 +21,7 @@ final class ServiceApi {
 
     static Route list(ApiRequest request) {
         boolean status = request.flag("status");
-        return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(
+        return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(() ->
                 filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
                 .map(service -> IngressNetwork.shown(view, service))
                 .map(service -> !status ? json(service, false) : json(service, false)
@@ -82,17 +81,21 @@ final class ServiceApi {
     }
 
     private static Json.Obj json(Service service, boolean defaults) {
-        Json.Obj json = RecordCodec.toJson(service, JsonView.API).asObj()
-                .with("Spec", json(service.spec(), defaults));
-        return service.previousSpec().map(spec -> json.with("PreviousSpec", json(spec, false)))
-                .orElse(json);
+        Json.Obj json = RecordCodec.toJson(service, JsonView.API).asObj();
+        Json.Obj spec = !defaults ? json.obj("Spec")
+                : RecordCodec.toJson(SpecDefaults.inForce(service.spec()), JsonView.API).asObj();
+        Json.Obj shown = json.with("Spec", shown(spec));
+        return service.previousSpec().isEmpty() ? shown
+                : shown.with("PreviousSpec", shown(json.obj("PreviousSpec")));
     }
 
-    /// Returns a spec as the API shows it, with its networks only where the client named them.
-    private static Json json(ServiceSpec spec, boolean defaults) {
-        Json.Obj json = RecordCodec.toJson(SpecDefaults.shown(spec, defaults), JsonView.API)
-                .asObj();
-        return spec.networks().isEmpty() ? json
-                : json.with("TaskTemplate", json.obj("TaskTemplate").without("Networks"));
+    /// Returns a spec as the API shows it: with the runtime, which Docker shows here but not in
+    /// tasks, and with its networks only where the client named them.
+    private static Json shown(Json.Obj spec) {
+        Json.Obj template = spec.obj("TaskTemplate");
+        Json.Obj shown = template.without("Networks").with("Runtime", "container");
+        return spec.with("TaskTemplate", template.find("Networks")
+                .filter(_ -> spec.arr("Networks").isEmpty())
+                .map(networks -> shown.with("Networks", networks)).orElse(shown));
     }
 }

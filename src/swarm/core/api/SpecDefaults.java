@@ -27,10 +27,6 @@ public final class SpecDefaults {
                 "ContainerSpec": {"Isolation": "default", "Mounts": [{"Type": "bind"}]},
                 "RestartPolicy": {"Condition": "any", "MaxAttempts": 0}}}
             """);
-    /// Docker shows the runtime in a service's template, but not in its tasks.
-    private static final Json SHOWN = table("""
-            {"TaskTemplate": {"Runtime": "container"}}
-            """);
     private static final Json IN_FORCE = table("""
             {"UpdateConfig": {"Parallelism": 1, "FailureAction": "pause", "Monitor": 5000000000,
                 "Order": "stop-first"},
@@ -54,10 +50,9 @@ public final class SpecDefaults {
                 given.obj("TaskTemplate").without("Runtime")), STORED, false);
     }
 
-    /// Returns a stored spec as it is inspected; with every value that is in force if `defaults`.
-    static ServiceSpec shown(ServiceSpec spec, boolean defaults) {
-        return filled(ServiceSpec.class, RecordCodec.toJson(spec, JsonView.LOG),
-                defaults ? IN_FORCE : SHOWN, true);
+    /// Returns a stored spec with every value that is in force.
+    static ServiceSpec inForce(ServiceSpec spec) {
+        return filled(ServiceSpec.class, RecordCodec.toJson(spec, JsonView.LOG), IN_FORCE, true);
     }
 
     /// Returns a client's settings. Absent ones get the values of a new swarm.

@@ -45,7 +45,7 @@ final class TaskApi {
                         node -> nodes.add(node.id())))
                 .or(() -> filters.unknownValue("desired-state",
                         Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList()))
-                .orElseGet(() -> ApiResponse.list(candidates(view, filters, services, nodes)
+                .orElseGet(() -> ApiResponse.list(() -> candidates(view, filters, services, nodes)
                         .filter(task -> !leftOver(view, task) && matches(view, filters, task))
                         .map(task -> json(view, task))));
     }

@@ -71,6 +71,11 @@ public enum Release {
         return atLeast(R3);
     }
 
+    /// Whether its managers take a long reply in parts. Earlier ones need it in one frame.
+    public boolean readsParts() {
+        return atLeast(R4);
+    }
+
     /// Whether a leader that answered the request for a backup with this status knows backups
     /// ([#R2]). An earlier one lacks the route.
     public static boolean servesBackups(int status) {

@@ -8,6 +8,7 @@ import swarm.json.JsonException;
 import swarm.json.JsonName;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 
 /// A manager's reply to an [RpcRequest], in one frame.
 public sealed interface RpcReply {
@@ -25,6 +26,11 @@ public sealed interface RpcReply {
     /// Status and message, as a client would get them. Every refusal is sent as a result too.
     @JsonName("Answered")
     record Result(@JsonName("Answer") ApiResponse response) implements RpcReply { }
+
+    /// A result whose body is not in `head`, but in the next frames, until a goodbye. After that
+    /// the link can carry the next request.
+    @Since(4)
+    record ResultInParts(ApiResponse head) implements RpcReply { }
 
     /// Another manager leads, at `addr`; empty if no leader is known.
     @JsonName("Elsewhere")

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import swarm.core.api.ApiResponse;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.io.wire.Dialer;
@@ -56,7 +57,8 @@ public final class RpcClient implements AutoCloseable {
 
     /// Sends a request to the manager at an address, and waits for its reply. Returns `NotLeader`
     /// if the manager cannot be reached. Returns empty if it does not reply within `replyMs`; it
-    /// may still perform the request.
+    /// may still perform the request. A long body is received while the caller reads it, which is
+    /// possible once.
     public Optional<RpcReply> ask(String addr, RpcRequest request, long replyMs) {
         boolean asked = false;
         try {
@@ -81,6 +83,10 @@ public final class RpcClient implements AutoCloseable {
             throws IOException {
         try {
             RpcReply reply = ask(link, request, replyMs);
+            if (reply instanceof RpcReply.ResultInParts(ApiResponse head)) {
+                return new RpcReply.Result(
+                        head.with(ReplyFrames.body(link, () -> links.keep(addr, link))));
+            }
             links.keep(addr, link);
             return reply;
         } catch (IOException failed) {

@@ -28,6 +28,7 @@ import swarm.http.Handler;
 import swarm.http.Headers;
 import swarm.http.HttpException;
 import swarm.http.Request;
+import swarm.io.transport.BodyParts;
 import swarm.json.Json;
 import swarm.node.Lifecycle;
 import swarm.node.LocalManager;
@@ -198,9 +199,13 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         String problem = Problem.causes(problems());
         headers = answer.stale().isEmpty() ? headers
                 : headers.with(ApiResponse.STALE_HEADER, answer.stale());
-        exchange.respond(answer.status(), problem.isEmpty() || answer.status() >= 400 ? headers
-                : headers.with(ApiResponse.WARNING_HEADER, problem.replaceAll("\\p{Cntrl}", " ")),
-                answer.body());
+        Headers all = problem.isEmpty() || answer.status() >= 400 ? headers
+                : headers.with(ApiResponse.WARNING_HEADER, problem.replaceAll("\\p{Cntrl}", " "));
+        Optional<byte[]> whole = BodyParts.sendIfLong(answer.content(),
+                () -> exchange.stream(answer.status(), all)::write);
+        if (whole.isPresent()) {
+            exchange.respond(answer.status(), all, whole.get());
+        }
     }
 
     /// Returns the headers that Docker adds to every answer.

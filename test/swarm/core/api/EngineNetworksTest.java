@@ -63,6 +63,15 @@ class EngineNetworksTest {
     }
 
     @Test
+    void eitherListMayBeEmpty() throws JsonException {
+        ApiResponse none = joined("{\"name\":[\"other\"]}");
+        assertEquals(List.of(), shown(EngineNetworks.list(none, answer("[]"))));
+        assertEquals(List.of("fedcba9876543210 local"),
+                shown(EngineNetworks.list(none, answer("[" + OWN + "]"))));
+        assertEquals(List.of("n1 swarm"), shown(EngineNetworks.list(joined("{}"), answer("[]"))));
+    }
+
+    @Test
     void filtersOfAWorkerMeanTheNetworkAndNotItsBridge() throws JsonException {
         for (String its : List.of("{\"driver\":[\"overlay\"]}", "{\"scope\":{\"swarm\":true}}",
                 "{\"name\":[\"^back$\"],\"type\":[\"custom\"]}", "{\"id\":[\"n1\"]}",
