@@ -375,8 +375,10 @@ public final class Lab implements AutoCloseable {
             kill();
         }
         for (String node : nodes) {
-            with("sh", "-c", "docker ps -aq --filter label=com.docker.swarm.node.id=" + node
-                    + " | xargs -r docker rm -f").ok();
+            // The engine refuses while it still performs a removal that the daemon asked for.
+            await("the node's containers are removed", () -> with("sh", "-c",
+                    "docker ps -aq --filter label=com.docker.swarm.node.id=" + node
+                    + " | xargs -r docker rm -f").status() == 0);
         }
         TempDirectory.remove(dir);
     }
