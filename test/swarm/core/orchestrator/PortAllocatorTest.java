@@ -69,6 +69,14 @@ final class PortAllocatorTest {
     }
 
     /// Returns `count` ports with the numbers from `first` on, or without numbers if that is 0.
+    @Test void numberThatAServiceGivesUpIsFreeForItsOtherPorts() {
+        add("a", "{'TargetPort':80}");
+        add("b", "{'TargetPort':80}");
+        add("c", "{'TargetPort':80}");
+        assertEquals(List.of(30_001L, 30_003L), numbers(PortAllocator.allocate(
+                service("b", "{'TargetPort':81},{'TargetPort':82}"), leader.view)));
+    }
+
     private static String range(int first, int count) {
         return IntStream.range(0, count).mapToObj(i -> "{'TargetPort':" + (1 + i)
                 + ",'PublishedPort':" + (first == 0 ? 0 : first + i) + "}")

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +150,43 @@ final class AddressAllocatorTest {
             leader.node("other" + index);
         }
         assertTrue(new AddressAllocator(leader.view).chosen(network, address).isPresent());
+    }
+
+    /// The search begins at the log index, which the addresses of a large service have overtaken.
+    @Test void runOfUsedAddressesIsSkippedAtOnce() {
+        leader.node("n1");
+        Network network = network("net", "10.5.0.0/16");
+        service("few", 100);
+        long amongFew = bytesToAllocate(network);
+        service("many", 5_000);
+        long amongMany = bytesToAllocate(network);
+        assertTrue(amongMany < 2 * amongFew, amongFew + " bytes, then " + amongMany);
+    }
+
+    private long bytesToAllocate(Network network) {
+        ThreadMXBean memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = memory.getCurrentThreadAllocatedBytes();
+        AddressAllocator allocator = new AddressAllocator(leader.view);
+        for (int i = 0; i < 20; i++) {
+            allocator.address(network).orElseThrow();
+        }
+        return memory.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    @Test void poolIsUsedUpWithoutGapOrOverlap() {
+        network("large", "10.0.0.0/9");
+        for (int bits = 10; bits < 22; bits++) {
+            network("half" + bits, new Subnet((11L << 24) - (2L << 32 - bits), bits).toString());
+        }
+        network("small", "10.255.250.64/29");
+        List<String> chosen = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            chosen.add(new AddressAllocator(leader.view).subnet().orElseThrow().toString());
+            network("n" + i, chosen.getLast());
+        }
+        assertTrue(chosen.removeLast().startsWith("172.16."), "the spare pool comes last");
+        assertEquals(Stream.of(248, 249, 251, 252, 253, 254, 255)
+                .map(part -> "10.255." + part + ".0/24").toList(), chosen);
     }
 
     @Test void taskReportsThatItsNetworkIsFull() {
