@@ -12,7 +12,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.Route;
 import swarm.core.api.WriteResult;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
@@ -20,6 +23,7 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
 import swarm.core.model.Epoch;
+import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
@@ -39,6 +43,7 @@ import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
+import swarm.core.store.Moment;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
@@ -50,16 +55,17 @@ import swarm.json.RecordCodec;
 /// runs step by step as in its daemon, but without a disk. One variant begins with tasks that exist
 /// and wait, as other schedulers' benchmarks do; the other begins with the creation of the service.
 /// The main figure is processor time, so that neither the garbage collector nor other processes
-/// count; elapsed time is shown too.
+/// count; elapsed time is shown too. In the second swarm each task also gets two addresses.
 ///
 /// A third variant is the start of a new leader, when all tasks have their nodes. No step may be
 /// long, because a leader sends no heartbeat before its end: the goal is for the longest step.
+/// [LeaderBench] follows with many small services.
 final class PlacementBench {
     private static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
     private static final MemberId MEMBER = new MemberId(1);
     private static final ServiceId SERVICE = new ServiceId("service");
-    /// After this number of steps a new leader waits for its agents.
-    private static final int START_STEPS = 130;
+    /// After one step for this number of tasks a new leader waits for its agents.
+    private static final int TASKS_PER_STEP = 50;
     private static final int START_GOAL_MS = 20;
 
     private final Manager manager;
@@ -84,21 +90,22 @@ final class PlacementBench {
 
     static String run(RunSize size) throws IOException {
         StringBuilder text = new StringBuilder(String.format(Locale.ROOT,
-                "placement (ms, medians)%n  %8s %8s %-8s %10s %10s %10s %14s%n", "tasks", "nodes",
-                "from", "goal", "processor", "passed", "longest step"));
-        for (Swarm swarm : List.of(new Swarm(100_000, 1_000, 1_500), new Swarm(10_000, 1_000, 150),
-                new Swarm(1_000, 100_000, 1_000))) {
+                "placement (ms, medians)%n  %8s %8s %8s %-8s %10s %10s %10s %14s%n", "tasks",
+                "nodes", "networks", "from", "goal", "processor", "passed", "longest step"));
+        for (Swarm swarm : List.of(new Swarm(100_000, 1_000, 0, 1_500),
+                new Swarm(100_000, 1_000, 2, 10_000), new Swarm(10_000, 1_000, 0, 150),
+                new Swarm(1_000, 100_000, 0, 1_000))) {
             int part = size.of(1, 100);
-            text.append(new Swarm(swarm.tasks / part, swarm.nodes / part, swarm.goalMs)
-                    .measure(size));
+            text.append(new Swarm(swarm.tasks / part, swarm.nodes / part, swarm.networks,
+                    swarm.goalMs).measure(size));
         }
-        return text.toString();
+        return text + LeaderBench.run(size);
     }
 
-    /// The numbers of tasks and nodes, and the goal for the time, in ms.
-    private record Swarm(int tasks, int nodes, int goalMs) {
+    /// The numbers of tasks, nodes and networks, and the goal for the time, in ms.
+    private record Swarm(int tasks, int nodes, int networks, int goalMs) {
         String measure(RunSize size) {
-            View empty = PlacementBench.with(View.empty(), cluster());
+            View empty = withNetworks(PlacementBench.with(View.empty(), cluster()), networks);
             PlacementBench maker = new PlacementBench(empty);
             maker.create(tasks);
             while (maker.manager.committed().tasks().size() < tasks) {
@@ -120,7 +127,8 @@ final class PlacementBench {
                         return placementBench;
                     }, allPlaced)
                     + row("leader", START_GOAL_MS, size,
-                            () -> new PlacementBench(placed), bench -> bench.steps >= START_STEPS);
+                            () -> new PlacementBench(placed),
+                            bench -> bench.steps > 10 + tasks / TASKS_PER_STEP);
         }
 
         private String row(String from, int goal, RunSize size,
@@ -140,13 +148,14 @@ final class PlacementBench {
                     longest.add(placementBench.longestStep / 1e6);
                 }
             }
-            return String.format(Locale.ROOT, "  %8d %8d %-8s %10d %10.1f %10.1f %14.1f%n", tasks,
-                    nodes, from, goal, processor.median(), passed.median(), longest.median());
+            return String.format(Locale.ROOT, "  %8d %8d %8d %-8s %10d %10.1f %10.1f %14.1f%n",
+                    tasks, nodes, networks, from, goal, processor.median(), passed.median(),
+                    longest.median());
         }
     }
 
     private void create(int tasks) {
-        Service service = service(tasks);
+        Service service = service(tasks, manager.committed().networks());
         step(new ManagerInput.Write(1, "request", (_, _) -> new WriteResult.Propose(
                 List.of(new Change.Create(service)), ApiResponse.empty(201)),
                 now + Manager.REQUEST_MS));
@@ -189,6 +198,21 @@ final class PlacementBench {
                 new Command(WALL, List.of(Transaction.of(changes)))).view();
     }
 
+    /// Adds networks that have room for all tasks.
+    private static View withNetworks(View before, int count) {
+        View view = before;
+        for (int i = 0; i < count; i++) {
+            String spec = "{\"Name\":\"net" + i + "\",\"Driver\":\"overlay\",\"IPAM\":{\"Config\":"
+                    + "[{\"Subnet\":\"10." + (100 + 2 * i) + ".0.0/15\"}]}}";
+            Route.Write write = (Route.Write) ApiRouter.route(ApiRequest.of("POST",
+                    "/networks/create", new TreeMap<>())
+                    .with(spec.getBytes(StandardCharsets.UTF_8)));
+            view = with(view, ((WriteResult.Propose) write.operation().decide(view,
+                    new Moment(0, WALL, new SplittableRandom(i)))).changes());
+        }
+        return view;
+    }
+
     private static List<Change> cluster() {
         return List.of(new Change.Create(new Cluster("c", Version.NONE, WALL, WALL,
                 ClusterSpec.initial(), TlsInfo.NONE, false, List.of(), 24, 4789,
@@ -211,9 +235,10 @@ final class PlacementBench {
         return changes;
     }
 
-    private static Service service(int replicas) {
+    private static Service service(int replicas, List<Network> networks) {
         String spec = "{\"Name\":\"web\",\"Mode\":{\"Replicated\":{\"Replicas\":" + replicas
-                + "}},\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"nginx\"}}}";
+                + "}},\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"nginx\"},\"Networks\":"
+                + networks.stream().map(its -> "{\"Target\":\"" + its.id() + "\"}").toList() + "}}";
         try {
             return new Service(SERVICE, Version.NONE, WALL, WALL, RecordCodec.fromBytes(
                     ServiceSpec.class, spec.getBytes(StandardCharsets.UTF_8)), Optional.empty(),

@@ -1,8 +1,11 @@
 package swarm.core.manager;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.raft.Entry;
+import swarm.core.raft.Position;
 import swarm.core.raft.Raft;
 import swarm.core.store.Store;
 import swarm.core.store.View;
@@ -12,31 +15,45 @@ import swarm.core.store.View;
 /// no other manager. The last writes in this view may still be lost, but no client has received a
 /// refusal of one of them.
 public final class LastKnownView {
-    /// The view of a log. `index` and `term` of the log's last entry identify the log.
-    private record Cached(long index, long term, View view) { }
+    /// The bytes of entries to apply at a time: some milliseconds of work.
+    private static final int STEP_BYTES = 128 << 10;
 
     private final View start;
-    /// The cached view. Built on demand; empty once a leader or a commit is known.
-    private Optional<Cached> known = Optional.empty();
+    /// The view so far, and the entries that it still lacks. Built on demand, in steps.
+    private View known;
+    private final Deque<Entry> rest = new ArrayDeque<>();
+    /// The end of the log that these are from; empty before the first demand, and once a leader or
+    /// a commit is known.
+    private Optional<Position> end = Optional.empty();
 
     /// Creates the view of a manager that starts with the snapshot `start`.
     LastKnownView(View start) {
         this.start = start;
+        this.known = start;
     }
 
-    /// Returns the committed view if a leader or a commit is known; otherwise
-    /// the view of the whole log.
+    /// Returns the committed view if a leader or a commit is known; otherwise the view of the log.
+    /// Each call applies further entries of a long log, until the view [#isComplete].
     View or(View committed, Raft raft) {
-        if (committed != start || raft.leader().isPresent()) {
-            known = Optional.empty();
-            return committed;
+        boolean needed = committed == start && raft.leader().isEmpty();
+        Optional<Position> last = Optional.of(new Position(raft.lastIndex(), raft.lastTerm()))
+                .filter(_ -> needed);
+        if (!last.equals(end)) {
+            end = last;
+            known = start;
+            rest.clear();
+            rest.addAll(needed ? raft.after(start.index()) : List.of());
         }
-        if (known.filter(log -> log.index() == raft.lastIndex()
-                && log.term() == raft.lastTerm()).isEmpty()) {
-            known = Optional.of(new Cached(raft.lastIndex(), raft.lastTerm(),
-                    replayed(start, raft.after(start.index()))));
+        for (int bytes = 0; bytes < STEP_BYTES && !rest.isEmpty(); ) {
+            bytes += rest.getFirst().data().length;
+            known = replayed(known, List.of(rest.removeFirst()));
         }
-        return known.get().view();
+        return needed ? known : committed;
+    }
+
+    /// Whether the last result of [#or] was final.
+    boolean isComplete() {
+        return rest.isEmpty();
     }
 
     /// Returns the view after the given entries, which must follow it directly.

@@ -1,9 +1,7 @@
 package swarm.core.manager;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,7 +11,6 @@ import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.RootRotation;
 import swarm.core.model.Node;
 import swarm.core.model.Release;
-import swarm.core.model.Task;
 import swarm.core.orchestrator.ConstraintEnforcer;
 import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
@@ -29,7 +26,6 @@ import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Command;
-import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
@@ -50,18 +46,15 @@ final class Leadership {
     private static final long TOO_LARGE_MS = 1_000;
     /// The maximum of commands that the loops may propose in one step, so that steps stay short.
     private static final int PROPOSALS_PER_STEP = 2;
-    /// The number of tasks that starting loops read in one step, for the same reason.
-    private static final int STARTED_PER_STEP = 5_000;
+    /// The maximum of clients' writes that are decided in one step, for the same reason.
+    private static final int WRITES_PER_STEP = 64;
 
     private final Raft raft;
     private final Releases releases;
     private final Consumer<ManagerOutput> outputs;
-    /// The started loops, in the order in which they are asked.
-    private final List<ControlLoop> loops;
-    /// The loops that have not started yet.
-    private final Deque<ControlLoop> unbegun;
-    /// The tasks that the first of them has still to read, once it has begun.
-    private Optional<Iterator<Task>> unread = Optional.empty();
+    private final ControlLoops loops;
+    /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
+    private Optional<FirstView> unread;
     private final Dispatcher dispatcher = new Dispatcher();
     private final Scheduler scheduler = new Scheduler();
     private final MemberReconciler members = new MemberReconciler();
@@ -89,12 +82,12 @@ final class Leadership {
         this.releases = releases;
         this.outputs = outputs;
         Restarter restarter = new Restarter();
-        this.unbegun = new ArrayDeque<>(List.of(new ConstraintEnforcer(),
+        this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), scheduler, new TaskReaper(), new RootRotation()));
-        this.loops = new ArrayList<>(List.of(dispatcher, members));
+                new Updater(restarter), scheduler, new TaskReaper(), new RootRotation()),
+                List.of(dispatcher, members), committed, moment);
+        this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
         releases.onLeading();
-        dispatcher.onStart(committed, moment);
     }
 
     /// Takes a message of a node's agent.
@@ -121,14 +114,17 @@ final class Leadership {
     /// Proposes changes while raft accepts them: first the loops' decisions that it has refused so
     /// far, then the clients' writes, then new decisions of the loops.
     void propose(PendingWrites writes, Moment moment) {
-        if (!started(moment)) {
+        unread = unread.filter(view -> !view.pass(moment));
+        if (unread.isPresent()) {
             return;
         }
+        loops.start(moment);
         dispatcher.setSlack(raft.slackMs());
         while (!held.isEmpty() && !paused(moment)) {
             proposeHeld(moment);
         }
-        while (held.isEmpty() && !paused(moment) && writes.anyToDecide()) {
+        for (int i = 0; i < WRITES_PER_STEP && held.isEmpty() && !paused(moment)
+                && writes.anyToDecide(); i++) {
             PendingWrites.PendingWrite pending = writes.takeParked();
             answer(pending.write(), moment).ifPresentOrElse(answer -> writes.await(
                     new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
@@ -174,38 +170,13 @@ final class Leadership {
     }
 
     private void ask(Moment moment) {
-        for (ControlLoop loop : loops) {
-            List<Transaction> wanted =
-                    releases.readable(latestView, loop.decide(latestView, moment));
-            if (!wanted.isEmpty()) {
-                held.addAll(EncodedCommand.split(moment.wallClock(), wanted));
-                return;
-            }
+        List<Transaction> wanted = loops.decide(loop ->
+                releases.readable(latestView, loop.decide(latestView, moment)));
+        if (wanted.isEmpty()) {
+            unasked = false;
+        } else {
+            held.addAll(EncodedCommand.split(moment.wallClock(), wanted));
         }
-        unasked = false;
-    }
-
-    /// Starts the loops, in several steps if there are many tasks. Returns whether all have
-    /// started. Nothing is proposed before, so they read one view. They are asked before the
-    /// dispatcher and the member reconciler, which are always last.
-    private boolean started(Moment moment) {
-        int left = STARTED_PER_STEP;
-        while (!unbegun.isEmpty()) {
-            ControlLoop loop = unbegun.getFirst();
-            if (unread.isEmpty()) {
-                loop.onStart(latestView, moment);
-                unread = Optional.of(latestView.tasks().iterator());
-            }
-            for (Iterator<Task> tasks = unread.get(); tasks.hasNext(); left--) {
-                if (left == 0) {
-                    return false;
-                }
-                loop.onStart(tasks.next(), latestView, moment);
-            }
-            unread = Optional.empty();
-            loops.add(loops.size() - 2, unbegun.removeFirst());
-        }
-        return true;
     }
 
     /// Proposes the first decision of the loops that raft has not accepted yet. Drops one that no
@@ -251,11 +222,7 @@ final class Leadership {
         Store.Applied applied = Store.apply(latestView, accepted.index(), command);
         latestView = applied.view();
         proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
-        for (StoreEvent event : applied.events()) {
-            for (ControlLoop loop : loops) {
-                loop.onEvent(event, latestView);
-            }
-        }
+        loops.onApplied(applied);
         unasked = true;
     }
 
@@ -290,6 +257,9 @@ final class Leadership {
 
     /// Sends the agents what the committed view has for them.
     void sendToAgents(View committed, Moment moment) {
+        if (unread.isPresent()) {
+            return;
+        }
         dispatcher.nextMessages(committed, moment).forEach(outgoing -> outputs.accept(
                 new ManagerOutput.SendToAgent(outgoing.to(), outgoing.message())));
     }
@@ -297,10 +267,7 @@ final class Leadership {
     /// Returns when there is something to propose or to send, in monotonic ms. `writes` tells
     /// whether there are clients' writes to decide.
     long deadline(boolean writes, long now) {
-        long earliest = writes || unasked || !held.isEmpty() ? now : Long.MAX_VALUE;
-        for (ControlLoop loop : loops) {
-            earliest = Math.min(earliest, loop.deadline());
-        }
+        long earliest = writes || unasked || !held.isEmpty() ? now : loops.deadline();
         return Math.max(Math.max(now, earliest), pausedUntil);
     }
 }

@@ -55,6 +55,8 @@ public final class Manager {
     private final Releases releases;
     private final ClientRequests clients;
     private final ApplyQueue applyQueue = new ApplyQueue();
+    /// The tokens of the stale reads that wait for the view of a long log ([LastKnownView]).
+    private final List<Long> staleReads = new ArrayList<>();
     /// The state after every committed and applied entry.
     private View committed;
     /// Present while raft leads and has committed an entry in its own term.
@@ -93,9 +95,12 @@ public final class Manager {
             }
             case ManagerInput.Write write -> clients.add(write, now);
             case ManagerInput.Read read -> clients.add(read, now);
-            case ManagerInput.StaleRead read -> output(new ManagerOutput.ReadView(read.token(),
-                    quorum.known(committed),
-                    releases.withVersions(quorum.facts(committed, moment), committed)));
+            case ManagerInput.StaleRead read -> {
+                staleReads.add(read.token());
+                if (!quorum.replaying()) {
+                    answerStaleReads(moment);
+                }
+            }
             case ManagerInput.TransferLeadership transfer -> transferLeadership(moment, transfer);
             case ManagerInput.Installed in -> onInstalled(moment, in);
             case ManagerInput.FromAgent said -> leading.ifPresentOrElse(
@@ -112,7 +117,8 @@ public final class Manager {
 
     /// Returns when the next Tick is due, in monotonic milliseconds.
     public long deadline(long now) {
-        long work = !applyQueue.isEmpty() ? now : leading.map(leadership ->
+        boolean backlog = !applyQueue.isEmpty() || !staleReads.isEmpty() || quorum.replaying();
+        long work = backlog ? now : leading.map(leadership ->
                 leadership.deadline(clients.writes().anyToDecide(), now))
                 .orElse(raft.isLeader() ? now + LEADING_CHECK_MS : Long.MAX_VALUE);
         return Math.min(Math.min(work, raft.deadline()), clients.deadline(isLeading(), now));
@@ -172,7 +178,20 @@ public final class Manager {
         }
         applyCommitted(moment);
         leading.ifPresent(leadership -> lead(leadership, moment));
+        if (!staleReads.isEmpty() || quorum.replaying()) {
+            answerStaleReads(moment);
+        }
         clients.expire(isLeading(), committed, moment.nowMs());
+    }
+
+    /// Answers the reads of this manager's own view, if that view is complete after this step.
+    private void answerStaleReads(Moment moment) {
+        View known = quorum.known(committed);
+        if (!quorum.replaying()) {
+            staleReads.forEach(token -> output(new ManagerOutput.ReadView(token, known,
+                    releases.withVersions(quorum.facts(committed, moment), committed))));
+            staleReads.clear();
+        }
     }
 
     /// Applies committed entries and answers reads, then starts or ends the leadership if needed.

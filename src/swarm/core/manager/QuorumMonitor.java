@@ -165,6 +165,11 @@ final class QuorumMonitor {
         return lastKnown.or(committed, raft);
     }
 
+    /// Whether [#known] has returned only a part of the log so far.
+    boolean replaying() {
+        return !lastKnown.isComplete();
+    }
+
     /// Returns why there is no leader: Docker's message or, if the quorum is lost, the missing
     /// managers and the remedy.
     String noLeader(View committed, long now) {

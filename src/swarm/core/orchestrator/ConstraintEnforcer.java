@@ -3,8 +3,12 @@ package swarm.core.orchestrator;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.SequencedSet;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -29,7 +33,13 @@ public final class ConstraintEnforcer implements ControlLoop {
     private static final String ERR = "assigned node no longer meets constraints";
     private static final String GONE = "Task belonged to a node that has been deleted";
 
-    private final TreeSet<NodeId> dirty = new TreeSet<>();
+    /// The nodes to check, in the order of their changes.
+    private final SequencedSet<NodeId> dirty = new LinkedHashSet<>();
+    /// The check of the first of them, once it has begun. Dropped if that node changes again.
+    private Optional<Check> begun = Optional.empty();
+
+    /// The tasks of a node that are still to be read, and those read so far that reserve resources.
+    private record Check(Iterator<Task> unread, List<Task> reserving) { }
 
     @Override public void onStart(View view, Moment moment) {
         view.nodes().forEach(node -> dirty.add(node.id()));
@@ -42,50 +52,87 @@ public final class ConstraintEnforcer implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) {
         if (event.object() instanceof Node node) {
             dirty.add(node.id());
+            begun = begun.filter(_ -> !dirty.getFirst().equals(node.id()));
         }
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        List<Transaction> ended = ControlLoop.decide(dirty, id -> view.node(id)
-                .map(node -> check(node, view, moment)).orElseGet(() -> orphan(id, view, moment)));
-        return ended.subList(0, Math.min(ended.size(), BATCH_CHANGES));
+        List<Transaction> ended = new ArrayList<>();
+        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty(); i++) {
+            Optional<Node> node = view.node(dirty.getFirst());
+            Check check = begun.orElseGet(() -> new Check(node.filter(its -> !checked(its))
+                    .isPresent() ? Collections.emptyIterator()
+                    : view.tasksOn(dirty.getFirst()).iterator(), new ArrayList<>()));
+            begun = Optional.of(check);
+            if (check.unread().hasNext()) {
+                view.task(check.unread().next().id()).flatMap(task -> node.isEmpty()
+                        ? orphan(task, moment) : check(task, node.get(), check, view, moment))
+                        .ifPresent(ended::add);
+            } else if (ended.isEmpty()) {
+                node.ifPresent(its -> ended.addAll(overcommitted(its, check, view, moment)));
+                begun = Optional.empty();
+                if (!ended.isEmpty()) {
+                    break;
+                }
+                dirty.removeFirst();
+            } else {
+                break;
+            }
+        }
+        return ended;
     }
 
     @Override public long deadline() {
         return dirty.isEmpty() ? NEVER : 0;
     }
 
-    /// Returns the rejections for one node. If the tasks do not fit together,
-    /// the youngest are rejected.
-    private static List<Transaction> check(Node node, View view, Moment moment) {
-        if (node.spec().availability() != Node.Availability.ACTIVE) {
-            return List.of();
+    private static boolean checked(Node node) {
+        return node.spec().availability() == Node.Availability.ACTIVE
+                && node.engineError().isEmpty();
+    }
+
+    /// Returns the rejection of a task that does not fit on its node, even if it is alone there.
+    private static Optional<Transaction> check(Task task, Node node, Check check, View view,
+            Moment moment) {
+        if (!placed(task)) {
+            return Optional.empty();
         }
-        if (!node.engineError().isEmpty()) {
-            return List.of();
+        if (!fits(task, node, view) || !GenericResource.named(
+                node.description().resources().genericResources(), task.genericResources())) {
+            return Optional.of(reject(task, moment));
         }
+        if (!task.spec().reservations().equals(Resources.NONE)) {
+            check.reserving().add(task);
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the rejections of the youngest tasks, if the tasks do not fit together.
+    private static List<Transaction> overcommitted(Node node, Check check, View view,
+            Moment moment) {
         List<Transaction> rejected = new ArrayList<>();
         Resources free = node.description().resources();
-        for (Task task : view.tasksOn(node.id()).stream().sorted(SlotOrder.BY_AGE).toList()) {
-            if (!placed(task)) {
-                continue;
-            }
-            Resources reserved = task.spec().reservations();
-            if (fits(task, node, view) && free.holds(reserved) && GenericResource.named(
-                    node.description().resources().genericResources(), task.genericResources())) {
-                free = free.minus(reserved);
-            } else {
-                rejected.add(Transaction.updateTask(task.withStatus(task.status()
-                        .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE).withErr(ERR))));
+        check.reserving().sort(SlotOrder.BY_AGE);
+        for (Task task : check.reserving()) {
+            if (free.holds(task.spec().reservations())) {
+                free = free.minus(task.spec().reservations());
+            } else if (rejected.size() < BATCH_CHANGES) {
+                view.task(task.id()).filter(ConstraintEnforcer::placed)
+                        .ifPresent(current -> rejected.add(reject(current, moment)));
             }
         }
         return rejected;
     }
 
-    private static List<Transaction> orphan(NodeId gone, View view, Moment moment) {
-        return view.tasksOn(gone).stream().filter(task -> !task.state().terminal())
-                .map(task -> Transaction.updateTask(task.withStatus(task.status()
-                        .withState(moment.wallClock(), TaskState.ORPHANED, GONE)))).toList();
+    private static Transaction reject(Task task, Moment moment) {
+        return Transaction.updateTask(task.withStatus(task.status()
+                .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE).withErr(ERR)));
+    }
+
+    private static Optional<Transaction> orphan(Task task, Moment moment) {
+        return task.state().terminal() ? Optional.empty()
+                : Optional.of(Transaction.updateTask(task.withStatus(task.status()
+                        .withState(moment.wallClock(), TaskState.ORPHANED, GONE))));
     }
 
     private static boolean placed(Task task) {

@@ -1,9 +1,6 @@
 package swarm.core.orchestrator;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
@@ -21,33 +18,21 @@ import swarm.core.store.View;
 /// stays RUNNING, because no other task replaces it. A node that was only disconnected
 /// for a while loses nothing.
 public final class GlobalLoop extends ServiceLoop {
-    private final SlotReconciler reconciler;
-
     /// Creates a loop whose replacement tasks are started by this restarter.
     public GlobalLoop(Restarter restarter) {
         super(restarter);
-        this.reconciler = new SlotReconciler(restarter);
     }
 
     @Override boolean mine(Service service) {
         return service.spec().modeOrReplicated() instanceof ServiceMode.Global;
     }
 
-    @Override List<Transaction> reconcile(Service service, View view, Moment moment) {
-        TreeMap<Slot, List<Task>> tasks = Slot.group(view.tasksOf(service.id()));
-        List<Transaction> wanted = new ArrayList<>();
-        for (Node node : view.nodes()) {
-            List<Task> here = Optional.ofNullable(tasks.remove(Slot.on(node.id(), service.id())))
-                    .orElse(List.of());
-            if (wanted.size() < BATCH_CHANGES / 3) {
-                wanted.addAll(reconcile(service, node, here, view, moment));
-            }
-        }
-        tasks.values().stream().flatMap(List::stream)
-                .filter(task -> task.desiredState() != TaskState.REMOVE)
-                .limit(Math.max(0, BATCH_CHANGES / 3 - wanted.size())).forEach(task ->
-                        wanted.add(Transaction.updateTask(task.withDesired(TaskState.REMOVE))));
-        return wanted;
+    @Override List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
+            Moment moment) {
+        List<Task> here = slots.tasks(slot, view);
+        return slot.node().flatMap(view::node)
+                .map(node -> reconcile(service, node, here, view, moment))
+                .orElseGet(() -> remove(here));
     }
 
     private List<Transaction> reconcile(Service service, Node node, List<Task> here, View view,

@@ -3,8 +3,6 @@ package swarm.core.orchestrator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Service;
@@ -30,44 +28,56 @@ public final class JobLoop extends ServiceLoop {
         return service.jobStatus().isPresent();
     }
 
-    @Override List<Transaction> reconcile(Service job, View view, Moment moment) {
+    /// A slot is live if it needs no further task for now.
+    @Override List<Transaction> reconcile(Service job, Slot slot, ReplicaSlots slots, View view,
+            Moment moment) {
         Optional<Version> iteration = job.jobStatus().map(Service.JobStatus::jobIteration);
-        List<Transaction> wanted = new ArrayList<>();
-        List<Task> present = new ArrayList<>();
-        for (Task task : view.tasksOf(job.id())) {
-            if (task.jobIteration().equals(iteration) && task.desiredState() != TaskState.REMOVE) {
-                present.add(task);
-            } else if (wanted.size() < BATCH_CHANGES / 2 && !task.state().terminal()
-                    && task.desiredState() != TaskState.REMOVE) {
-                wanted.add(Transaction.updateTask(task.withDesired(TaskState.REMOVE)));
+        List<Task> tasks = slots.tasks(slot, view);
+        List<Task> present = tasks.stream().filter(task -> task.jobIteration().equals(iteration)
+                && task.desiredState() != TaskState.REMOVE).toList();
+        boolean live = !present.isEmpty() && !mayFollow(present.getLast());
+        slots.settle(slot, live, true);
+        slots.running.remove(slot);
+        List<Transaction> wanted = new ArrayList<>(standIn(job, present, view, moment).toList());
+        if (live && runs(present.getLast())) {
+            slots.running.add(slot);
+            if (wanted.isEmpty()) {
+                end(job, present.getLast(), view, moment).ifPresent(wanted::add);
             }
         }
-        TreeMap<Slot, List<Task>> places = Slot.group(present);
-        List<Transaction> standIns = places.values().stream()
-                .flatMap(slot -> standIn(job, slot, view, moment)).limit(BATCH_CHANGES).toList();
-        if (!standIns.isEmpty()) {
-            return standIns;
+        wanted.addAll(remove(tasks.stream().filter(task -> !task.state().terminal()
+                && !task.jobIteration().equals(iteration)).toList()));
+        boolean open = slot.node().flatMap(view::node).filter(node -> node.schedulable()
+                && job.spec().taskTemplate().allows(node)).isPresent();
+        return wanted.isEmpty() && open && !live ? List.of(create(job, slot, view, moment))
+                : wanted;
+    }
+
+    @Override List<Transaction> count(Service job, ReplicaSlots slots, int room, View view,
+            Moment moment) {
+        if (!(job.spec().modeOrReplicated() instanceof ServiceMode.ReplicatedJob mode)) {
+            return List.of();
         }
-        places.values().removeIf(tasks -> mayFollow(tasks.getLast()));
-        List<Task> running = places.values().stream().map(List::getLast)
-                .filter(JobLoop::runs).toList();
-        for (Task task : running) {
-            if (wanted.size() >= BATCH_CHANGES / 2 || restarter.waits(task.id())) {
-                continue;
-            }
-            if (task.state().failure()) {
-                wanted.add(restarter.replace(job, task, view, moment));
-            } else if (task.state().terminal() || sentAway(task, view)) {
-                wanted.add(Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)));
-            }
+        long more = Math.clamp(mode.maxConcurrent().orElse(1L) - slots.running.size(), 0, room);
+        return slots.free(more).stream()
+                .filter(slot -> slot.slot() <= mode.totalCompletions().orElse(1L))
+                .map(slot -> create(job, slot, view, moment)).toList();
+    }
+
+    private static Transaction create(Service job, Slot slot, View view, Moment moment) {
+        return Transaction.of(NewTask.create(slot, job, TaskState.COMPLETE, view, moment));
+    }
+
+    /// Returns the change for a task that is expected to complete, if it no longer can.
+    private Optional<Transaction> end(Service job, Task task, View view, Moment moment) {
+        if (restarter.waits(task.id())) {
+            return Optional.empty();
         }
-        if (wanted.isEmpty()) {
-            places(job, view).filter(slot -> !places.containsKey(slot))
-                    .limit(Math.clamp(atOnce(job) - running.size(), 0, BATCH_CHANGES / 2))
-                    .forEach(slot -> wanted.add(Transaction.of(
-                            NewTask.create(slot, job, TaskState.COMPLETE, view, moment))));
+        if (task.state().failure()) {
+            return Optional.of(restarter.replace(job, task, view, moment));
         }
-        return wanted;
+        return Optional.of(Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)))
+                .filter(_ -> task.state().terminal() || sentAway(task, view));
     }
 
     /// Returns the changes that keep a task with data while its node is down. Its replacement
@@ -112,19 +122,5 @@ public final class JobLoop extends ServiceLoop {
     private static boolean sentAway(Task task, View view) {
         return task.nodeId().isPresent() && view.nodeOf(task)
                 .map(node -> task.slot() > 0 ? node.invalid() : node.drained()).orElse(true);
-    }
-
-    private static Stream<Slot> places(Service job, View view) {
-        return job.spec().modeOrReplicated() instanceof ServiceMode.ReplicatedJob mode
-                ? LongStream.rangeClosed(1, mode.totalCompletions().orElse(1L))
-                        .mapToObj(slot -> Slot.numbered(job.id(), slot))
-                : view.nodes().stream().filter(node -> node.schedulable()
-                        && job.spec().taskTemplate().allows(node))
-                        .map(node -> Slot.on(node.id(), job.id()));
-    }
-
-    private static long atOnce(Service job) {
-        return job.spec().modeOrReplicated() instanceof ServiceMode.ReplicatedJob mode
-                ? mode.maxConcurrent().orElse(1L) : Long.MAX_VALUE;
     }
 }

@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.ServiceId;
 
@@ -12,6 +13,11 @@ final class ReplicaSlots extends SlotIndex {
     private final TreeSet<Slot> live = new TreeSet<>();
     /// Slots that have tasks but do not count as replicas, as of their last check.
     private final TreeSet<Slot> dead = new TreeSet<>();
+    /// The live slots of a job whose task is still expected to complete.
+    final TreeSet<Slot> running = new TreeSet<>();
+    /// The order in which the service gives up slots after it was scaled down. Dropped when the
+    /// service changes.
+    Optional<ScaleDownOrder> leaving = Optional.empty();
     /// Lower bound of the free slot numbers: every slot below it is live.
     private long free = 1;
 
@@ -19,7 +25,7 @@ final class ReplicaSlots extends SlotIndex {
         this.service = service;
     }
 
-    /// Stores the result of checking a slot.
+    /// Stores the result of checking a slot. It is `empty` if all its tasks are being removed.
     void settle(Slot slot, boolean counts, boolean empty) {
         live.remove(slot);
         dead.remove(slot);
@@ -41,9 +47,9 @@ final class ReplicaSlots extends SlotIndex {
         return live.contains(slot);
     }
 
-    /// Returns the live slots, lowest first.
-    List<Slot> live() {
-        return List.copyOf(live);
+    /// Returns the lowest live slot above this one.
+    Optional<Slot> liveAfter(Slot slot) {
+        return Optional.ofNullable(live.higher(slot));
     }
 
     /// Returns at most `most` slots that have tasks but do not count as replicas.

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -13,7 +14,6 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
-import swarm.core.store.View;
 
 /// Counts the restarts of each slot, separately for each spec version, and decides whether the
 /// restart policy allows another one. Times are wall-clock times of the leaders as stored, so that
@@ -24,17 +24,16 @@ final class RestartHistory {
 
     private final TreeMap<Slot, Past> pasts = new TreeMap<>();
 
-    /// Rebuilds the count from the store: in each slot, every task of the newest spec except
-    /// the first was a restart.
-    void rebuild(Service service, View view) {
+    /// Rebuilds the count of a slot from its stored tasks, oldest first: every task of the newest
+    /// spec except the first was a restart.
+    void rebuild(Service service, Supplier<List<Task>> slot) {
         if (!limited(service.spec().taskTemplate())) {
             return;
         }
-        Version newest = service.specVersion();
-        List<Task> counted = view.tasksOf(service.id()).stream()
-                .filter(task -> task.specVersion().equals(newest)).toList();
-        Slot.group(counted).values().forEach(tasks -> tasks.stream().skip(1)
-                .forEach(task -> add(task, task.createdAt())));
+        List<Task> tasks = slot.get();
+        pasts.remove(Slot.of(tasks.getFirst()));
+        tasks.stream().filter(task -> task.specVersion().equals(service.specVersion())).skip(1)
+                .forEach(task -> add(task, task.createdAt()));
     }
 
     /// Counts a restart that replaces this task. Nothing is kept if the policy has no limit.
@@ -56,7 +55,7 @@ final class RestartHistory {
 
     /// Drops the history of a deleted service.
     void forget(ServiceId service) {
-        pasts.keySet().removeIf(slot -> slot.service().equals(service));
+        pasts.subMap(Slot.numbered(service, -1), Slot.numbered(service, Long.MAX_VALUE)).clear();
     }
 
     /// Returns whether the restart policy allows another restart. A job's task that

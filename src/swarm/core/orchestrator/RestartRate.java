@@ -21,13 +21,18 @@ final class RestartRate {
     /// The time until which each service has used up its share, in monotonic ms. Times
     /// in the past are dropped.
     private final TreeMap<ServiceId, Long> usedUntil = new TreeMap<>();
+    /// When they were last dropped. Once is enough for all tasks of a decision.
+    private long droppedAt = Long.MIN_VALUE;
 
     /// Returns when the replacement of this task starts: at `dueAt` or later.
     long startAt(Task ended, long dueAt, Moment moment) {
         if (!endedSoon(ended)) {
             return dueAt;
         }
-        usedUntil.values().removeIf(at -> at <= moment.nowMs());
+        if (droppedAt != moment.nowMs()) {
+            droppedAt = moment.nowMs();
+            usedUntil.values().removeIf(at -> at <= moment.nowMs());
+        }
         long at = usedUntil.computeIfAbsent(ended.serviceId(), _ -> moment.nowMs());
         usedUntil.put(ended.serviceId(), at + INTERVAL_MS * usedUntil.size());
         return Math.max(dueAt, at - BURST_MS);

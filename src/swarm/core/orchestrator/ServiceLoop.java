@@ -1,13 +1,17 @@
 package swarm.core.orchestrator;
 
-import static swarm.runtime.Deadline.NEVER;
-
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
-import swarm.core.model.StoredObject;
+import swarm.core.model.ServiceMode;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.ControlLoop;
@@ -16,46 +20,236 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Base of the loops that handle services of certain modes. A service is checked when it changed,
-/// or when one of its tasks started running or ended. All are checked when a node changed, because
-/// it may have to run a task.
+/// Base of the loops that keep the slots of the services of one mode. A slot is checked when one of
+/// its tasks, their node or its service has changed. Services with such slots take turns, so that a
+/// small one does not wait for a large one. The slots of changed nodes are added only while few
+/// services wait, for the same reason. Also removes the tasks of deleted services.
 abstract class ServiceLoop implements ControlLoop {
     final Restarter restarter;
-    private final TreeSet<ServiceId> dirty = new TreeSet<>();
+    final SlotReconciler reconciler;
+    /// The services of this loop. A deleted one stays until all its tasks are to be removed.
+    private final TreeMap<ServiceId, ReplicaSlots> slotsByService = new TreeMap<>();
+    /// Services to check, because they or their slots changed, in order.
+    private final SequencedSet<ServiceId> dirty = new LinkedHashSet<>();
+    /// The changed nodes whose tasks have to be checked.
+    private final NodeSweep sweep = new NodeSweep();
+    /// The services that have a slot on each node.
+    private final TreeSet<ServiceId> global = new TreeSet<>();
+    /// Those of them that have changed, and the changed nodes. Their slots are not yet touched.
+    private final TreeSet<ServiceId> changedGlobal = new TreeSet<>();
+    private final SequencedSet<NodeId> changedNodes = new LinkedHashSet<>();
+    /// Number of slots and services that the current decision has checked.
+    int checks;
 
     ServiceLoop(Restarter restarter) {
         this.restarter = restarter;
+        this.reconciler = new SlotReconciler(restarter);
     }
 
-    /// Returns whether this loop handles the service.
+    /// Returns whether this loop handles the service. A service never changes its mode.
     abstract boolean mine(Service service);
 
-    /// Returns the changes that the service needs now, at most one batch. It is
-    /// called again for the rest.
-    abstract List<Transaction> reconcile(Service service, View view, Moment moment);
+    /// Returns the changes that a slot needs now. It is checked again after them.
+    abstract List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
+            Moment moment);
 
-    @Override public void onStart(View view, Moment moment) {
-        view.services().stream().filter(this::mine).forEach(service -> dirty.add(service.id()));
+    /// Returns changes that add or remove numbered slots, at most `room`. Called when no slot of
+    /// the service needs a change.
+    List<Transaction> count(Service service, ReplicaSlots slots, int room, View view,
+            Moment moment) {
+        return List.of();
+    }
+
+    @Override public void onStart(Service service, View view, Moment moment) {
+        onService(service);
+    }
+
+    @Override public void onStart(Task task, View view, Moment moment) {
+        slotsOf(task.serviceId()).ifPresent(slots -> {
+            slots.add(task);
+            view.service(task.serviceId()).ifPresent(service ->
+                    restarter.restarts().rebuild(service, () -> slots.tasks(Slot.of(task), view)));
+            if (task.desiredState() == TaskState.READY) {
+                restarter.resume(task, moment);
+            }
+        });
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
-        boolean deleted = event instanceof StoreEvent.Deleted;
-        switch (event.object()) {
-            case Service service -> dirty.add(service.id());
-            case Task task when !task.state().before(TaskState.RUNNING) && !deleted ->
-                dirty.add(task.serviceId());
-            case Node _ -> view.services().stream().filter(this::mine)
-                    .forEach(service -> dirty.add(service.id()));
-            case StoredObject _ -> { }
+        switch (event) {
+            case StoreEvent.Created(Task task) ->
+                slotsOf(task.serviceId()).ifPresent(slots -> slots.add(task));
+            case StoreEvent.Updated(Task before, Task task) -> onTask(before, task);
+            case StoreEvent.Deleted(Task task) -> onDeleted(task);
+            case StoreEvent.Created(Node node) -> onNode(node, false);
+            case StoreEvent.Updated(Node before, Node node) -> onNode(node, before.invalid()
+                    || node.invalid() || before.status().state() != node.status().state());
+            case StoreEvent.Deleted(Node node) -> onNode(node, true);
+            case StoreEvent.Created(Service service) -> onService(service);
+            case StoreEvent.Updated(Service _, Service service) -> onService(service);
+            case StoreEvent.Deleted(Service service) -> onService(service);
+            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
+        }
+    }
+
+    /// Makes a service one of this loop's, and marks it to be checked.
+    ReplicaSlots adopt(ServiceId service) {
+        dirty.add(service);
+        return slotsByService.computeIfAbsent(service, ReplicaSlots::new);
+    }
+
+    /// Returns the slots of one of this loop's services, and marks it to be checked.
+    private Optional<ReplicaSlots> slotsOf(ServiceId service) {
+        Optional<ReplicaSlots> slots = Optional.ofNullable(slotsByService.get(service));
+        slots.ifPresent(_ -> dirty.add(service));
+        return slots;
+    }
+
+    void checkAgain(ServiceId service) {
+        dirty.add(service);
+    }
+
+    private void touch(Slot slot) {
+        slotsOf(slot.service()).ifPresent(slots -> slots.touch(slot));
+    }
+
+    private void onService(Service service) {
+        if (!mine(service)) {
+            return;
+        }
+        ReplicaSlots slots = adopt(service.id());
+        slots.leaving = Optional.empty();
+        slots.touchAll();
+        boolean onEachNode = switch (service.spec().modeOrReplicated()) {
+            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> true;
+            case ServiceMode.Replicated _, ServiceMode.ReplicatedJob _ -> false;
+        };
+        if (onEachNode) {
+            global.add(service.id());
+            changedGlobal.add(service.id());
+        }
+    }
+
+    private void onTask(Task before, Task task) {
+        boolean moved = before.state() != task.state()
+                && !task.state().before(TaskState.RUNNING);
+        if (task.state().terminal()) {
+            restarter.stopped(task.id());
+        }
+        if (moved || before.desiredState() != task.desiredState()) {
+            touch(Slot.of(task));
+        }
+    }
+
+    /// A slot on a node is not checked: without its last task it would get a new one, although the
+    /// restart policy has allowed none.
+    private void onDeleted(Task task) {
+        restarter.stopped(task.id());
+        reconciler.timers().forget(task.id());
+        slotsOf(task.serviceId()).ifPresent(slots -> {
+            slots.forget(task);
+            if (!global.contains(task.serviceId())) {
+                slots.touch(Slot.of(task));
+            }
+        });
+    }
+
+    /// `affectsTasks` is false for a change such as a new description.
+    private void onNode(Node node, boolean affectsTasks) {
+        if (affectsTasks && !slotsByService.isEmpty()) {
+            sweep.add(node.id());
+        }
+        if (!global.isEmpty()) {
+            changedNodes.add(node.id());
         }
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        return ControlLoop.decide(dirty, id -> view.service(id).filter(this::mine)
-                .map(service -> reconcile(service, view, moment)).orElse(List.of()));
+        reconciler.timers().takeDue(moment.nowMs()).forEach(this::touch);
+        if (dirty.size() < CHECKS_MAX) {
+            touchSlotsOfNodes(view);
+        }
+        List<Transaction> wanted = new ArrayList<>();
+        checks = 0;
+        // A service has one turn, because it must see its changes before the next.
+        for (int turns = dirty.size(); turns > 0 && hasRoom(wanted); turns--) {
+            ServiceId id = dirty.removeFirst();
+            checks++;
+            view.service(id).ifPresentOrElse(service -> check(service, wanted, view, moment),
+                    () -> clear(id, wanted, view));
+        }
+        return wanted;
     }
 
     @Override public long deadline() {
-        return dirty.isEmpty() ? NEVER : 0;
+        return dirty.isEmpty() && sweep.isEmpty() && changedNodes.isEmpty()
+                ? reconciler.timers().deadline() : 0;
+    }
+
+    private void touchSlotsOfNodes(View view) {
+        for (Task task : sweep.next(view)) {
+            touch(Slot.of(task));
+            restarter.stopped(task.id());
+        }
+        for (int i = 0; i < CHECKS_MAX && !changedNodes.isEmpty(); i += 1 + global.size()) {
+            NodeId node = changedNodes.removeFirst();
+            global.forEach(service -> touch(Slot.on(node, service)));
+        }
+    }
+
+    /// Returns whether the decision may check another slot. Half a batch is left for its changes.
+    private boolean hasRoom(List<Transaction> wanted) {
+        return checks < CHECKS_MAX && changes(wanted) < BATCH_CHANGES / 2;
+    }
+
+    private static int changes(List<Transaction> wanted) {
+        int changes = 0;
+        for (Transaction transaction : wanted) {
+            changes += transaction.changes().size();
+        }
+        return changes;
+    }
+
+    /// Adds the changes that a service needs next to `wanted`.
+    private void check(Service service, List<Transaction> wanted, View view, Moment moment) {
+        ReplicaSlots slots = slotsByService.get(service.id());
+        if (changedGlobal.remove(service.id())) {
+            view.nodes().forEach(node -> slots.touch(Slot.on(node.id(), service.id())));
+        }
+        int before = wanted.size();
+        for (; slots.hasDirty() && hasRoom(wanted); checks++) {
+            wanted.addAll(reconcile(service, slots.takeDirty(), slots, view, moment));
+        }
+        if (slots.hasDirty()) {
+            dirty.add(service.id());
+        } else if (wanted.size() == before) {
+            wanted.addAll(count(service, slots, BATCH_CHANGES - changes(wanted), view, moment));
+        }
+    }
+
+    /// Adds changes that remove the tasks of a deleted service to `wanted`. Each change touches its
+    /// slot, so the service is forgotten only after a turn without any.
+    private void clear(ServiceId id, List<Transaction> wanted, View view) {
+        ReplicaSlots slots = slotsByService.get(id);
+        int before = wanted.size();
+        for (; slots.hasDirty() && hasRoom(wanted); checks++) {
+            wanted.addAll(remove(slots.tasks(slots.takeDirty(), view)));
+        }
+        if (slots.hasDirty() || wanted.size() > before) {
+            dirty.add(id);
+        } else {
+            restarter.restarts().forget(id);
+            slotsByService.remove(id);
+            global.remove(id);
+            changedGlobal.remove(id);
+        }
+    }
+
+    /// Sets the desired state of tasks to REMOVE, for at most half a batch: they are stopped and
+    /// then deleted.
+    static List<Transaction> remove(List<Task> tasks) {
+        return tasks.stream().filter(task -> task.desiredState() != TaskState.REMOVE)
+                .limit(BATCH_CHANGES / 2)
+                .map(task -> Transaction.updateTask(task.withDesired(TaskState.REMOVE))).toList();
     }
 }

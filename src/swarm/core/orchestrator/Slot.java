@@ -1,9 +1,6 @@
 package swarm.core.orchestrator;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -22,14 +19,6 @@ record Slot(ServiceId service, long slot, Optional<NodeId> node) implements Comp
     static Slot of(Task task) {
         return new Slot(task.serviceId(), task.slot(),
                 task.slot() > 0 ? Optional.empty() : task.nodeId());
-    }
-
-    /// Groups tasks by slot, oldest first.
-    static TreeMap<Slot, List<Task>> group(List<Task> tasks) {
-        TreeMap<Slot, List<Task>> places = new TreeMap<>();
-        tasks.stream().sorted(SlotOrder.BY_AGE).forEach(task ->
-                places.computeIfAbsent(of(task), _ -> new ArrayList<>()).add(task));
-        return places;
     }
 
     @Override public int compareTo(Slot other) {

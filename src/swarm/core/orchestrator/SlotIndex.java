@@ -15,20 +15,32 @@ import swarm.core.store.View;
 class SlotIndex {
     private final TreeMap<Slot, List<TaskId>> places = new TreeMap<>();
     private final TreeSet<Slot> dirty = new TreeSet<>();
+    /// After [#touchAll], this slot and all later ones have to be checked too.
+    private Optional<Slot> sweep = Optional.empty();
 
     void add(Task task) {
-        places.computeIfAbsent(Slot.of(task), _ -> new ArrayList<>(1)).add(task.id());
+        put(task);
         touch(Slot.of(task));
     }
 
     void remove(Task task) {
+        forget(task);
+        touch(Slot.of(task));
+    }
+
+    /// Adds a task without touching its slot.
+    void put(Task task) {
+        places.computeIfAbsent(Slot.of(task), _ -> new ArrayList<>(1)).add(task.id());
+    }
+
+    /// Removes a task without touching its slot.
+    void forget(Task task) {
         Slot slot = Slot.of(task);
         List<TaskId> tasks = places.getOrDefault(slot, new ArrayList<>());
         tasks.remove(task.id());
         if (tasks.isEmpty()) {
             places.remove(slot);
         }
-        touch(slot);
     }
 
     void touch(Slot slot) {
@@ -36,16 +48,26 @@ class SlotIndex {
     }
 
     void touchAll() {
-        dirty.addAll(places.keySet());
+        sweep = places.isEmpty() ? Optional.empty() : Optional.of(places.firstKey());
     }
 
     boolean hasDirty() {
-        return !dirty.isEmpty();
+        return !dirty.isEmpty() || sweep.isPresent();
     }
 
-    /// Removes and returns a slot that has to be checked.
+    /// Removes and returns the lowest slot that has to be checked.
     Slot takeDirty() {
+        sweep.filter(next -> dirty.isEmpty() || next.compareTo(dirty.first()) <= 0)
+                .ifPresent(next -> {
+                    dirty.add(next);
+                    sweep = Optional.ofNullable(places.higherKey(next));
+                });
         return dirty.removeFirst();
+    }
+
+    /// Returns the number of tasks in a slot.
+    int size(Slot slot) {
+        return places.getOrDefault(slot, List.of()).size();
     }
 
     /// Returns the tasks of a slot, oldest first.

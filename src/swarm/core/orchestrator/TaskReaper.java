@@ -4,10 +4,7 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -36,8 +33,10 @@ public final class TaskReaper implements ControlLoop {
 
     private final TreeSet<Slot> dirty = new TreeSet<>();
     private final TreeSet<TaskId> leaving = new TreeSet<>();
-    /// Services with a dead task. Only in these can a new task make a slot's history too long.
-    private final TreeSet<ServiceId> withDead = new TreeSet<>();
+    /// The tasks of all services.
+    private final SlotIndex slots = new SlotIndex();
+    /// The nodes that are down or removed, and whose tasks have to be checked.
+    private final NodeSweep sweep = new NodeSweep();
     /// The time at which the dirty slots are checked. NEVER if there are none.
     private long tickAt = NEVER;
     /// Whether something became dirty since the last decision set `tickAt`.
@@ -48,23 +47,23 @@ public final class TaskReaper implements ControlLoop {
     }
 
     @Override public void onStart(Task task, View view, Moment moment) {
+        slots.put(task);
         check(task, view);
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event) {
             case StoreEvent.Created(Task task) -> {
-                if (withDead.contains(task.serviceId())) {
+                slots.put(task);
+                if (slots.size(Slot.of(task)) > 1) {
                     fresh |= dirty.add(Slot.of(task));
                 }
                 check(task, view);
             }
             case StoreEvent.Updated(Task _, Task task) -> check(task, view);
-            case StoreEvent.Deleted(Service service) -> withDead.remove(service.id());
-            case StoreEvent.Deleted(Node node) ->
-                view.tasksOn(node.id()).forEach(task -> check(task, view));
-            case StoreEvent.Updated(Node _, Node node) when node.down() ->
-                view.tasksOn(node.id()).forEach(task -> check(task, view));
+            case StoreEvent.Deleted(Task task) -> slots.forget(task);
+            case StoreEvent.Deleted(Node node) -> sweep.add(node.id());
+            case StoreEvent.Updated(Node _, Node node) when node.down() -> sweep.add(node.id());
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
     }
@@ -73,12 +72,12 @@ public final class TaskReaper implements ControlLoop {
         if (task.desiredState() == TaskState.REMOVE) {
             fresh |= leaving.add(task.id());
         } else if (dead(task, view)) {
-            withDead.add(task.serviceId());
             fresh |= dirty.add(Slot.of(task));
         }
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
+        sweep.next(view).forEach(old -> view.task(old.id()).ifPresent(task -> check(task, view)));
         if (fresh) {
             fresh = false;
             tickAt = Math.min(tickAt, moment.nowMs() + BATCH_MS);
@@ -87,13 +86,17 @@ public final class TaskReaper implements ControlLoop {
             return List.of();
         }
         List<Task> gone = new ArrayList<>();
-        while (!leaving.isEmpty() && gone.size() < BATCH_CHANGES) {
+        for (int i = 0; i < BATCH_CHANGES && !leaving.isEmpty(); i++) {
             view.task(leaving.pollFirst()).filter(task ->
                     task.desiredState() == TaskState.REMOVE && dead(task, view))
                     .ifPresent(gone::add);
         }
-        while (!dirty.isEmpty() && gone.size() < BATCH_CHANGES) {
-            gone.addAll(excess(dirty.first().service(), view, BATCH_CHANGES - gone.size()));
+        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty() && gone.size() < BATCH_CHANGES; i++) {
+            List<Task> over = excess(dirty.first(), view);
+            if (gone.size() + over.size() <= BATCH_CHANGES) {
+                dirty.removeFirst();
+            }
+            over.stream().limit(BATCH_CHANGES - gone.size()).forEach(gone::add);
         }
         tickAt = leaving.isEmpty() && dirty.isEmpty() ? NEVER : moment.nowMs();
         return gone.isEmpty() ? List.of() : List.of(Transaction.of(
@@ -101,7 +104,12 @@ public final class TaskReaper implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return tickAt;
+        return sweep.isEmpty() ? tickAt : 0;
+    }
+
+    /// An update must see a failed task before it is deleted.
+    @Override public boolean cleansUp() {
+        return true;
     }
 
     /// Returns whether the task has ended, or was told to end and will not report it soon because
@@ -112,39 +120,19 @@ public final class TaskReaper implements ControlLoop {
                 && (lost || task.state().before(TaskState.ASSIGNED));
     }
 
-    /// Returns the oldest dead tasks beyond the limit in the dirty slots of one service, all
-    /// found in one pass. Slots with more than `most` allows stay dirty. Tasks with desired
-    /// state REMOVE are not part of the history: they are deleted separately, and never
-    /// twice in one transaction.
-    private List<Task> excess(ServiceId id, View view, int most) {
-        TreeMap<Slot, List<Task>> places = new TreeMap<>();
-        while (!dirty.isEmpty() && dirty.first().service().equals(id)) {
-            places.put(dirty.pollFirst(), new ArrayList<>());
-        }
-        long limit = limit(id, view);
-        if (limit < 0) {
+    /// Returns the oldest dead tasks of a slot beyond the limit. Tasks with desired state REMOVE
+    /// are not part of the history: they are deleted separately, and never twice in a transaction.
+    private List<Task> excess(Slot slot, View view) {
+        long limit = limit(slot.service(), view);
+        if (limit < 0 || slots.size(slot) <= limit) {
             return List.of();
         }
-        for (Task task : view.tasksOf(id)) {
-            Optional.ofNullable(places.get(Slot.of(task)))
-                    .filter(_ -> task.desiredState() != TaskState.REMOVE)
-                    .ifPresent(all -> all.add(task));
-        }
-        List<Task> found = new ArrayList<>();
-        places.forEach((slot, all) -> {
-            List<Task> over = excess(all, limit, view).toList();
-            found.addAll(over.subList(0, Math.min(over.size(), most - found.size())));
-            if (found.size() == most && !over.isEmpty()) {
-                dirty.add(slot);
-            }
-        });
-        return found;
-    }
-
-    private static Stream<Task> excess(List<Task> all, long limit, View view) {
-        return all.stream().sorted(SlotOrder.BY_AGE).filter(task -> dead(task, view))
+        List<Task> all = slots.tasks(slot, view).stream()
+                .filter(task -> task.desiredState() != TaskState.REMOVE)
+                .toList();
+        return all.stream().filter(task -> dead(task, view))
                 .filter(task -> task.desiredState().after(TaskState.RUNNING))
-                .limit(Math.max(0, all.size() - limit));
+                .limit(Math.max(0, all.size() - limit)).toList();
     }
 
     /// Returns how many tasks of a slot are kept, including the present one. A negative value keeps

@@ -1,13 +1,16 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
-import swarm.core.model.ServiceMode;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.store.ControlLoop;
@@ -26,16 +29,21 @@ import swarm.core.store.View;
 public final class Updater implements ControlLoop {
     private final Restarter restarter;
     private final TreeMap<ServiceId, RollingUpdate> updates = new TreeMap<>();
-    /// Services to check, because they or one of their tasks changed.
-    private final TreeSet<ServiceId> touched = new TreeSet<>();
+    /// Services to check, because they or one of their tasks changed, in order.
+    private final SequencedSet<ServiceId> touched = new LinkedHashSet<>();
+    /// The services whose update has had a deadline at each time.
+    private final TreeMap<Long, TreeSet<ServiceId>> due = new TreeMap<>();
+    private final NodeSweep sweep = new NodeSweep();
 
     /// Creates an updater that starts the tasks of this restarter.
     public Updater(Restarter restarter) {
         this.restarter = restarter;
     }
 
-    @Override public void onStart(View view, Moment moment) {
-        view.services().forEach(service -> touched.add(service.id()));
+    @Override public void onStart(Service service, View view, Moment moment) {
+        if (mayBeOutdated(service)) {
+            touched.add(service.id());
+        }
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
@@ -52,7 +60,7 @@ public final class Updater implements ControlLoop {
                 }
                 touched.add(task.serviceId());
             });
-            case Node node -> onNode(node, view);
+            case Node node -> sweep.add(node.id());
             case StoredObject _ -> { }
         }
     }
@@ -61,41 +69,52 @@ public final class Updater implements ControlLoop {
         return Optional.ofNullable(updates.get(service));
     }
 
-    /// Checks the tasks on a node again. If it accepts tasks again, outdated
-    /// ones can now be replaced.
-    private void onNode(Node node, View view) {
-        view.tasksOn(node.id()).forEach(task -> update(task.serviceId()).ifPresent(update -> {
-            update.slots().touch(Slot.of(task));
+    /// Checks a task whose node has changed. If the node accepts tasks again, an outdated one can
+    /// now be replaced, also that of a global service whose update is over.
+    private void onNodeOf(Task task, View view) {
+        update(task.serviceId()).ifPresent(update -> update.slots().touch(Slot.of(task)));
+        if (updates.containsKey(task.serviceId()) || task.slot() == 0 && SlotOrder.wanted(task)
+                && view.service(task.serviceId())
+                        .filter(service -> NewTask.isOutdated(task, service, view)).isPresent()) {
             touched.add(task.serviceId());
-        }));
-        view.services().stream().filter(service ->
-                service.spec().modeOrReplicated() instanceof ServiceMode.Global)
-                .forEach(service -> touched.add(service.id()));
+        }
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        updates.forEach((id, update) -> {
-            if (update.deadline() <= moment.nowMs()) {
+        while (!due.isEmpty() && due.firstKey() <= moment.nowMs()) {
+            touched.addAll(due.pollFirstEntry().getValue());
+        }
+        if (touched.size() < CHECKS_MAX) {
+            sweep.next(view).forEach(task -> onNodeOf(task, view));
+        }
+        for (int checks = 0; checks < CHECKS_MAX && !touched.isEmpty(); ) {
+            ServiceId id = touched.removeFirst();
+            checks += 1 + update(id).map(_ -> 0).orElseGet(() -> view.tasksOf(id).size());
+            List<Transaction> wanted = reconcile(id, view, moment);
+            if (!wanted.isEmpty()) {
                 touched.add(id);
+                return wanted;
             }
-        });
-        List<Transaction> wanted =
-                ControlLoop.decide(touched, id -> reconcile(id, view, moment));
-        return !touched.isEmpty() ? wanted : restarter.due(view, moment, task ->
+        }
+        return !touched.isEmpty() ? List.of() : restarter.due(view, moment, task ->
                 update(task.serviceId()).filter(update -> update.holds(task, view, moment))
                         .isPresent());
     }
 
     @Override public long deadline() {
-        return touched.isEmpty() ? updates.values().stream().mapToLong(RollingUpdate::deadline)
-                .reduce(restarter.deadline(), Math::min) : 0;
+        return !touched.isEmpty() || !sweep.isEmpty() ? 0
+                : Math.min(restarter.deadline(), due.isEmpty() ? NEVER : due.firstKey());
     }
 
-    /// Takes the next step of a service's update. A service that never had another spec is skipped:
-    /// none of its tasks, which may be very many, is outdated.
+    /// Returns false for a service that never had another spec. Its tasks need not be read.
+    private static boolean mayBeOutdated(Service service) {
+        return service.jobStatus().isEmpty()
+                && (service.previousSpec().isPresent() || service.updateStatus().isPresent());
+    }
+
+    /// Takes the next step of a service's update.
     private List<Transaction> reconcile(ServiceId id, View view, Moment moment) {
-        Optional<Service> service = view.service(id).filter(each -> each.jobStatus().isEmpty()
-                && (each.previousSpec().isPresent() || each.updateStatus().isPresent()));
+        Optional<Service> service = view.service(id).filter(Updater::mayBeOutdated);
         if (service.isEmpty()) {
             updates.remove(id);
             return List.of();
@@ -108,6 +127,8 @@ public final class Updater implements ControlLoop {
         List<Transaction> wanted = update.step(service.get(), view, moment);
         if (update.over()) {
             updates.remove(id);
+        } else if (update.deadline() != NEVER) {
+            due.computeIfAbsent(update.deadline(), _ -> new TreeSet<>()).add(id);
         }
         return wanted;
     }

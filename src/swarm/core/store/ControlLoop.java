@@ -3,8 +3,7 @@ package swarm.core.store;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Function;
+import swarm.core.model.Service;
 import swarm.core.model.Task;
 
 /// A control loop of the leader. It compares the desired state with the actual state and
@@ -13,11 +12,17 @@ import swarm.core.model.Task;
 /// sequence while the leader leads.
 ///
 /// A new loop is created at each election and keeps only state that it can rebuild from
-/// a view. The manager calls `onStart` once for the view and once for each of its tasks, and then
-/// passes every event in order before it calls `decide` again.
+/// a view. The manager calls `onStart` once for the view, then for each of its services, then for
+/// each of its tasks. It passes every later event in order before it calls `decide` again.
+///
+/// All this runs on raft's thread, so no call may walk all tasks or services. Long work is queued,
+/// and done in parts by `decide`; the loop's deadline asks for the next part.
 public interface ControlLoop {
     /// Receives the leader's first view. The loop treats every object in it as just created.
-    void onStart(View view, Moment moment);
+    default void onStart(View view, Moment moment) { }
+
+    /// Receives one service of the first view.
+    default void onStart(Service service, View view, Moment moment) { }
 
     /// Receives one task of the first view, in the order of their ids. A swarm may have so many
     /// tasks that a leader reads them in several steps.
@@ -36,24 +41,16 @@ public interface ControlLoop {
         return NEVER;
     }
 
-    /// Checks dirty keys in order until one yields changes; that key stays dirty. Stops after
-    /// [#CHECKS_MAX] keys; the loop's deadline must then ask for another call.
-    static <K> List<Transaction> decide(TreeSet<K> dirty, Function<K, List<Transaction>> look) {
-        for (int looks = 0; looks < CHECKS_MAX && !dirty.isEmpty(); looks++) {
-            K first = dirty.first();
-            List<Transaction> wanted = look.apply(first);
-            if (!wanted.isEmpty()) {
-                return wanted;
-            }
-            dirty.remove(first);
-        }
-        return List.of();
+    /// Whether the loop removes what other loops may still have to see. It is never asked out of
+    /// its order.
+    default boolean cleansUp() {
+        return false;
     }
 
     /// Maximum number of changes in one decision. It keeps every step short: a task's change takes
     /// some tens of microseconds to apply and encode.
     int BATCH_CHANGES = 200;
 
-    /// Maximum number of keys checked in one decision: a node has a hundred tasks.
-    int CHECKS_MAX = 100;
+    /// Maximum number of services, slots or tasks that one decision checks, with or without result.
+    int CHECKS_MAX = 200;
 }

@@ -96,6 +96,22 @@ final class LargeTest {
                 "i" + (many - 1))), "the read has all of it");
     }
 
+    /// A read of the manager's own view shows the whole log while no leader is known. The replay
+    /// for it must not delay the election.
+    @Test void replayForAStaleReadIsDoneInSteps() {
+        create(0, 6_000);
+        for (int i = 0; i < 100; i++) {
+            change(spec(0, 6_000, "i" + i));
+        }
+        SingleManager back = new SingleManager(singleManager);
+        back.syncsEachStep = false;
+        assertEquals(List.of(),
+                back.manager.step(back.now, Instant.EPOCH, new ManagerInput.StaleRead(1)));
+        back.run(0);
+        assertTrue(back.answer(1).orElseThrow() instanceof ManagerOutput.ReadView read
+                && read.view().service(WEB).orElseThrow().spec().equals(spec(0, 6_000, "i99")));
+    }
+
     private List<Task> placed() {
         return singleManager.manager.committed().tasks().stream().filter(task ->
                 !task.desiredState().after(TaskState.RUNNING) && task.nodeId().isPresent())

@@ -1,6 +1,9 @@
 package swarm.core.orchestrator;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import swarm.core.model.Task;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
 
@@ -16,6 +19,14 @@ final class LeaderFixtures {
                     new JobLoop(restarter), new Updater(restarter), new Scheduler(),
                     new TaskReaper());
         });
+    }
+
+    /// Groups tasks by slot, oldest first.
+    static TreeMap<Slot, List<Task>> bySlot(List<Task> tasks) {
+        TreeMap<Slot, List<Task>> slots = new TreeMap<>();
+        tasks.stream().sorted(SlotOrder.BY_AGE).forEach(task ->
+                slots.computeIfAbsent(Slot.of(task), _ -> new ArrayList<>()).add(task));
+        return slots;
     }
 
     /// Returns the JSON of a container's task template with an image and a restart policy.

@@ -155,7 +155,7 @@ final class LoopsTest {
                 }
             }
             for (ServiceId service : services) {
-                Slot.group(leader.view.tasksOf(service)).forEach((slot, tasks) ->
+                LeaderFixtures.bySlot(leader.view.tasksOf(service)).forEach((slot, tasks) ->
                         assertTrue(slot.slot() == 0 || tasks.size() <= SLOT_MAX,
                                 "seed " + seed + ": long history"));
             }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -133,8 +134,11 @@ final class ReplicatedLoopTest {
 
     /// Returns the slots of swarmkit's TestReplicatedScaleDown: on nodes or not, running or not.
     private static List<Task> leaving(Task... tasks) {
-        return SlotOrder.scaleDownOrder(List.copyOf(
-                Slot.group(List.of(tasks)).values())).stream().map(List::getFirst).toList();
+        TreeMap<Slot, List<Task>> slots = LeaderFixtures.bySlot(List.of(tasks));
+        ScaleDownOrder order = new ScaleDownOrder();
+        slots.values().forEach(order::add);
+        return Stream.generate(order::take).limit(slots.size())
+                .map(slot -> slots.get(slot).getFirst()).toList();
     }
 
     private Task task(ServiceId web, long slot, String node, TaskState state) {

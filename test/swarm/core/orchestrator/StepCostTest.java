@@ -1,18 +1,24 @@
 package swarm.core.orchestrator;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 
 /// The cost of one event for a leader does not grow with the swarm: no loop goes through
 /// all tasks or nodes because of one event. Measured as allocated memory, which is the
@@ -91,6 +97,53 @@ final class StepCostTest {
             Task task = all.get(i * all.size() / TRIES);
             return () -> scene.lab.report(task, TaskState.FAILED);
         });
+    }
+
+    @Test void endOfOneTaskOfAJobOrAGlobalService() {
+        for (String mode : List.of("'Global':{}",
+                "'ReplicatedJob':{'MaxConcurrent':COUNT,'TotalCompletions':9999}")) {
+            long few = bytesForAnEnd(mode, FEW / 4);
+            long many = bytesForAnEnd(mode, MANY / 4);
+            assertTrue(many < few * MORE_MAX, mode + ": " + many + " bytes, and " + few);
+        }
+    }
+
+    private static long bytesForAnEnd(String mode, int tasks) {
+        LeaderFixture leader = LeaderFixtures.all();
+        for (int i = 0; i < (mode.contains("Global") ? tasks : 2); i++) {
+            leader.node("n" + i);
+        }
+        ServiceId id = new ServiceId("web");
+        leader.write(new Change.Create(new Service(id, Version.NONE, Instant.EPOCH, Instant.EPOCH,
+                LeaderFixture.spec("web", "'Mode':{" + mode.replace("COUNT", "" + tasks) + "}"),
+                Optional.empty(), Service.Endpoint.NONE, Optional.empty(),
+                Optional.of(new Service.JobStatus(Version.NONE, Instant.EPOCH))
+                        .filter(_ -> mode.contains("Job")), Version.NONE)));
+        List<Task> all = leader.tasks(id);
+        assertEquals(tasks, all.size());
+        return bytes(new Scene(leader, id),
+                (_, i) -> () -> leader.report(all.get(i), TaskState.COMPLETE));
+    }
+
+    /// The end of a task cannot help those that wait for a label, or for more room than it leaves.
+    @Test void endOfOneTaskWhileOtherServicesWait() {
+        long few = bytesWhileWaiting(FEW / 4);
+        long many = bytesWhileWaiting(MANY / 4);
+        assertTrue(many < few * 2, many + " bytes, and " + few);
+    }
+
+    private static long bytesWhileWaiting(int services) {
+        LeaderFixture leader = LeaderFixtures.all();
+        leader.node("n");
+        String memory = "'ContainerSpec':{'Image':'i'},'Resources':{'Reservations':{'MemoryBytes':";
+        ServiceId web = leader.service("web", TRIES, memory + "1}}");
+        for (int i = 0; i < services; i++) {
+            leader.service("s" + i, 1, i % 2 == 0 ? memory + (8L << 30) + "}}"
+                    : "'Placement':{'Constraints':['node.labels.a==b']}");
+        }
+        List<Task> all = leader.tasks(web);
+        return bytes(new Scene(leader, web),
+                (_, i) -> () -> leader.report(all.get(i), TaskState.FAILED));
     }
 
     @Test void statusUpdateOfANode() {

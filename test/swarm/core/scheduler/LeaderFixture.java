@@ -74,6 +74,7 @@ public final class LeaderFixture {
         loops = newLoops.get();
         for (ControlLoop loop : loops) {
             loop.onStart(view, moment());
+            view.services().forEach(service -> loop.onStart(service, view, moment()));
             view.tasks().forEach(task -> loop.onStart(task, view, moment()));
         }
         settle();
