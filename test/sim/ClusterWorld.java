@@ -119,14 +119,19 @@ final class ClusterWorld extends World {
         before.requireSame(RunningContainers.of(this));
     }
 
+    private String whyNotAtRest() {
+        return dataOracles.stream().flatMap(its -> its.whyNotAtRest().stream()).findFirst()
+                .orElseGet(oracle::whyNotAtRest);
+    }
+
     void awaitRest(String since) {
         long began = time.nowUs();
-        String reason = oracle.whyNotAtRest();
+        String reason = whyNotAtRest();
         while (!reason.isEmpty()) {
             Violation.unless(time.nowUs() - began < PATIENCE_US,
                     "not at rest " + PATIENCE_US / SECOND_US + " s after " + since + ": " + reason);
             time.runFor(100_000);
-            reason = oracle.whyNotAtRest();
+            reason = whyNotAtRest();
         }
         timeline.add(time.nowUs(), new MemberId(0), "rest");
         oracle.checkAtRest();

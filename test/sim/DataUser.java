@@ -1,17 +1,44 @@
 package sim;
 
 import java.util.List;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import swarm.core.engine.Container;
 import swarm.json.Json;
 
-/// A user of two services with a volume for each slot, who updates them and scales them to 0 and
-/// back. One waits long for a lost node, and the other moves after a few seconds.
+/// A user of services whose tasks must not be replaced carelessly. The user updates them, scales
+/// them to 0 and back, and sends them away from their data with a constraint until a rollback.
+/// - `db` has a volume for each slot, and waits long for a lost node.
+/// - `cache` moves after a few seconds. One host at a time rejects its tasks.
+/// - `rows` moves as soon, but its program exits on an empty volume.
+/// - `files` writes to shared storage.
+/// - `slow` has no data, and takes more than a minute to stop.
 final class DataUser {
     private static final long NEXT_US = 12_000_000;
+    private static final long POLL_US = 1_000_000;
+    /// How long a program runs that does not find its data, at least.
+    private static final long EMPTY_US = 2_000_000;
+    private static final String SLOW_GRACE_NS = "70000000000";
+
+    enum Mount { VOLUME, SHARE, NONE }
+
+    /// A service. `patienceUs` is the part of its wait that the oracle demands, because the clocks
+    /// of hosts leap. It `overlaps` if its order is start-first.
+    record Plan(String name, Mount mount, long patienceUs, boolean overlaps) {
+        boolean needsData() {
+            return name.equals("rows");
+        }
+
+        long replicas() {
+            return mount == Mount.NONE ? 1 : 2;
+        }
+    }
 
     private final ClusterWorld world;
     private final Users users;
     private final RandomGenerator random;
+    /// Since when each container runs on an empty volume, by host and id, in virtual µs.
+    private final TreeMap<String, Long> empty = new TreeMap<>();
 
     DataUser(ClusterWorld world, Users users, RandomGenerator random) {
         this.world = world;
@@ -19,50 +46,122 @@ final class DataUser {
         this.random = random;
     }
 
+    /// Creates three of the services, to keep a seed short.
     void begin() {
         if (random.nextBoolean()) {
-            create("db", Json.obj(), 60_000_000);
+            create("db", Mount.VOLUME, "", 60_000_000);
         } else {
-            create("db", Json.obj().with("swarm.data-wait", "forever"), Long.MAX_VALUE);
+            create("db", Mount.VOLUME, "forever", Long.MAX_VALUE);
         }
-        create("cache", Json.obj().with("swarm.data-wait", "2s"), 0);
+        if (random.nextBoolean()) {
+            create("cache", Mount.VOLUME, "2s", 0);
+            rejectLater();
+        } else {
+            exitWithoutData(create("rows", Mount.VOLUME, "1s", 0));
+        }
+        switch (random.nextInt(5)) {
+            case 0 -> create("slow", Mount.NONE, "", 0);
+            case 1, 2 -> create("files", Mount.SHARE, "forever", Long.MAX_VALUE);
+            default -> create("files", Mount.SHARE, "1s", 0);
+        }
     }
 
-    /// `patienceUs` is the part of the wait that the oracle demands: the clocks of hosts leap.
-    private void create(String name, Json.Obj labels, long patienceUs) {
-        boolean overlaps = random.nextInt(3) == 0;
-        Json.Obj spec = Users.spec(name, Users.replicas(2),
-                random.nextBoolean() ? "run" : "stubborn", "any").with("Labels", labels);
+    private DataOracle create(String name, Mount mount, String wait, long patienceUs) {
+        boolean slow = mount == Mount.NONE;
+        Plan plan = new Plan(name, mount, patienceUs, !slow && random.nextInt(3) == 0);
+        Json.Obj spec = Users.spec(name, Users.replicas(plan.replicas()),
+                        slow || random.nextBoolean() ? "stubborn" : "run", "any")
+                .with("Labels", wait.isEmpty() ? Json.obj()
+                        : Json.obj().with("swarm.data-wait", wait))
+                .with("UpdateConfig", Users.updateConfig(1, "continue", plan.overlaps()))
+                .with("RollbackConfig", Users.updateConfig(1, "continue", plan.overlaps()));
         Json.Obj volume = Json.obj().with("Type", "volume").with("Target", "/data")
-                .with("Source", name + "{{.Task.Slot}}");
-        users.askUntilKnown("POST", "/v1.41/services/create",
-                Users.withContainer(spec, "Mounts", new Json.Arr(List.of(volume)))
-                        .with("UpdateConfig", Users.updateConfig(1, "continue", overlaps)).text(),
-                _ -> changeLater(name));
-        world.dataOracles.add(new DataOracle(world, name, patienceUs, overlaps));
+                .with("Source", name + "{{.Task.Slot}}").with("VolumeOptions", Json.obj()
+                        .with("DriverConfig", Json.obj().with("Options",
+                                Json.obj().with("type", mount == Mount.SHARE ? "nfs" : "ext4"))));
+        users.askUntilKnown("POST", "/v1.41/services/create", (slow
+                ? Users.withContainer(spec, "StopGracePeriod", new Json.Num(SLOW_GRACE_NS))
+                : Users.withContainer(spec, "Mounts", new Json.Arr(List.of(volume)))).text(),
+                _ -> changeLater(plan));
+        world.dataOracles.add(new DataOracle(world, plan));
+        return world.dataOracles.getLast();
     }
 
-    private void changeLater(String name) {
-        world.time.schedule(1_000_000 + random.nextLong(NEXT_US), () -> {
+    /// Lets another host reject the tasks of `cache` now and then. A repair does not end that.
+    private void rejectLater() {
+        world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
-                users.ask("GET", "/v1.41/services/" + name, "", answer -> {
-                    if (answer.status() == 200) {
-                        change(Users.json(answer));
-                    }
-                });
+                world.hosts().forEach(host -> host.engine.refused.clear());
+                anyHost().engine.refused.add("cache");
             }
-            changeLater(name);
+            rejectLater();
         });
     }
 
-    private void change(Json.Obj service) {
+    /// Ends the containers of `rows` that have run on an empty volume for a moment.
+    private void exitWithoutData(DataOracle oracle) {
+        long nowUs = world.time.nowUs();
+        for (SimHost host : world.hosts()) {
+            for (Container container : host.engine.containers()) {
+                String[] name = container.name().split("\\.");
+                if (container.alive() && name[0].equals("rows")
+                        && !oracle.findsData(Long.parseLong(name[1]), host.node)
+                        && nowUs - empty.computeIfAbsent(host.number + container.id(), _ -> nowUs)
+                                >= EMPTY_US) {
+                    host.engine.kill(container.name());
+                    host.agent().ifPresent(agent -> host.later(0, agent::wakeLater));
+                }
+            }
+        }
+        world.time.schedule(POLL_US, () -> exitWithoutData(oracle));
+    }
+
+    private void changeLater(Plan plan) {
+        world.time.schedule(1_000_000 + random.nextLong(NEXT_US), () -> {
+            if (!world.calm || plan.needsData()) {
+                users.ask("GET", "/v1.41/services/" + plan.name(), "", answer -> {
+                    if (answer.status() == 200) {
+                        change(plan, Users.json(answer));
+                    }
+                });
+            }
+            changeLater(plan);
+        });
+    }
+
+    /// In a calm, the user only rolls back a service that cannot run under its constraint.
+    private void change(Plan plan, Json.Obj service) {
         Json.Obj spec = service.obj("Spec");
-        Json.Obj template = spec.obj("TaskTemplate");
+        if (spec.obj("TaskTemplate").obj("Placement").find("Constraints").isPresent()) {
+            if (world.calm ? plan.needsData() : random.nextBoolean()) {
+                users.ask("POST", Users.target(service) + "&rollback=previous", spec.text(),
+                        _ -> { });
+            }
+        } else if (!world.calm) {
+            users.ask("POST", Users.target(service), changed(plan, spec).text(), _ -> { });
+        }
+    }
+
+    private Json.Obj changed(Plan plan, Json.Obj spec) {
         boolean none = spec.obj("Mode").obj("Replicated").num("Replicas") == 0;
-        Json.Obj changed = none || random.nextInt(3) == 0
-                ? spec.with("Mode", Users.replicas(none ? 2 : 0))
-                : spec.with("TaskTemplate",
-                        template.with("ForceUpdate", template.num("ForceUpdate") + 1));
-        users.ask("POST", Users.target(service), changed.text(), _ -> { });
+        if (none || plan.mount() != Mount.NONE && random.nextInt(4) == 0) {
+            return spec.with("Mode", Users.replicas(none ? plan.replicas() : 0));
+        }
+        Json.Obj template = spec.obj("TaskTemplate");
+        Json.Obj forced = template.with("ForceUpdate", template.num("ForceUpdate") + 1);
+        return spec.with("TaskTemplate", plan.mount() != Mount.VOLUME || random.nextBoolean()
+                ? forced : forced.with("Placement", Json.obj().with("Constraints",
+                        Json.arr(List.of("node.id!=" + hostOf(plan).node.text())))));
+    }
+
+    /// Returns a host on which the service runs, or any.
+    private SimHost hostOf(Plan plan) {
+        return world.hosts().stream().filter(host -> host.engine.containers().stream()
+                        .anyMatch(its -> its.alive() && its.name().startsWith(plan.name() + ".")))
+                .findFirst().orElseGet(this::anyHost);
+    }
+
+    private SimHost anyHost() {
+        return world.hosts().get(random.nextInt(world.hosts().size()));
     }
 }

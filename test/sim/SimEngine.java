@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import swarm.core.agent.AgentInput;
@@ -90,6 +91,9 @@ public final class SimEngine {
     }
 
     private final List<AgentInput> inputs = new ArrayList<>();
+
+    /// The services whose containers cannot be created here, as if a bind source were missing.
+    final TreeSet<String> refused = new TreeSet<>();
 
     public SimEngine(RandomGenerator random) {
         this.random = random;
@@ -353,6 +357,9 @@ public final class SimEngine {
     private EngineAnswer create(EngineCall.ContainerRequest request) {
         if (byNameOrId(request.name()).isPresent()) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.CONFLICT, "name in use");
+        }
+        if (refused.contains(request.name().split("\\.")[0])) {
+            return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "no bind source");
         }
         return new EngineAnswer.Created(addContainer(request, false));
     }

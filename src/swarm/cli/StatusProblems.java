@@ -148,7 +148,8 @@ final class StatusProblems {
     /// Returns whether a slot waits.
     private boolean checkData(String service, List<Json.Obj> tasks) {
         addByNode(service, tasks, Kind.DATA_LEFT, " moved to another node; the ");
-        return addByNode(service, tasks, Kind.DATA_AWAITED, ": ");
+        boolean inUse = addByNode(service, tasks, Kind.DATA_IN_USE, ": ");
+        return addByNode(service, tasks, Kind.DATA_AWAITED, ": ") || inUse;
     }
 
     /// Reports the wanted tasks with a problem of this kind, together if it concerns the same node.
@@ -181,6 +182,7 @@ final class StatusProblems {
     private boolean hasFailed(String service, Json.Obj task) {
         return !error(task).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
+                && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
                 && (task.str("DesiredState").equals("running")
                         || changedAt(task).isAfter(state.now().minus(RECENT)));

@@ -27,6 +27,7 @@ import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Storage;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TemplateExpansion;
 import swarm.core.model.UpdateConfig;
@@ -91,6 +92,8 @@ final class ServiceValidation {
     private static Optional<String> expected(String label, String value) {
         return when(label.equals(DataWait.LABEL) && DataWait.parse(value).isEmpty(),
                 "a duration such as 90s or 10m, or \"forever\"")
+                .or(() -> when(label.equals(Storage.LABEL) && Storage.parse(value).isEmpty(),
+                        "local, shared or none"))
                 .or(() -> HostSettings.expected(label, value));
     }
 

@@ -13,6 +13,7 @@ import swarm.core.model.LogOptions;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.orchestrator.NewTask;
@@ -122,8 +123,10 @@ final class TaskApi {
     private static Optional<Problem> oldData(View view, Task task) {
         boolean current = task.desiredState().before(TaskState.SHUTDOWN)
                 && !task.state().terminal() && task.status().err().isEmpty();
-        return !current || !DataLocation.isKeptFor(task) ? Optional.empty()
-                : view.dataLocation(DataLocation.key(task)).flatMap(its -> its.noteFor(task));
+        return view.service(task.serviceId())
+                .filter(service -> current && Storage.of(task, service) == Storage.LOCAL)
+                .flatMap(_ -> view.dataLocation(DataLocation.key(task)))
+                .flatMap(its -> its.noteFor(task));
     }
 
     static Route logs(boolean task, String id, ApiRequest request) {

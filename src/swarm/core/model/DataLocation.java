@@ -3,11 +3,12 @@ package swarm.core.model;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import swarm.json.Since;
 
-/// The node that has the data of one numbered slot. Volumes outlive tasks and services, and so
-/// does this record: its key is the service's name and the slot.
+/// The node that has the local data of one numbered slot. Volumes outlive tasks and services, and
+/// so does this record: its key is the service's name and the slot.
 ///
 /// `sources` are the volumes and paths, with templates expanded. `hostname` names the node in
 /// messages, also after its removal. `move` is set if the slot has left data on another node.
@@ -17,7 +18,9 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
         implements StoredObject {
 
     /// The node that a slot has left, its data there, and the spec version of the task that moved.
-    public record Move(String hostname, List<String> sources, Version specVersion) { }
+    /// `node` is set while a rollback leads back: from the update that caused the move to the next.
+    public record Move(String hostname, List<String> sources, Version specVersion,
+            @Since(4) Optional<NodeId> node) { }
 
     @Override public Kind kind() {
         return Kind.DATA_LOCATION;
@@ -37,12 +40,6 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
         return serviceName + "/";
     }
 
-    /// Returns whether the task's slot has a location once it has run. The slots of a global
-    /// service need none, because they never change their node.
-    public static boolean isKeptFor(Task task) {
-        return task.slot() > 0 && task.spec().hasData();
-    }
-
     /// Returns the location of the data of a task that has run on this node.
     public static DataLocation of(Task task, Node node, Optional<Move> move) {
         String hostname = node.description().hostname();
@@ -53,8 +50,29 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
     /// Returns whether this is the data of a task in the slot. A later service with the same name
     /// inherits it if it mounts one of the sources.
     public boolean belongsTo(Task task) {
-        return service.equals(task.serviceId())
-                || sources(task, node, hostname).stream().anyMatch(sources::contains);
+        return service.equals(task.serviceId()) || isMountedBy(task);
+    }
+
+    /// Returns whether one of the sources is among those that decide the task's [Storage].
+    public boolean isMountedBy(Task task) {
+        return sources(task, node, hostname).stream().anyMatch(sources::contains);
+    }
+
+    /// Returns this location as of the service's present spec. A rollback undoes the move that the
+    /// update caused, if the former node may have the task. Any other change makes that move final.
+    public DataLocation under(Service owner, Function<NodeId, Optional<Node>> nodes) {
+        if (!service.equals(owner.id()) || move.flatMap(Move::node).isEmpty()
+                || move.get().specVersion().equals(owner.specVersion())) {
+            return this;
+        }
+        Move left = move.get();
+        return left.node().flatMap(nodes).filter(former -> owner.isRolledBack()
+                        && !former.drained() && owner.spec().taskTemplate().allows(former))
+                .map(former -> new DataLocation(key, version, createdAt, service, former.id(),
+                        left.hostname(), left.sources(), Optional.empty()))
+                .orElseGet(() -> new DataLocation(key, version, createdAt, service, node, hostname,
+                        sources, Optional.of(new Move(left.hostname(), left.sources(),
+                                left.specVersion(), Optional.empty()))));
     }
 
     /// Returns the node and its data for messages: `node2 (volume rows, path /srv)`.
@@ -77,7 +95,7 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
     }
 
     private static String describe(String hostname, List<String> sources) {
-        return sources.stream()
+        return sources.isEmpty() ? hostname + " (label " + Storage.LABEL + ")" : sources.stream()
                 .map(source -> (source.startsWith("/") ? "path " : "volume ") + source)
                 .collect(Collectors.joining(", ", hostname + " (", ")"));
     }

@@ -5,22 +5,25 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How long a slot waits for the node that has its data, as the service label [#LABEL] sets it.
+/// How long a slot waits for a lost node, as the service label [#LABEL] sets it.
 /// `text` is the form in which the user wrote it.
 public record DataWait(String text, long ms) {
     /// The name of the label.
     public static final String LABEL = "swarm.data-wait";
 
     /// Long enough for a host to reboot.
-    private static final DataWait UNSET = new DataWait("2m", 120_000);
+    private static final DataWait LOCAL = new DataWait("2m", 120_000);
+    /// Long enough for a switch or a daemon to restart, while the old task goes on writing.
+    private static final DataWait SHARED = new DataWait("30s", 30_000);
     private static final DataWait FOREVER = new DataWait("forever", Long.MAX_VALUE);
     /// One number with its unit. (Go's time.ParseDuration)
     private static final String PART =
             "(\\d{1,12}(?:\\.\\d{0,12})?|\\.\\d{1,12})(ns|us|µs|ms|s|m|h)";
 
     /// Returns the wait of a service. Earlier releases stored any value; an invalid one is ignored.
-    public static DataWait of(ServiceSpec spec) {
-        return parse(spec.labels().getOrDefault(LABEL, UNSET.text)).orElse(UNSET);
+    public static DataWait of(ServiceSpec spec, Storage storage) {
+        return Optional.ofNullable(spec.labels().get(LABEL)).flatMap(DataWait::parse)
+                .orElse(storage == Storage.SHARED ? SHARED : LOCAL);
     }
 
     /// Parses a duration such as `1m30s`, or `forever`. Empty if the text is neither.

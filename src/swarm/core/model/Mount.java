@@ -3,6 +3,7 @@ package swarm.core.model;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 import swarm.json.Unsupported;
 
 /// A mount in a container. (Docker's `Mount`)
@@ -10,6 +11,14 @@ import swarm.json.Unsupported;
 public record Mount(Optional<Type> type, String source, String target, boolean readOnly,
         String consistency, Optional<BindOptions> bindOptions,
         Optional<VolumeOptions> volumeOptions, Optional<TmpfsOptions> tmpfsOptions) {
+    /// The root, and the paths that every host has for itself, with all that is below them.
+    /// Removable disks are mounted in `/run/media`.
+    private static final Pattern SYSTEM_PATH = Pattern.compile("/|/(?!run/media/)("
+            + "dev|proc|sys|run|var/run|var/lock|tmp/\\.X11-unix|(usr/)?(s?bin|lib/modules)"
+            + "|usr/share/zoneinfo|etc/(localtime|timezone|hosts|hostname|resolv\\.conf|machine-id"
+            + "|os-release|passwd|group|ssl/certs))(/.*)?");
+    /// The types of network file systems, as the option `type` of the local driver names them.
+    private static final Pattern NETWORK_TYPE = Pattern.compile("nfs4?|cifs|smb3|ceph|glusterfs");
 
     /// The kind of source.
     public enum Type { BIND, VOLUME, TMPFS }
@@ -33,14 +42,23 @@ public record Mount(Optional<Type> type, String source, String target, boolean r
     /// Options of a tmpfs. The size is in bytes, and the mode has permission bits.
     public record TmpfsOptions(long sizeBytes, long mode, List<List<String>> options) { }
 
-    /// Returns whether files written here stay on the node for the next task: this is a writable
-    /// named volume or bind mount. A socket, such as the engine's, is recognised by its name.
-    boolean keepsData() {
-        return !readOnly && switch (type.orElse(Type.BIND)) {
-            case BIND -> !source.endsWith(".sock") && !target.endsWith("/docker.sock");
-            case VOLUME -> !source.isEmpty();
-            case TMPFS -> false;
+    /// Returns where the files that are written here stay for the next task. An anonymous volume is
+    /// new for each task. A socket, such as the engine's, is recognised by its name.
+    Storage storage() {
+        return readOnly ? Storage.NONE : switch (type.orElse(Type.BIND)) {
+            case BIND -> source.endsWith(".sock") || target.endsWith("/docker.sock")
+                    || SYSTEM_PATH.matcher(source).matches() ? Storage.NONE : Storage.LOCAL;
+            case VOLUME -> volumeOptions.flatMap(VolumeOptions::driverConfig)
+                    .filter(this::isShared).map(_ -> Storage.SHARED)
+                    .orElse(source.isEmpty() ? Storage.NONE : Storage.LOCAL);
+            case TMPFS -> Storage.NONE;
         };
+    }
+
+    private boolean isShared(DriverConfig driver) {
+        return driver.name().isEmpty() || driver.name().equals("local")
+                ? NETWORK_TYPE.matcher(driver.options().getOrDefault("type", "")).matches()
+                : !source.isEmpty();
     }
 
     /// Returns a copy with the source, target and volume options after template expansion.

@@ -49,6 +49,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task waits for the node with its data.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
                 + "`swarm node update --availability drain %1$s`."),
+        /// The task waits for a lost node whose task may still write to shared data.
+        DATA_IN_USE("Make %1$s available. If it is switched off, run "
+                + "`swarm node update --availability drain %1$s`."),
         /// The task has moved without its data. `%2$s` is its service.
         DATA_LEFT("To return to it, run `swarm service update --constraint-add "
                 + "node.hostname==%1$s %2$s`. To stay, run `swarm service update --force %2$s`."),

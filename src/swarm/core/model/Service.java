@@ -70,6 +70,12 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return updateIs(UpdateStatus.State.ROLLBACK_STARTED);
     }
 
+    /// Returns whether a rollback has set the present spec, however far it has come.
+    public boolean isRolledBack() {
+        return rollingBack() || updateIs(UpdateStatus.State.ROLLBACK_PAUSED)
+                || updateIs(UpdateStatus.State.ROLLBACK_COMPLETED);
+    }
+
     /// Returns whether the service has an update status, and in this state.
     public boolean updateIs(UpdateStatus.State state) {
         return updateStatus.filter(its -> its.state() == state).isPresent();

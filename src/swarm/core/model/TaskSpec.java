@@ -27,15 +27,21 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
         return containerSpec.orElseThrow();
     }
 
-    /// Returns whether the task has data on its node: a writable named volume or bind mount.
-    public boolean hasData() {
-        return containerSpec.isPresent()
-                && container().mounts().stream().anyMatch(Mount::keepsData);
+    /// Returns the container's mounts.
+    public List<Mount> mounts() {
+        return containerSpec.map(ContainerSpec::mounts).orElse(List.of());
     }
 
-    /// Returns the names of the volumes and the paths on the node that hold the task's data.
+    /// Returns whether the mounts show that the task has data; see [Storage].
+    public boolean hasData() {
+        return Storage.ofMounts(this).hasData();
+    }
+
+    /// Returns the names of the volumes and the paths that decide the task's [Storage].
     public List<String> dataSources() {
-        return container().mounts().stream().filter(Mount::keepsData).map(Mount::source).toList();
+        Storage storage = Storage.ofMounts(this);
+        return mounts().stream().filter(its -> its.storage() == storage && !its.source().isEmpty())
+                .map(Mount::source).toList();
     }
 
     /// Returns the restart policy, with Docker's defaults if none is set.

@@ -13,6 +13,7 @@ import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Resources;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
@@ -99,7 +100,7 @@ public final class ConstraintEnforcer implements ControlLoop {
         }
         if (!fits(task, node, view) || !GenericResource.named(
                 node.description().resources().genericResources(), task.genericResources())) {
-            return Optional.of(reject(task, moment));
+            return Optional.of(reject(task, view, moment));
         }
         if (!task.spec().reservations().equals(Resources.NONE)) {
             check.reserving().add(task);
@@ -118,15 +119,23 @@ public final class ConstraintEnforcer implements ControlLoop {
                 free = free.minus(task.spec().reservations());
             } else if (rejected.size() < BATCH_CHANGES) {
                 view.task(task.id()).filter(ConstraintEnforcer::placed)
-                        .ifPresent(current -> rejected.add(reject(current, moment)));
+                        .ifPresent(current -> rejected.add(reject(current, view, moment)));
             }
         }
         return rejected;
     }
 
-    private static Transaction reject(Task task, Moment moment) {
-        return Transaction.updateTask(task.withStatus(task.status()
-                .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE).withErr(ERR)));
+    /// A task with data is shut down instead. As a rejected one it would count as ended, and its
+    /// replacement would start while it still writes.
+    private static Transaction reject(Task task, View view, Moment moment) {
+        return Transaction.updateTask(hasData(task, view) ? task.withDesired(TaskState.SHUTDOWN)
+                : task.withStatus(task.status()
+                        .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE).withErr(ERR)));
+    }
+
+    private static boolean hasData(Task task, View view) {
+        return view.service(task.serviceId()).filter(its -> Storage.of(task, its).hasData())
+                .isPresent();
     }
 
     private static Optional<Transaction> orphan(Task task, Moment moment) {
@@ -141,10 +150,10 @@ public final class ConstraintEnforcer implements ControlLoop {
     }
 
     /// Returns whether the node satisfies the current constraints of the service, which
-    /// may be newer than the task.
+    /// may be newer than the task. A task with data leaves only in its turn of the update.
     private static boolean fits(Task task, Node node, View view) {
         TaskSpec spec = view.service(task.serviceId())
                 .map(service -> service.spec().taskTemplate()).orElse(task.spec());
-        return spec.allows(node);
+        return spec.allows(node) || hasData(task, view) && task.spec().allows(node);
     }
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
@@ -81,11 +81,12 @@ public final class JobLoop extends ServiceLoop {
     }
 
     /// Returns the changes that keep a task with data while its node is down. Its replacement
-    /// waits in the scheduler. The task is shut down only if that runs before the node returns.
+    /// waits in the scheduler. The task is shut down only if that completes before the node
+    /// returns, or proves itself; see [Handover].
     private static Stream<Transaction> standIn(Service job, List<Task> slot, View view,
             Moment moment) {
         List<Task> tasks = slot.stream().dropWhile(task -> !runs(task) || task.state().terminal()
-                || !DataLocation.isKeptFor(task)).toList();
+                || !Storage.of(task, job).hasData()).toList();
         if (tasks.isEmpty()) {
             return Stream.empty();
         }
@@ -96,9 +97,7 @@ public final class JobLoop extends ServiceLoop {
             return !awaited ? Stream.empty() : Stream.of(Transaction.of(
                     NewTask.create(Slot.of(first), job, TaskState.COMPLETE, view, moment)));
         }
-        TaskState last = tasks.getLast().state();
-        if (last == TaskState.RUNNING || last == TaskState.COMPLETE
-                || !awaited && sentAway(first, view)) {
+        if (tasks.getLast().state() == TaskState.COMPLETE || !awaited && sentAway(first, view)) {
             return Stream.of(Transaction.updateTask(first.withDesired(TaskState.SHUTDOWN)));
         }
         return awaited ? Stream.empty() : tasks.stream().skip(1)

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -62,21 +61,21 @@ public final class ReplicatedLoop extends ServiceLoop {
                     remove(slots.tasks(slot, view)).stream()).limit(room).toList();
         }
         checkAgain(service.id());
-        return ordered(service.id(), slots, view) ? leave(slots, excess, room, view) : List.of();
+        return ordered(service, slots, view) ? leave(slots, excess, room, view) : List.of();
     }
 
     /// Adds further live slots to the order of scaling down. Returns whether it has them all.
-    private boolean ordered(ServiceId service, ReplicaSlots slots, View view) {
+    private boolean ordered(Service service, ReplicaSlots slots, View view) {
         ScaleDownOrder order = slots.leaving.filter(its -> !its.isEmpty())
                 .orElseGet(ScaleDownOrder::new);
         slots.leaving = Optional.of(order);
         for (int i = 0; i < CHECKS_MAX && !order.begun(); i++, checks++) {
-            Optional<Slot> next =
-                    slots.liveAfter(order.isEmpty() ? Slot.numbered(service, -1) : order.highest());
+            Optional<Slot> next = slots.liveAfter(
+                    order.isEmpty() ? Slot.numbered(service.id(), -1) : order.highest());
             if (next.isEmpty()) {
                 return true;
             }
-            order.add(slots.tasks(next.get(), view));
+            order.add(service, slots.tasks(next.get(), view));
         }
         return order.begun();
     }

@@ -14,6 +14,7 @@ import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.model.UpdateConfig;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -22,19 +23,17 @@ import swarm.core.store.View;
 
 /// Replaces tasks that ended or lost their node. The replacement is created at once with desired
 /// state READY, so that it is scheduled and prepared during the restart delay. It starts when the
-/// delay is over and the old task has stopped, or after one minute. If it fails before its start,
-/// it is replaced only after the delay, which prevents a busy loop.
-/// (swarmkit manager/orchestrator/restart)
+/// delay is over and, unless the service's order is start-first, the old tasks of its slot have
+/// stopped. If it fails before its start, it is replaced only after the delay, which prevents a
+/// busy loop. (swarmkit manager/orchestrator/restart)
+///
+/// Departs: Docker waits one minute for the last old task, whatever its grace period.
 public final class Restarter {
     private static final long NANOS_PER_MS = 1_000_000;
-    /// Maximum time that a replacement waits for the old task to stop.
-    static final long OLD_TASK_MS = 60_000;
+    /// Maximum time that a replacement waits for an old task beyond that task's grace period.
+    private static final long OLD_TASK_MS = 60_000;
     /// Interval between the checks of a start that an update holds back.
     private static final long HELD_MS = 250;
-
-    /// A delayed start. After the delay it also waits for the end of task
-    /// `old`, until `latest` at most.
-    private record Start(Optional<TaskId> old, long latest) { }
 
     /// The time at which a start is checked.
     private record Due(long at, TaskId task) implements Comparable<Due> {
@@ -45,10 +44,13 @@ public final class Restarter {
 
     private final RestartHistory restartHistory = new RestartHistory();
     private final RestartRate rate = new RestartRate();
-    private final TreeMap<TaskId, Start> starts = new TreeMap<>();
+    /// When the delay of each start is over, in monotonic ms.
+    private final TreeMap<TaskId, Long> starts = new TreeMap<>();
     private final TreeSet<Due> queue = new TreeSet<>();
-    /// Starts that wait for another task to end, by that task. Only those whose delay is over.
-    private final TreeMap<TaskId, TaskId> waiting = new TreeMap<>();
+    /// The tasks that should stop and have not ended, by slot.
+    private final TreeMap<Slot, TreeSet<TaskId>> stopping = new TreeMap<>();
+    /// The starts that wait for these, by slot. Only those whose delay is over.
+    private final TreeMap<Slot, TreeSet<TaskId>> waiting = new TreeMap<>();
 
     RestartHistory restarts() {
         return restartHistory;
@@ -60,8 +62,7 @@ public final class Restarter {
         long passed = Duration.between(task.status().timestamp(), moment.wallClock()).toMillis();
         long delay = task.spec().restart().delayNs() / NANOS_PER_MS;
         long left = Math.clamp(delay - passed, 0, delay);
-        long dueAt = rate.startAt(task, moment.nowMs() + left, moment);
-        put(task.id(), new Start(Optional.empty(), dueAt), dueAt);
+        put(task.id(), rate.startAt(task, moment.nowMs() + left, moment));
     }
 
     /// Returns whether a task waits for its start. If it ends before, it is
@@ -86,25 +87,41 @@ public final class Restarter {
         boolean ownEnd = task.nodeId().isEmpty() || view.nodeOf(task)
                 .filter(node -> !node.invalid() && node.engineError().isEmpty()).isPresent();
         long delay = ownEnd ? task.spec().restart().delayNs() / NANOS_PER_MS : 0;
-        long dueAt = rate.startAt(task, moment.nowMs() + delay, moment);
-        put(new TaskId(made.object().key()),
-                new Start(Optional.of(task.id()), dueAt + OLD_TASK_MS), dueAt);
+        put(new TaskId(made.object().key()), rate.startAt(task, moment.nowMs() + delay, moment));
         return made;
     }
 
-    /// Delays the start of a task that an update created until its predecessor has stopped.
-    void startAfter(TaskId task, TaskId old, Moment moment) {
-        put(task, new Start(Optional.of(old), moment.nowMs() + OLD_TASK_MS), moment.nowMs());
+    /// Starts a task that an update created, once its predecessors have stopped.
+    void start(TaskId task, Moment moment) {
+        put(task, moment.nowMs());
     }
 
-    private void put(TaskId task, Start start, long at) {
-        starts.put(task, start);
+    private void put(TaskId task, long at) {
+        starts.put(task, at);
         queue.add(new Due(at, task));
     }
 
-    /// Checks the start that waits for this task, which has stopped or is on a node that changed.
-    void stopped(TaskId old) {
-        Optional.ofNullable(waiting.remove(old)).ifPresent(task -> queue.add(new Due(0, task)));
+    /// Receives a task that has changed.
+    void onTask(Task task) {
+        if (task.shouldStop() && !task.state().terminal()) {
+            stopping.computeIfAbsent(Slot.of(task), _ -> new TreeSet<>()).add(task.id());
+        } else {
+            onDeleted(task);
+        }
+    }
+
+    void onDeleted(Task task) {
+        Slot slot = Slot.of(task);
+        if (stopping.containsKey(slot) && stopping.get(slot).remove(task.id())) {
+            stopping.remove(slot, new TreeSet<TaskId>());
+            wake(slot);
+        }
+    }
+
+    /// Checks the starts that wait in a slot, because an old task or its node has changed.
+    void wake(Slot slot) {
+        Optional.ofNullable(waiting.remove(slot))
+                .ifPresent(tasks -> tasks.forEach(task -> queue.add(new Due(0, task))));
     }
 
     /// Returns the starts that are due, at most one batch. A replacement that has already ended is
@@ -116,17 +133,17 @@ public final class Restarter {
                 && due.size() < ControlLoop.BATCH_CHANGES) {
             TaskId id = queue.pollFirst().task();
             Optional<Task> task = view.task(id).filter(t -> t.desiredState() == TaskState.READY);
-            Start start = starts.getOrDefault(id, new Start(Optional.empty(), 0));
-            if (moment.nowMs() < start.latest() && task.filter(held).isPresent()) {
+            long dueAt = starts.getOrDefault(id, 0L);
+            long startAt = task.map(its -> dueAt + patienceMs(its, view)).orElse(0L);
+            if (moment.nowMs() < dueAt + OLD_TASK_MS && task.filter(held).isPresent()) {
                 queue.add(new Due(moment.nowMs() + HELD_MS, id));
-            } else if (task.isEmpty() || ready(start, view, moment)) {
+            } else if (moment.nowMs() >= startAt) {
                 starts.remove(id);
-                start.old().ifPresent(waiting::remove);
                 task.ifPresent(t -> due.add(Transaction.updateTask(t.withDesired(
                         t.jobIteration().isPresent() ? TaskState.COMPLETE : TaskState.RUNNING))));
             } else {
-                start.old().ifPresent(old -> waiting.put(old, id));
-                queue.add(new Due(start.latest(), id));
+                waiting.computeIfAbsent(Slot.of(task.get()), _ -> new TreeSet<>()).add(id);
+                queue.add(new Due(startAt, id));
             }
         }
         return due;
@@ -137,11 +154,16 @@ public final class Restarter {
         return queue.isEmpty() ? NEVER : queue.first().at();
     }
 
-    /// Returns whether a start need not wait for its old task. The end of a task will not be
-    /// reported soon if its node is down or removed, or if it has none.
-    private static boolean ready(Start start, View view, Moment moment) {
-        Optional<Task> old = start.old().flatMap(view::task);
-        return moment.nowMs() >= start.latest() || old.isEmpty() || old.get().state().terminal()
-                || view.nodeOf(old.get()).map(Node::down).orElse(true);
+    /// Returns how long a start waits at most for the old tasks that are left. The end of a task
+    /// will not be reported soon if its node is down or removed, or if it has none.
+    private long patienceMs(Task task, View view) {
+        boolean stopFirst = view.service(task.serviceId()).filter(service ->
+                service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST)
+                .isPresent();
+        return stopping.getOrDefault(Slot.of(task), new TreeSet<>()).stream()
+                .flatMap(id -> view.task(id).stream())
+                .filter(old -> stopFirst && !view.nodeOf(old).map(Node::down).orElse(true))
+                .mapToLong(old -> Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS
+                        + OLD_TASK_MS).max().orElse(0);
     }
 }

@@ -6,15 +6,16 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -73,7 +74,7 @@ final class RollingUpdate {
         /// Returns whether an old task stops before its replacement runs. It does not if the
         /// replacement has to wait for the node, which has the data and accepts no task now.
         boolean stopFirst(Task old) {
-            boolean awaited = DataLocation.isKeptFor(old) && old.state() == TaskState.RUNNING
+            boolean awaited = Storage.of(old, service).hasData() && old.state() == TaskState.RUNNING
                     && view.nodeOf(old).filter(node -> !node.engineError().isEmpty()
                             || !node.schedulable() && service.spec().taskTemplate().allows(node))
                             .isPresent();
@@ -286,13 +287,15 @@ final class RollingUpdate {
 
     /// Shuts down outdated tasks in a slot that has a new one. With start-first the new task
     /// must be running. With stop-first they are shut down at once, because an old task may keep
-    /// the new one from running.
+    /// the new one from running. For a task with data, see [Handover].
     private List<Transaction> stopOld(List<Task> present, Context context) {
         List<Task> renewed = present.stream().filter(task -> !context.isOutdated(task)).toList();
         boolean runs = renewed.stream().anyMatch(task -> task.state() == TaskState.RUNNING
                 && !SlotReconciler.onUnreachableNode(task, context.view));
         return renewed.isEmpty() ? List.of() : present.stream()
                 .filter(task -> context.isOutdated(task) && (runs || context.stopFirst(task)))
+                .filter(task -> renewed.stream().noneMatch(next ->
+                        Handover.needsProof(task, next, context.service, context.view)))
                 .map(task -> Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN))).toList();
     }
 
@@ -312,13 +315,17 @@ final class RollingUpdate {
         }
         long parallelism = context.config().parallelism();
         List<Transaction> wanted = new ArrayList<>();
-        for (Slot slot : outdatedSlots) {
+        for (Iterator<Slot> slots = outdatedSlots.iterator(); slots.hasNext(); ) {
+            Slot slot = slots.next();
             if (parallelism > 0 && startingSlots.size() >= parallelism
                     || wanted.size() >= ControlLoop.BATCH_CHANGES / 3) {
                 break;
             }
             List<Task> present = present(slot, context);
-            if (!startingSlots.containsKey(slot) && present.stream()
+            if (present.stream().noneMatch(context::isOutdated)) {
+                // The slot's data has moved to its task, which no event of a task shows.
+                slots.remove();
+            } else if (!startingSlots.containsKey(slot) && present.stream()
                     .allMatch(context::isOutdated)) {
                 wanted.add(replace(slot, present, context));
             }
@@ -337,7 +344,7 @@ final class RollingUpdate {
                 .forEach(task -> changes.add(
                         new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN))));
         if (stopFirst) {
-            restarter.startAfter(id, old.getLast().id(), context.moment);
+            restarter.start(id, context.moment);
         }
         newTasks.put(id, NEVER);
         startingSlots.put(slot, NEVER);
@@ -346,10 +353,12 @@ final class RollingUpdate {
 
     /// Returns the tasks that need not serve until the new one runs: all but the last that runs or,
     /// if none does, the last with a node. Otherwise each of several quick updates leaves one.
+    /// With data the first that runs is kept, because the others have not proved themselves.
     private static List<Task> superseded(List<Task> old, Context context) {
         List<Task> reachable = old.stream().filter(task ->
                 !SlotReconciler.onUnreachableNode(task, context.view)).toList();
-        Optional<Task> serving = reachable.reversed().stream().filter(task ->
+        boolean data = Storage.of(old.getFirst(), context.service).hasData();
+        Optional<Task> serving = (data ? reachable : reachable.reversed()).stream().filter(task ->
                 task.state() == TaskState.RUNNING).findFirst()
                 .or(() -> reachable.reversed().stream().filter(task -> task.nodeId().isPresent())
                         .findFirst());

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 
@@ -38,11 +39,11 @@ final class ScaleDownOrder {
     private boolean begun;
 
     /// Adds a slot by its tasks, oldest first. No slot may have been taken yet.
-    void add(List<Task> tasks) {
+    void add(Service service, List<Task> tasks) {
         Entry entry = new Entry(Slot.of(tasks.getFirst()),
                 tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING));
         slots.add(entry.slot());
-        withData |= DataLocation.isKeptFor(tasks.getLast());
+        withData |= Storage.of(tasks.getLast(), service).hasData();
         List<Task> wanted = SlotOrder.wanted(tasks);
         Optional<NodeId> node = wanted.size() == 1 ? wanted.getFirst().nodeId() : Optional.empty();
         if (node.isEmpty()) {

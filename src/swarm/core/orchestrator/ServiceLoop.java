@@ -69,6 +69,7 @@ abstract class ServiceLoop implements ControlLoop {
             slots.add(task);
             view.service(task.serviceId()).ifPresent(service ->
                     restarter.restarts().rebuild(service, () -> slots.tasks(Slot.of(task), view)));
+            restarter.onTask(task);
             if (task.desiredState() == TaskState.READY) {
                 restarter.resume(task, moment);
             }
@@ -133,9 +134,7 @@ abstract class ServiceLoop implements ControlLoop {
     private void onTask(Task before, Task task) {
         boolean moved = before.state() != task.state()
                 && !task.state().before(TaskState.RUNNING);
-        if (task.state().terminal()) {
-            restarter.stopped(task.id());
-        }
+        restarter.onTask(task);
         if (moved || before.desiredState() != task.desiredState()) {
             touch(Slot.of(task));
         }
@@ -144,7 +143,7 @@ abstract class ServiceLoop implements ControlLoop {
     /// A slot on a node is not checked: without its last task it would get a new one, although the
     /// restart policy has allowed none.
     private void onDeleted(Task task) {
-        restarter.stopped(task.id());
+        restarter.onDeleted(task);
         reconciler.timers().forget(task.id());
         slotsOf(task.serviceId()).ifPresent(slots -> {
             slots.forget(task);
@@ -189,7 +188,7 @@ abstract class ServiceLoop implements ControlLoop {
     private void touchSlotsOfNodes(View view) {
         for (Task task : sweep.next(view)) {
             touch(Slot.of(task));
-            restarter.stopped(task.id());
+            restarter.wake(Slot.of(task));
         }
         for (int i = 0; i < CHECKS_MAX && !changedNodes.isEmpty(); i += 1 + global.size()) {
             NodeId node = changedNodes.removeFirst();

@@ -3,9 +3,9 @@ package swarm.core.orchestrator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
@@ -17,16 +17,12 @@ import swarm.core.store.View;
 /// a task on an unreachable node it starts a replacement, and stops the original only when the
 /// replacement runs. If the node of the replacement becomes unreachable too, it starts another one
 /// and removes the first. Removes duplicates once one task runs. The replacement of a task with
-/// data is created at once too, and the scheduler makes it wait. For a task on a drained node, see
-/// [StartFirstDrain].
+/// data is created at once too, and the scheduler makes it wait; see [Handover]. For a task on a
+/// drained node, see [StartFirstDrain].
 ///
 /// Departs: Docker shuts down the tasks of an unreachable node at once. Here the task that is first
 /// reported running is kept, so a node that was only disconnected for a while loses nothing.
 final class SlotReconciler {
-    /// Many programs start on an empty volume and then exit. So the replacement of a task with data
-    /// on an unreachable node counts as running only after the default monitoring time of updates.
-    private static final long PROBATION_MS = 5_000;
-
     private final Restarter restarter;
     private final TaskTimers timers = new TaskTimers();
     private final StartFirstDrain drain;
@@ -58,7 +54,7 @@ final class SlotReconciler {
         List<Task> silent = allUnreachable(service, wanted, view);
         if (!silent.isEmpty() && restarter.restarts().shouldRestart(wanted.getLast())) {
             // With data it mostly only waits for the node, which must not use up an attempt.
-            if (!DataLocation.isKeptFor(wanted.getLast())) {
+            if (!Storage.of(wanted.getLast(), service).hasData()) {
                 restarter.restarts().add(wanted.getLast(), moment.wallClock());
             }
             return List.of(standIn(service, silent, view, moment));
@@ -71,7 +67,7 @@ final class SlotReconciler {
             return changes;
         }
         return changes.isEmpty() && wanted.size() > 1
-                ? removeDuplicates(service, wanted, view, moment) : changes;
+                ? removeDuplicates(service, wanted, view) : changes;
     }
 
     /// Returns the current tasks of the slot if all are on unreachable nodes, otherwise nothing. An
@@ -122,27 +118,22 @@ final class SlotReconciler {
     /// Keeps the first of the [#candidates]. Tasks before it are shut down.
     /// Tasks after it were replacements that are no longer needed, and are removed. While no
     /// running task is on a READY node, a replacement that has a node is kept, in case the
-    /// connection is lost again.
-    private List<Transaction> removeDuplicates(Service service, List<Task> wanted, View view,
-            Moment moment) {
+    /// connection is lost again. That does not hold with data, where only one may write.
+    private static List<Transaction> removeDuplicates(Service service, List<Task> wanted,
+            View view) {
         List<Task> running = candidates(service, wanted, view);
         if (running.isEmpty()) {
             return List.of();
         }
-        Optional<Task> ready = running.stream().filter(task -> onReadyNode(task, view)).findFirst();
+        Optional<Task> ready = running.stream().filter(task -> onReadyNode(task, view)
+                || Storage.of(task, service).hasData()).findFirst();
         Task first = ready.orElse(running.getFirst());
-        Task oldest = wanted.getFirst();
-        if (DataLocation.isKeptFor(oldest) && oldest.state() == TaskState.RUNNING
-                && onUnreachableNode(oldest, view)
-                && !timers.passed(first, PROBATION_MS, moment.nowMs())) {
-            return List.of();
-        }
         List<Transaction> changes = new ArrayList<>();
         for (Task task : wanted) {
-            boolean standIn = SlotOrder.BY_AGE.compare(task, first) > 0
-                    && !NewTask.isOutdated(task, service, view);
-            if (!task.id().equals(first.id())
-                    && (ready.isPresent() || standIn && task.nodeId().isEmpty())) {
+            int age = SlotOrder.BY_AGE.compare(task, first);
+            boolean standIn = age > 0 && !NewTask.isOutdated(task, service, view);
+            boolean kept = age == 0 || age < 0 && Handover.needsProof(task, first, service, view);
+            if (!kept && (ready.isPresent() || standIn && task.nodeId().isEmpty())) {
                 changes.add(Transaction.updateTask(
                         task.withDesired(standIn ? TaskState.REMOVE : TaskState.SHUTDOWN)));
             }
@@ -150,14 +141,13 @@ final class SlotReconciler {
         return changes;
     }
 
-    /// Returns the up-to-date tasks that are reported running, oldest first. With data the newest
-    /// is first, because clients have written to it. After a paused update an outdated task with
-    /// data counts too: the new version must not go on starting on its volume.
+    /// Returns the up-to-date tasks that are reported running, oldest first. An outdated task with
+    /// data counts too if its node is back before the update has succeeded elsewhere, and after a
+    /// paused update: the new version must not go on starting on its volume.
     private static List<Task> candidates(Service service, List<Task> wanted, View view) {
-        boolean data = DataLocation.isKeptFor(wanted.getFirst());
-        List<Task> running = wanted.stream().filter(task -> task.state() == TaskState.RUNNING
-                && !onUnreachableNode(task, view) && (data && service.updatePaused()
-                        || !NewTask.isOutdated(task, service, view))).toList();
-        return data ? running.reversed() : running;
+        return wanted.stream().filter(task -> task.state() == TaskState.RUNNING
+                && !onUnreachableNode(task, view) && (!NewTask.isOutdated(task, service, view)
+                        || Storage.of(task, service).hasData() && service.updatePaused()
+                        || Handover.standsIn(task, wanted.getLast(), service, view))).toList();
     }
 }

@@ -1,8 +1,8 @@
 package swarm.core.orchestrator;
 
 import java.util.List;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateConfig;
@@ -22,7 +22,7 @@ record StartFirstDrain(TaskTimers timers, RestartHistory restarts) {
     /// Returns whether one of the `wanted` tasks of a slot runs on for now. If it is the last of
     /// them, the caller must create its replacement.
     boolean keeps(Service service, Task task, List<Task> wanted, View view, long now) {
-        if (DataLocation.isKeptFor(task)) {
+        if (Storage.of(task, service).hasData()) {
             return false;
         }
         if (!runs(task) || !onDrainedNode(task, view)) {

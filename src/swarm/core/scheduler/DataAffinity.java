@@ -1,7 +1,5 @@
 package swarm.core.scheduler;
 
-import static swarm.runtime.Deadline.NEVER;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,6 +13,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -22,15 +21,15 @@ import swarm.core.model.TaskStatus;
 import swarm.core.model.UpdateConfig;
 import swarm.core.store.View;
 
-/// Decides whether a pending task returns to the node that has its slot's data.
+/// Decides where and when a pending task with data is placed.
 ///
-/// 1. The task is free if that node is removed, drained, or excluded by the placement.
-/// 2. If the node cannot take the task for another reason, the task waits for the service's
-///    [DataWait] and is then free. The time does not count while the slot's old task lives there.
-/// 3. Otherwise the task goes there once the slot's old task has ended, so that only one of them
-///    writes. A start-first update overlaps them if the node has room for both.
-///
-/// A new leader begins each wait again: a wait may become longer, but no clock can shorten it.
+/// 1. With local data it returns to the slot's node, unless that is removed, drained, or excluded
+///    by the placement.
+/// 2. It waits for a lost node, for the service's [DataWait]. With local data the slot's node is
+///    lost if it cannot take or start the task; the time does not count while the old task lives
+///    there. With shared data a node is lost if it cannot report the end of the slot's task.
+/// 3. It is placed once the slot's other tasks have ended, so that only one of them writes. A
+///    start-first update overlaps them if there is room for both.
 ///
 /// Departs: Docker places such a task like any other, and it finds an empty volume.
 final class DataAffinity {
@@ -45,145 +44,175 @@ final class DataAffinity {
         /// Keep it pending without an error, for the short wait for an old task.
         record Wait() implements Verdict { }
 
-        /// Keep it pending until the node with its data can take it.
+        /// Keep it pending until a lost node is back, or the wait is over.
         record WaitForData(Problem problem) implements Verdict { }
 
         /// Keep it pending, and shut down these outdated tasks of its slot.
         record StopFirst(List<Task> old) implements Verdict { }
     }
 
-    /// The node that a slot waits for, and since when, in monotonic ms.
-    private record Waiting(NodeId node, long sinceMs) { }
+    /// The input of one decision. `slot` has the tasks that were given a node, newest first.
+    private record Context(Task task, Service service, List<Task> slot, View view, long now) {
+        /// Returns the tasks that have not ended on a node.
+        List<Task> occupants(NodeInfo node) {
+            return slot.stream().filter(its -> !its.state().terminal() && isOn(its, node)).toList();
+        }
+    }
 
     private final DataLocations locations;
     /// The scheduler's nodes.
     private final SortedMap<NodeId, NodeInfo> nodes;
-    /// By the key of the slot, so that further tasks of a slot do not wait again.
-    private final TreeMap<String, Waiting> waits = new TreeMap<>();
+    private final DataWaits waits;
     /// Pending tasks that are in their node's counts while they wait for the old task to end.
     /// Otherwise another task could take the room that the old one leaves.
     private final TreeMap<TaskId, Task> reserved = new TreeMap<>();
-    /// The earliest end of a wait, in monotonic ms. Reset by [#takeDue].
-    private long deadline = NEVER;
 
-    DataAffinity(DataLocations locations, SortedMap<NodeId, NodeInfo> nodes) {
+    DataAffinity(DataLocations locations, DataWaits waits, SortedMap<NodeId, NodeInfo> nodes) {
         this.locations = locations;
+        this.waits = waits;
         this.nodes = nodes;
     }
 
-    /// Begins the waits for a node again if it has shown that it is coming back.
-    void onNode(Node before, Node node) {
-        if (before.down() && !node.down() || !before.schedulable() && node.schedulable()
-                || !before.engineError().isEmpty() && node.engineError().isEmpty()) {
-            waits.values().removeIf(waiting -> waiting.node().equals(node.id()));
-        }
+    /// Gives up the room that a pending task holds, and returns its node.
+    Optional<NodeInfo> release(Task task) {
+        Optional<Task> standing = Optional.ofNullable(reserved.remove(task.id()));
+        Optional<NodeInfo> node = standing.flatMap(this::nodeOf);
+        node.ifPresent(its -> its.remove(standing.get()));
+        return node;
     }
 
-    /// Drops what is kept for a task that is no longer wanted.
-    void onUnwanted(Task task) {
-        release(task);
-        if (task.desiredState() == TaskState.REMOVE) {
-            waits.remove(DataLocation.key(task));
-        }
-    }
-
-    long deadline() {
-        return deadline;
-    }
-
-    /// Returns whether a wait is over. The caller must then ask about all waiting tasks again.
-    boolean takeDue(long now) {
-        boolean due = deadline <= now;
-        deadline = due ? NEVER : deadline;
-        return due;
-    }
-
-    /// Returns what to do with a pending task that has data.
+    /// Returns what to do with a pending task that can have data.
     Verdict decide(Task task, View view, long now) {
         release(task);
-        Optional<Waiting> waited = Optional.ofNullable(waits.remove(DataLocation.key(task)));
         Optional<Service> service = view.service(task.serviceId());
-        Optional<DataLocation> location = locations.of(task);
-        Optional<NodeInfo> node = location.map(its -> nodes.get(its.node()))
+        Storage storage = service.map(its -> Storage.of(task, its)).orElse(Storage.NONE);
+        if (!storage.hasData()) {
+            waits.end(task);
+            return new Verdict.Free();
+        }
+        locations.check(DataLocation.key(task), view, now);
+        Context context = new Context(task, service.get(), locations
+                .tasksOf(DataLocation.key(task), view).stream()
+                .filter(its -> its.nodeId().isPresent()).toList(), view, now);
+        return storage == Storage.LOCAL ? local(context) : shared(context);
+    }
+
+    private Verdict local(Context context) {
+        Task task = context.task;
+        Optional<DataLocation> location = locations.of(task, context.view);
+        Optional<NodeInfo> home = location.map(its -> nodes.get(its.node()))
                 .filter(its -> eligible(its, task));
-        if (node.isEmpty() || service.isEmpty()) {
-            return free(task, view);
+        if (home.isEmpty()) {
+            waits.end(task);
+            return away(context);
         }
-        List<Task> old = locations.occupants(location.get(), view);
-        Optional<Filter> obstacle = obstacle(node.get(), task, old, view);
-        if (obstacle.isEmpty()) {
-            return follow(task, old, node.get(), service.get(), view);
+        Node node = home.get().node();
+        Optional<Filter> obstacle = obstacle(home.get(), context);
+        Optional<String> err = obstacle.map(its ->
+                Phrases.dataAwaited(location.get().describe()) + ": " + explain(its, node));
+        DataWait wait = DataWait.of(context.service.spec(), Storage.LOCAL);
+        boolean oldLives = !node.down()
+                && context.occupants(home.get()).stream().anyMatch(its -> !its.shouldStop());
+        if (oldLives || obstacle.isEmpty() && !couldNotStart(home.get(), context)) {
+            waits.end(task);
+        } else if (waits.isOver(task, node.id(), wait, context.now)) {
+            return away(context);
         }
-        Node lacking = node.get().node();
-        String err = Phrases.dataAwaited(location.get().describe()) + ": "
-                + explain(obstacle.get(), lacking);
-        if (!lacking.down() && old.stream().anyMatch(its -> !its.shouldStop())) {
-            return waitFor(location.get(), err + "; the old task stays until the node can take "
-                    + "this one, or is drained");
-        }
-        Waiting waiting = waited.filter(its -> its.node().equals(lacking.id()))
-                .orElse(new Waiting(lacking.id(), now));
-        waits.put(DataLocation.key(task), waiting);
-        DataWait wait = DataWait.of(service.get().spec());
-        return now >= wait.endMs(waiting.sinceMs()) ? free(task, view)
-                : waitFor(location.get(), err + await(wait, waiting));
+        String until = oldLives
+                ? "; the old task stays until the node can take this one, or is drained"
+                : "; the task moves without its data " + until(wait);
+        return err.<Verdict>map(its -> new Verdict.WaitForData(Problem.Kind.DATA_AWAITED
+                .about(location.get().hostname(), its + until)))
+                .orElseGet(() -> afterOldTasks(home, context));
     }
 
-    /// Frees a task, unless it stands in for one whose node has returned. It could be placed on the
-    /// same node, where both would write.
-    private Verdict free(Task task, View view) {
-        boolean returned = locations.tasksOf(DataLocation.key(task), view).stream()
-                .filter(other -> !other.shouldStop() && !other.state().terminal()
-                        && other.specVersion().equals(task.specVersion()))
-                .flatMap(other -> other.nodeId().map(nodes::get).stream())
-                .anyMatch(node -> Filter.allAdmit(Filter.of(task, view), node, task));
-        return returned ? new Verdict.Wait() : new Verdict.Free();
+    /// Returns whether the slot's last attempt failed to start on the node. The task is tried there
+    /// again during the wait. An attempt that fails on another node ends the wait: the fault is
+    /// then not the node's, and its end must not find the slot on an empty volume.
+    private static boolean couldNotStart(NodeInfo node, Context context) {
+        return context.slot.stream().limit(1).anyMatch(last -> isOn(last, node)
+                && last.specVersion().equals(context.task.specVersion())
+                && DataSlots.couldNotStart(last));
     }
 
-    private static Verdict waitFor(DataLocation location, String err) {
-        return new Verdict.WaitForData(Problem.Kind.DATA_AWAITED.about(location.hostname(), err));
+    /// Decides for a task that cannot return to its data. It follows a task that was replaced
+    /// during its probation, because clients have written to that.
+    private Verdict away(Context context) {
+        return afterOldTasks(context.slot.stream().limit(1)
+                .filter(last -> !last.state().failure()).flatMap(last -> nodeOf(last).stream())
+                .filter(node -> obstacle(node, context).isEmpty()).findFirst(), context);
     }
 
-    /// Sets the deadline of a wait, and returns the words that say when it ends.
-    private String await(DataWait wait, Waiting waiting) {
-        deadline = Math.min(deadline, wait.endMs(waiting.sinceMs()));
-        return "; the task moves without its data "
-                + (wait.forever() ? "only" : "after " + wait.text() + ", or")
+    private Verdict shared(Context context) {
+        Optional<Task> writer = context.slot.stream().filter(its -> mayWriteUnseen(its, context))
+                .findFirst();
+        if (writer.isEmpty()) {
+            waits.end(context.task);
+            return afterOldTasks(Optional.empty(), context);
+        }
+        Node node = context.view.nodeOf(writer.get()).orElseThrow();
+        DataWait wait = DataWait.of(context.service.spec(), Storage.SHARED);
+        return waits.isOver(context.task, node.id(), wait, context.now)
+                ? afterOldTasks(Optional.empty(), context)
+                : new Verdict.WaitForData(Problem.Kind.DATA_IN_USE.about(
+                        node.description().hostname(), Phrases.dataAwaited(
+                                DataLocation.of(writer.get(), node, Optional.empty()).describe())
+                        + ": the node " + (node.down() ? "is down" : "has lost its engine")
+                        + ", and its task may still write; this one starts " + until(wait)));
+    }
+
+    /// Returns whether a task may still run on a lost node, and has not been given up: by a drain,
+    /// or because a later task has had the slot since it was shut down.
+    private static boolean mayWriteUnseen(Task old, Context context) {
+        return (!old.state().terminal() || old.state() == TaskState.ORPHANED)
+                && context.view.nodeOf(old).filter(node -> !reports(node) && !node.drained())
+                        .isPresent()
+                && !(old.shouldStop() && context.slot.stream().takeWhile(its -> its != old)
+                        .anyMatch(newer -> DataSlots.serves(newer)
+                                || newer.version().index() > old.version().index()));
+    }
+
+    private static String until(DataWait wait) {
+        return (wait.forever() ? "only" : "after " + wait.text() + ", or")
                 + " if the node is drained or removed (label " + DataWait.LABEL + ")";
     }
 
-    /// Decides for a task that fits on its node once the slot's `old` tasks there have ended.
-    private Verdict follow(Task task, List<Task> old, NodeInfo node, Service service, View view) {
+    /// Decides for a task that goes to this node, or to any, once the slot's old tasks have ended.
+    /// Those on other nodes that cannot report their end are not awaited here.
+    private Verdict afterOldTasks(Optional<NodeInfo> node, Context context) {
+        Task task = context.task;
+        List<Task> old = context.slot.stream().filter(its -> !its.state().terminal()
+                && context.view.nodeOf(its).filter(DataAffinity::reports).isPresent()).toList();
+        Verdict place = node.<Verdict>map(Verdict.Return::new).orElse(new Verdict.Free());
         if (old.isEmpty()) {
-            return new Verdict.Return(node);
+            return place;
         }
-        if (!task.specVersion().equals(service.specVersion())) {
+        if (!task.specVersion().equals(context.service.specVersion())) {
             return new Verdict.Wait();
         }
-        List<Task> outdated = old.stream().filter(its -> !its.shouldStop()
-                && !its.specVersion().equals(task.specVersion())).toList();
-        if (outdated.equals(old) && mayOverlap(task, old, node, service, view)) {
-            return new Verdict.Return(node);
+        boolean outdated = old.stream().allMatch(its -> !its.shouldStop()
+                && !(its.spec().equals(task.spec()) && its.endpoint().equals(task.endpoint())));
+        if (outdated && mayOverlap(old, node, context)) {
+            return place;
         }
-        Task standing = task.withNode(node.node().id())
-                .withStatus(TaskStatus.of(task.createdAt(), TaskState.ASSIGNED, ""));
-        reserved.put(task.id(), standing);
-        node.add(standing);
-        return outdated.isEmpty() ? new Verdict.Wait() : new Verdict.StopFirst(outdated);
+        node.ifPresent(its -> reserve(task, its));
+        return outdated ? new Verdict.StopFirst(old) : new Verdict.Wait();
     }
 
     /// Returns whether a start-first update can run the task next to the old ones. Together they
     /// are one replica, so the limit of replicas per node does not prevent it.
-    private static boolean mayOverlap(Task task, List<Task> old, NodeInfo node, Service service,
-            View view) {
-        return service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST
+    private static boolean mayOverlap(List<Task> old, Optional<NodeInfo> node, Context context) {
+        return context.service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST
                 && old.stream().allMatch(its -> its.state() == TaskState.RUNNING)
-                && Filter.allAdmit(Filter.exceptMaxReplicas(task, view), node, task);
+                && node.stream().allMatch(its -> Filter.allAdmit(
+                        Filter.exceptMaxReplicas(context.task, context.view), its, context.task));
     }
 
-    private void release(Task task) {
-        Optional.ofNullable(reserved.remove(task.id())).ifPresent(standing ->
-                standing.nodeId().map(nodes::get).ifPresent(node -> node.remove(standing)));
+    private void reserve(Task task, NodeInfo node) {
+        Task standing = task.withNode(node.node().id())
+                .withStatus(TaskStatus.of(task.createdAt(), TaskState.ASSIGNED, ""));
+        reserved.put(task.id(), standing);
+        node.add(standing);
     }
 
     /// Returns whether the operator and the placement allow the task on the node. A node without
@@ -202,10 +231,11 @@ final class DataAffinity {
     }
 
     /// Returns the first filter that would reject the node even without the slot's old tasks.
-    private static Optional<Filter> obstacle(NodeInfo node, Task task, List<Task> old, View view) {
+    private static Optional<Filter> obstacle(NodeInfo node, Context context) {
+        List<Task> old = context.occupants(node);
         old.forEach(node::remove);
-        Optional<Filter> failing =
-                Filter.of(task, view).stream().filter(its -> !its.admits(node, task)).findFirst();
+        Optional<Filter> failing = Filter.of(context.task, context.view).stream()
+                .filter(its -> !its.admits(node, context.task)).findFirst();
         old.forEach(node::add);
         return failing;
     }
@@ -216,5 +246,18 @@ final class DataAffinity {
         }
         return "the node is " + (node.down() ? "down"
                 : node.spec().availability() == Node.Availability.PAUSE ? "paused" : "not ready");
+    }
+
+    /// Returns whether the node can stop its tasks and report their end.
+    private static boolean reports(Node node) {
+        return !node.down() && node.engineError().isEmpty();
+    }
+
+    private static boolean isOn(Task task, NodeInfo node) {
+        return task.nodeId().equals(Optional.of(node.node().id()));
+    }
+
+    private Optional<NodeInfo> nodeOf(Task task) {
+        return task.nodeId().map(nodes::get);
     }
 }

@@ -1,194 +1,202 @@
 package swarm.core.scheduler;
 
-import static swarm.runtime.Deadline.NEVER;
-
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import swarm.core.model.DataLocation;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
-import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Tracks which node has the data of each slot. The first location is the node on which a task of
-/// the slot has run. It changes when a task runs on another node and none is wanted at the old one.
-///
-/// The locations are copied to the store, where they outlive the tasks. While a manager of an
-/// earlier release is in the swarm nothing can be stored, and a new leader knows only the locations
-/// that the remaining tasks show.
+/// Decides which task and which node have the data of each slot. The first location is the node on
+/// which a task has run. A later task takes the slot over once it has passed its [Probation]: the
+/// older tasks are then shut down, and the location moves to its node. Until then nothing is given
+/// up, and the next task returns to the old location.
 final class DataLocations {
-    /// Maximum number of locations kept for removed services: some megabytes.
-    private static final int UNOWNED_MAX = 10_000;
-    /// How long to wait before changes are proposed again that a manager could not read.
-    private static final long SAVE_AGAIN_MS = 5_000;
-
-    /// By key, without the version and the time that the store sets.
-    private final TreeMap<String, DataLocation> locations = new TreeMap<>();
-    /// The tasks with data, by the key of their slot.
-    private final TreeMap<String, TreeSet<TaskId>> tasks = new TreeMap<>();
-    /// Keys of the slots whose tasks have changed since the last [#update].
+    private final DataSlots slots = new DataSlots();
+    private final LocationTable table = new LocationTable();
+    private final Probation probation = new Probation();
+    /// Keys of the slots to check.
     private final TreeSet<String> dirty = new TreeSet<>();
-    /// Keys of the locations of removed services, in the order of their removal.
-    private final LinkedHashSet<String> unowned = new LinkedHashSet<>();
-    /// Keys of the locations that may differ from those in the store.
-    private final TreeSet<String> unsaved = new TreeSet<>();
-    /// When these may be proposed, in monotonic ms. MIN_VALUE unless a proposal was left out.
-    private long saveAtMs = Long.MIN_VALUE;
+    /// The ranges of slots to check: for the prefix of each, the last key that was checked. A new
+    /// leader checks all.
+    private final TreeMap<String, String> scans = new TreeMap<>();
+    /// Tasks to shut down, because a later one has proved itself.
+    private final TreeSet<TaskId> givenUp = new TreeSet<>();
 
-    /// Loads the stored locations. The tasks follow, and correct them.
-    void onStart(View view) {
-        for (DataLocation stored : view.dataLocations().stream()
-                .sorted(Comparator.comparing(its -> its.version().index())).toList()) {
-            locations.put(stored.key(), withoutMeta(stored));
-            if (view.service(stored.service()).isEmpty()) {
-                unowned.add(stored.key());
-            }
-        }
+    void onStart() {
+        scans.put("", "");
     }
 
-    /// Notes that the store has taken a change of a location.
-    void onSaved() {
-        saveAtMs = Long.MIN_VALUE;
-    }
-
-    /// Returns the next changes that make the stored locations equal to these. They are a
-    /// transaction of their own, because the leader leaves out one that a manager cannot read.
-    List<Transaction> save(View view, long now) {
-        if (now < saveAtMs) {
-            return List.of();
-        }
-        List<Change> changes = new ArrayList<>();
-        for (Iterator<String> keys = unsaved.iterator();
-                keys.hasNext() && changes.size() < ControlLoop.BATCH_CHANGES; ) {
-            difference(keys.next(), view).ifPresentOrElse(changes::add, keys::remove);
-        }
-        saveAtMs = changes.isEmpty() ? Long.MIN_VALUE : now + SAVE_AGAIN_MS;
-        return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
-    }
-
-    /// Returns when [#save] is due, in monotonic ms.
-    long deadline() {
-        return unsaved.isEmpty() ? NEVER : Math.max(0, saveAtMs);
-    }
-
-    private Optional<Change> difference(String key, View view) {
-        Optional<DataLocation> stored = view.dataLocation(key);
-        Optional<DataLocation> known = Optional.ofNullable(locations.get(key));
-        if (stored.map(DataLocations::withoutMeta).equals(known)) {
-            return Optional.empty();
-        }
-        return Optional.of(known.isEmpty() ? Change.Delete.of(stored.get())
-                : stored.isEmpty() ? new Change.Create(known.get())
-                : new Change.Update(known.get().withMeta(stored.get().version(), Instant.EPOCH,
-                        Instant.EPOCH)));
-    }
-
-    private static DataLocation withoutMeta(DataLocation stored) {
-        return stored.withMeta(Version.NONE, Instant.EPOCH, Instant.EPOCH);
-    }
-
-    /// Receives a task that was created or changed. [#update] must follow.
+    /// Receives a task that was created or changed.
     void onTask(Task task) {
-        if (DataLocation.isKeptFor(task)) {
-            tasks.computeIfAbsent(DataLocation.key(task), _ -> new TreeSet<>()).add(task.id());
+        if (Storage.concerns(task)) {
+            slots.add(task);
             dirty.add(DataLocation.key(task));
         }
     }
 
     void onDeleted(Task task) {
-        TreeSet<TaskId> slot = tasks.getOrDefault(DataLocation.key(task), new TreeSet<>());
-        if (slot.remove(task.id()) && slot.isEmpty()) {
-            tasks.remove(DataLocation.key(task));
-        }
+        slots.remove(task);
     }
 
-    /// Keeps the locations of a removed service for a successor, and drops the oldest such ones.
-    void onDeleted(Service service) {
+    /// Receives a service that was changed or removed.
+    void onService(Service service) {
         String prefix = DataLocation.keyPrefix(service.spec().name());
-        unowned.addAll(locations.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
-        while (unowned.size() > UNOWNED_MAX) {
-            put(unowned.removeFirst(), Optional.empty());
-        }
+        scans.put(prefix, prefix);
     }
 
-    /// Returns where the data of a task is; empty if its slot has never run.
-    Optional<DataLocation> of(Task task) {
-        return Optional.ofNullable(locations.get(DataLocation.key(task)))
-                .filter(location -> location.belongsTo(task));
+    void onSaved(DataLocation location) {
+        table.onSaved(location.key());
     }
 
-    /// Returns the tasks of the slot that have not ended on the node with its data, including those
-    /// of a removed service with the same name.
-    List<Task> occupants(DataLocation location, View view) {
-        return tasksOf(location.key(), view).stream().filter(task -> !task.state().terminal()
-                && task.nodeId().equals(Optional.of(location.node()))).toList();
+    /// Returns where the local data of a task is; empty if its slot has never run.
+    Optional<DataLocation> of(Task task, View view) {
+        return table.find(DataLocation.key(task), view).filter(its -> its.belongsTo(task))
+                .flatMap(its -> view.service(task.serviceId())
+                        .filter(service -> Storage.of(task, service) == Storage.LOCAL)
+                        .map(service -> its.under(service, view::node)));
     }
 
-    /// Derives the locations of the slots that have changed.
-    void update(View view) {
-        while (!dirty.isEmpty()) {
-            List<Task> slot = tasksOf(dirty.pollFirst(), view);
-            if (!slot.isEmpty() && view.service(slot.getFirst().serviceId()).isPresent()) {
-                update(slot, view);
+    /// Returns the tasks of a slot, newest first.
+    List<Task> tasksOf(String key, View view) {
+        return slots.tasksOf(key, view);
+    }
+
+    /// Checks a bounded number of slots, and returns the shutdowns that follow.
+    List<Change> update(View view, long now) {
+        probation.takeDue(now, dirty);
+        for (int i = 0; i < ControlLoop.CHECKS_MAX && !(dirty.isEmpty() && scans.isEmpty()); i++) {
+            if (dirty.isEmpty()) {
+                scanNext(view, now);
+            } else {
+                check(dirty.first(), view, now);
             }
         }
+        List<Change> changes = new ArrayList<>();
+        while (!givenUp.isEmpty() && changes.size() < ControlLoop.BATCH_CHANGES) {
+            view.task(givenUp.pollFirst()).filter(task -> !task.shouldStop()).ifPresent(task ->
+                    changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN))));
+        }
+        return changes;
     }
 
-    private void update(List<Task> slot, View view) {
-        Task newest = slot.getFirst();
-        Optional<DataLocation> known = of(newest);
-        Optional<NodeId> node = known.map(DataLocation::node);
-        boolean stays = known.stream().flatMap(location -> occupants(location, view).stream())
-                .anyMatch(task -> !task.shouldStop());
-        Optional<Task> writer = slot.stream().filter(task -> !task.shouldStop()
-                && (!stays || task.nodeId().equals(node)) && (task.state() == TaskState.RUNNING
-                        || task == newest && task.state() == TaskState.COMPLETE)).findFirst();
-        writer.or(() -> slot.stream().filter(task -> known.isEmpty() && hasRun(task)
-                        && task.serviceId().equals(newest.serviceId())).findFirst())
-                .ifPresent(task -> view.nodeOf(task)
-                        .ifPresent(its -> locate(task, its, known)));
+    /// Returns the next changes of the stored locations.
+    List<Transaction> save(View view, long now) {
+        return table.save(view, now);
     }
 
-    private void locate(Task task, Node node, Optional<DataLocation> known) {
-        Optional<DataLocation.Move> move = known.flatMap(old -> old.node().equals(node.id())
-                ? old.move() : Optional.of(
-                        new DataLocation.Move(old.hostname(), old.sources(), task.specVersion())));
-        unowned.remove(DataLocation.key(task));
-        put(DataLocation.key(task), Optional.of(DataLocation.of(task, node, move)));
+    /// Returns when [#update] or [#save] is due, in monotonic ms.
+    long deadline() {
+        return dirty.isEmpty() && scans.isEmpty() && givenUp.isEmpty()
+                ? Math.min(probation.deadline(), table.deadline()) : 0;
     }
 
-    private void put(String key, Optional<DataLocation> location) {
-        location.ifPresentOrElse(its -> locations.put(key, its), () -> locations.remove(key));
-        unsaved.add(key);
+    /// Checks the next slot of a range. If a new leader finds a location without its service, the
+    /// time of its last change stands for that of the removal.
+    private void scanNext(View view, long now) {
+        String prefix = scans.lastKey();
+        String last = scans.remove(prefix);
+        Stream.of(slots.keyAfter(last), table.keyAfter(last, view)).flatMap(Optional::stream)
+                .min(Comparator.naturalOrder()).filter(key -> key.startsWith(prefix))
+                .ifPresent(key -> {
+                    scans.put(prefix, key);
+                    check(key, view, now);
+                    long index = view.dataLocation(key).filter(_ -> prefix.isEmpty())
+                            .map(its -> its.version().index()).orElse(view.index());
+                    table.find(key, view).filter(its -> view.service(its.service()).isEmpty())
+                            .ifPresent(_ -> table.disown(key, index, view));
+                });
     }
 
-    /// Returns whether the task's program has run. A task that ends quickly is never seen RUNNING.
-    private static boolean hasRun(Task task) {
-        return task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE
-                || (task.state() == TaskState.FAILED || task.state() == TaskState.SHUTDOWN)
-                && task.status().containerStatus().isPresent()
-                && task.problem().filter(its -> its.is(Problem.Kind.START_FAILED)).isEmpty();
+    /// Brings the location of a slot up to date.
+    void check(String key, View view, long now) {
+        dirty.remove(key);
+        table.find(key, view).ifPresent(known -> view.service(known.service()).ifPresent(owner ->
+                table.put(key, Optional.of(known.under(owner, view::node)), view)));
+        List<Task> all = tasksOf(key, view);
+        Optional<Service> service = all.stream().findFirst()
+                .flatMap(newest -> view.service(newest.serviceId()));
+        if (service.isEmpty()) {
+            probation.end(key);
+            return;
+        }
+        List<Task> slot = all.stream().filter(its -> its.serviceId().equals(service.get().id()))
+                .toList();
+        Optional<DataLocation> known = of(slot.getFirst(), view);
+        Optional<Task> owner = owner(slot, known.map(DataLocation::node), service.get(), view, now);
+        if (Storage.of(slot.getFirst(), service.get()) == Storage.LOCAL) {
+            owner.ifPresent(task -> view.nodeOf(task).ifPresent(node -> table.put(key, Optional.of(
+                    DataLocation.of(task, node, known.flatMap(old -> move(old, task, slot, view)))),
+                    view)));
+        } else if (isObsolete(slot.getFirst(), service.get(), view)) {
+            table.put(key, Optional.empty(), view);
+        }
     }
 
-    /// Returns the tasks with data in a slot, newest first.
-    List<Task> tasksOf(String key, View view) {
-        return tasks.getOrDefault(key, new TreeSet<>()).stream().map(view::task)
-                .flatMap(Optional::stream)
-                .sorted(Comparator.comparing(task -> -task.firstVersion().index())).toList();
+    /// Returns the task whose node has the slot's data, if a task shows that.
+    private Optional<Task> owner(List<Task> slot, Optional<NodeId> home, Service service, View view,
+            long now) {
+        List<Task> serving = slot.stream().filter(DataSlots::serves).toList();
+        List<Task> older = slot.stream().dropWhile(task -> !DataSlots.serves(task)).skip(1)
+                .filter(task -> !task.shouldStop()).toList();
+        boolean contested = serving.stream().limit(1).anyMatch(task ->
+                Storage.of(task, service).hasData()
+                && (!older.isEmpty() || home.isPresent() && !task.nodeId().equals(home)));
+        if (!contested) {
+            probation.end(DataLocation.key(slot.getFirst()));
+        } else if (probation.proved(serving.getFirst(), view, now)) {
+            older.forEach(task -> givenUp.add(task.id()));
+            return Optional.of(serving.getFirst());
+        }
+        if (home.isEmpty()) {
+            return Stream.concat(serving.reversed().stream(), slot.stream())
+                    .filter(DataSlots::hasRun).findFirst();
+        }
+        return serving.stream().filter(task -> task.nodeId().equals(home)).findFirst()
+                .or(() -> Optional.of(slot.getFirst()).filter(task -> completed(task, home, view)));
+    }
+
+    /// Returns whether a task's success counts as proof. A program may also exit with 0 because its
+    /// data is missing, so a service must have been sent away from its home for that.
+    private static boolean completed(Task task, Optional<NodeId> home, View view) {
+        return task.state() == TaskState.COMPLETE && (task.nodeId().equals(home)
+                || task.jobIteration().isPresent() || home.flatMap(view::node)
+                        .filter(node -> !node.drained() && task.spec().allows(node)).isEmpty());
+    }
+
+    /// Returns what the slot has left behind once `task` has its data. An update has caused the
+    /// move if the task's version has not run on the old node.
+    private static Optional<DataLocation.Move> move(DataLocation old, Task task, List<Task> slot,
+            View view) {
+        Optional<NodeId> former = Optional.of(old.node());
+        if (task.nodeId().equals(former)) {
+            return old.move();
+        }
+        boolean byUpdate = slot.stream()
+                .filter(its -> its.nodeId().equals(former) && DataSlots.hasRun(its)).findFirst()
+                .map(last -> !last.specVersion().equals(task.specVersion()))
+                .orElseGet(() -> former.flatMap(view::node).filter(task.spec()::allows).isEmpty());
+        return Optional.of(new DataLocation.Move(old.hostname(), old.sources(), task.specVersion(),
+                former.filter(_ -> byUpdate)));
+    }
+
+    /// Returns whether the slot has a location for mounts that are not local. Version 0.4 stored
+    /// one for every writable mount. It is kept if a rollback would need it.
+    private boolean isObsolete(Task task, Service service, View view) {
+        return table.find(DataLocation.key(task), view).filter(its -> its.isMountedBy(task))
+                .isPresent() && service.previousSpec().filter(spec ->
+                        Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL).isEmpty();
     }
 }

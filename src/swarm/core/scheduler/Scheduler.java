@@ -13,6 +13,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
@@ -39,7 +40,8 @@ public final class Scheduler implements ControlLoop {
     /// host. Not stored, because the log may only have what the oldest manager can read.
     private final TreeSet<NodeId> obeying = new TreeSet<>();
     private final DataLocations locations = new DataLocations();
-    private final DataAffinity affinity = new DataAffinity(locations, nodes);
+    private final DataWaits waits = new DataWaits();
+    private final DataAffinity affinity = new DataAffinity(locations, waits, nodes);
     /// Tasks with data to schedule. Those that may go to any node are passed on to `groups`.
     private final TreeSet<TaskId> pendingWithData = new TreeSet<>();
     /// Tasks with data that have a verdict and no node yet.
@@ -63,7 +65,7 @@ public final class Scheduler implements ControlLoop {
     @Override public void onStart(View view, Moment moment) {
         lastNow = moment.nowMs();
         view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node, obeying)));
-        locations.onStart(view);
+        locations.onStart();
     }
 
     /// The tasks that an earlier leader has left pending count as retries.
@@ -89,21 +91,18 @@ public final class Scheduler implements ControlLoop {
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
             case StoreEvent.Updated(Node before, Node node) -> {
-                affinity.onNode(before, node);
+                waits.onNode(before, node);
                 changed(node, view);
             }
             case StoreEvent.Updated(Service before, Service _) -> onService(before, view);
-            case StoreEvent.Deleted(Service service) -> {
-                locations.onDeleted(service);
-                onService(service, view);
-            }
+            case StoreEvent.Deleted(Service service) -> onService(service, view);
             case StoreEvent.Updated(Network _, Network network) -> wake(Need.address(network));
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
-        if (event.object() instanceof DataLocation) {
-            locations.onSaved();
+        if (event.object() instanceof DataLocation location) {
+            locations.onSaved(location);
+            wake(new Need(Need.Kind.SLOT, location.key()));
         }
-        locations.update(view);
     }
 
     /// Takes the news that a node has registered, and whether it obeys settings of the host.
@@ -131,15 +130,16 @@ public final class Scheduler implements ControlLoop {
         wake(Need.node(node));
     }
 
-    /// The service may have released its addresses, or changed the time to wait for data.
+    /// The service may have released its addresses, or changed what its slots wait for.
     private void onService(Service before, View view) {
+        locations.onService(before);
         wake(Need.service(before.id()));
         Need.addresses(before.spec().taskTemplate(), view).forEach(this::wake);
     }
 
     private void add(Task task) {
         locations.onTask(task);
-        if (pending(task) && DataLocation.isKeptFor(task)) {
+        if (pending(task) && Storage.concerns(task)) {
             pendingWithData.add(task.id());
         } else if (pending(task)) {
             groups.add(task);
@@ -169,8 +169,8 @@ public final class Scheduler implements ControlLoop {
                 cancelled.add(task.id());
             }
         }
-        if (task.shouldStop()) {
-            affinity.onUnwanted(task);
+        if (Storage.concerns(task)) {
+            waits.onTask(before, task);
         }
         boolean ended = task.state().terminal() && !before.state().terminal();
         if (ended && task.state().failure()) {
@@ -178,7 +178,7 @@ public final class Scheduler implements ControlLoop {
         }
         if (ended || task.shouldStop() && !before.shouldStop()) {
             onStopped(before);
-        } else if (task.state() != before.state() && DataLocation.isKeptFor(task)) {
+        } else if (task.state() != before.state() && Storage.concerns(task)) {
             wake(Need.slot(task));
         }
     }
@@ -188,12 +188,10 @@ public final class Scheduler implements ControlLoop {
     private void onStopped(Task before) {
         tree = Optional.empty();
         before.networks().forEach(its -> wake(Need.address(its.network())));
-        boolean data = DataLocation.isKeptFor(before);
-        if (data) {
+        if (Storage.concerns(before)) {
             wake(Need.slot(before));
         }
-        Optional<NodeInfo> host = data && pending(before)
-                ? locations.of(before).map(its -> nodes.get(its.node())) : info(before);
+        Optional<NodeInfo> host = affinity.release(before).or(() -> info(before));
         host.filter(_ -> !before.state().terminal()).ifPresent(node -> {
             wake(Need.service(before.serviceId()));
             wake(Need.node(node.node().id()));
@@ -211,8 +209,11 @@ public final class Scheduler implements ControlLoop {
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         lastNow = moment.nowMs();
-        locations.update(view);
-        if (affinity.takeDue(moment.nowMs())) {
+        List<Change> givenUp = locations.update(view, moment.nowMs());
+        if (!givenUp.isEmpty()) {
+            return List.of(Transaction.of(givenUp));
+        }
+        if (waits.takeDue(moment.nowMs())) {
             wake(Need.TIME);
         }
         if (roomReleased) {
@@ -237,7 +238,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return busy() ? 0 : Math.min(affinity.deadline(), locations.deadline());
+        return busy() ? 0 : Math.min(waits.deadline(), locations.deadline());
     }
 
     private boolean busy() {
@@ -315,7 +316,7 @@ public final class Scheduler implements ControlLoop {
     private void awaitWithData(Task task, TaskStatus status, List<Need> more, Batch batch) {
         List<Need> needs = new ArrayList<>(more);
         needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
-        locations.of(task).ifPresent(location -> needs.add(Need.node(location.node())));
+        locations.of(task, batch.view).ifPresent(location -> needs.add(Need.node(location.node())));
         locations.tasksOf(DataLocation.key(task), batch.view)
                 .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
         waitingWithData.await(task.id(), needs);
@@ -401,7 +402,7 @@ public final class Scheduler implements ControlLoop {
         while (group.anyUnexplained() && batch.takesTask()) {
             Task task = batch.read(group.explainNext().id());
             TaskStatus status = task.status().withErr(refusal.err());
-            if (DataLocation.isKeptFor(task)) {
+            if (Storage.concerns(task)) {
                 dequeue(task);
                 awaitWithData(task, status, refusal.needs(), batch);
             } else {

@@ -57,6 +57,15 @@ final class ServiceWritesTest {
                 update("", "", waiting(right, 1)));
     }
 
+    @Test void dataLabelNamesAKindOfStorage() {
+        ApiResponse refused = swarm.ask("POST", "/services/create", "",
+                waiting("nfs", 1).replace("data-wait", "data"));
+        assertEquals(400, refused.status());
+        assertTrue(new String(refused.body(), StandardCharsets.UTF_8)
+                .contains("swarm.data: use local, shared or none"));
+        create("", waiting("shared", 1).replace("data-wait", "data"));
+    }
+
     @Test void invalidDataWaitOfAnEarlierReleaseMayStay() {
         Service service = create("", waiting("1s", 1));
         swarm.apply(new Change.Update(service.withSpec(

@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 
@@ -20,6 +22,11 @@ import swarm.core.store.Change;
 final class DataFixture {
     static final ServiceId DB = new ServiceId("db");
     static final String START_FIRST = "'UpdateConfig':{'Order':'start-first'}";
+    static final String NFS = "{'Type':'volume','Source':'share','Target':'/d','VolumeOptions':"
+            + "{'DriverConfig':{'Options':{'type':'nfs','device':':/export'}}}}";
+    static final String NOT_HOME = "'Placement':{'Constraints':['node.id!=n9']}";
+    /// Longer than a task must run to prove itself.
+    static final long PROVED_MS = 31_000;
 
     final LeaderFixture leader = LeaderFixtures.all();
     final NodeId home = leader.node("n9");
@@ -29,16 +36,39 @@ final class DataFixture {
 
     /// `template` and `more` are added to the JSON of the task template and of the spec.
     DataFixture(String template, String more) {
-        leader.service("db", spec(1, "i", template, more));
+        this(spec(1, "i", template, more));
+    }
+
+    DataFixture(ServiceSpec spec) {
+        leader.service("db", spec);
         leader.runAgents();
         first = leader.desired(DB).getFirst();
         spare = leader.node("n1");
     }
 
     static ServiceSpec spec(long replicas, String image, String template, String more) {
+        return mounting("{'Type':'volume','Source':'rows{{.Task.Slot}}','Target':'/d'}", replicas,
+                image, template, more);
+    }
+
+    static ServiceSpec mounting(String mounts, long replicas, String image, String template,
+            String more) {
         return LeaderFixture.replicated("db", replicas, "'ContainerSpec':{'Image':'" + image
-                + "','Mounts':[{'Type':'volume','Source':'rows{{.Task.Slot}}','Target':'/d'}]}"
-                + (template.isEmpty() ? "" : "," + template), more);
+                + "','Mounts':[" + mounts + "]}" + (template.isEmpty() ? "" : "," + template),
+                more);
+    }
+
+    /// Rolls `db` back, as a client does.
+    void rollBack() {
+        Service service = leader.view.service(DB).orElseThrow();
+        leader.write(new Change.Update(service.withSpec(service.previousSpec().orElseThrow(),
+                Optional.of(new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED, Optional.empty(),
+                        Optional.empty(), "")))));
+    }
+
+    /// Returns the newest task of `db` that is wanted.
+    Task newest() {
+        return leader.desired(DB).stream().max(SlotOrder.BY_AGE).orElseThrow();
     }
 
     /// Lets time pass while the agents work. Tasks of the image `bad` fail.

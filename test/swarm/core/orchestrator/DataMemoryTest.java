@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static swarm.core.orchestrator.DataFixture.DB;
 import static swarm.core.orchestrator.DataFixture.spec;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
@@ -14,6 +16,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Change;
@@ -97,7 +100,43 @@ final class DataMemoryTest {
                 RecordCodec.toBytes(all, JsonView.node(2))).changes());
     }
 
-    /// A scheduler whose transactions are left out if a manager of this release cannot read them.
+    @Test void moveIsStoredOnceAlthoughAManagerCannotReadTheWayBack() {
+        OldestManager gate = new OldestManager();
+        gate.release = 3;
+        LeaderFixture leader = new LeaderFixture(() -> {
+            Restarter restarter = new Restarter();
+            return List.of(new ReplicatedLoop(restarter), new Updater(restarter), gate);
+        });
+        leader.node("n9");
+        leader.service("db", spec(1, "i", "", ""));
+        leader.runAgents();
+        NodeId spare = leader.node("n1");
+        leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, ""));
+        leader.runAgents();
+        leader.pass(600_000);
+        assertEquals(spare, leader.view.dataLocation("db/1").orElseThrow().node());
+        assertEquals(2, leader.events.stream()
+                .filter(event -> event.object() instanceof DataLocation).count());
+    }
+
+    /// The oldest location has the last key, so the order of reading must not decide.
+    @Test void newLeaderReadsThoseOfRemovedServicesInStepsAndDropsTheOldest() {
+        for (int i = 10_000; i >= 0; i--) {
+            db.leader.apply(new Change.Create(new DataLocation("gone/" + (100_000 + i),
+                    Version.NONE, Instant.EPOCH, new ServiceId("gone"), db.home, "n9",
+                    List.of("rows"), Optional.empty())));
+        }
+        Scheduler scheduler = new Scheduler();
+        Moment moment = new Moment(0, Instant.EPOCH, new Random(1));
+        scheduler.onStart(db.leader.view, moment);
+        assertEquals(List.of(), scheduler.decide(db.leader.view, moment));
+        assertEquals(0, scheduler.deadline());
+        db.leader.elect();
+        assertEquals(10_001, db.leader.view.dataLocations().size());
+        assertEquals(Optional.empty(), db.leader.view.dataLocation("gone/110000"));
+    }
+
+    /// A scheduler whose transactions lose what a manager of this release cannot read.
     private static final class OldestManager implements ControlLoop {
         private final Scheduler scheduler = new Scheduler();
         private int release = 2;
@@ -111,8 +150,17 @@ final class DataMemoryTest {
         }
 
         @Override public List<Transaction> decide(View view, Moment moment) {
-            return scheduler.decide(view, moment).stream()
-                    .filter(wanted -> RecordCodec.release(wanted) <= release).toList();
+            return scheduler.decide(view, moment).stream().map(this::readable)
+                    .filter(rest -> !rest.changes().isEmpty()).toList();
+        }
+
+        private Transaction readable(Transaction wanted) {
+            try {
+                return RecordCodec.fromBytes(Transaction.class,
+                        RecordCodec.toBytes(wanted, JsonView.node(release)));
+            } catch (JsonException e) {
+                throw new AssertionError(e);
+            }
         }
 
         @Override public long deadline() {
@@ -125,7 +173,7 @@ final class DataMemoryTest {
         db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));
         Optional<String> left = Optional.of("old data is on n9 (volume rows1)");
         assertEquals(left, note(db.leader.desired(DB).getFirst()));
-        db.run(1_000);
+        db.run(DataFixture.PROVED_MS);
         db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
         db.run(6_000);
         assertEquals(left, note(db.assertRunsOn(db.spare)));

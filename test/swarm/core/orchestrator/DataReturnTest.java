@@ -143,6 +143,7 @@ final class DataReturnTest {
         db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
         db.run(1_000);
         db.assertRunsOn(db.spare);
+        db.run(DataFixture.PROVED_MS);
         db.leader.node("n0");
         db.leader.update(DB, spec(1, "j", "", ""));
         db.run(1_000);

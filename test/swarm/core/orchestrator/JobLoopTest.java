@@ -145,8 +145,10 @@ final class JobLoopTest {
         assertEquals(List.of(first), leader.tasks(JOB));
         leader.setStatus(n1, Node.State.DOWN);
         leader.pass(120_000);
-        assertEquals(first, leader.current(first));
         leader.runAgents();
+        leader.pass(29_000);
+        assertEquals(first, leader.current(first));
+        leader.pass(1_000);
         leader.setStatus(n1, Node.State.READY);
         leader.runAgents();
         assertEquals(List.of(Optional.of(n2)), running().stream().map(Task::nodeId).toList());

@@ -133,10 +133,11 @@ final class ReplicatedLoopTest {
     }
 
     /// Returns the slots of swarmkit's TestReplicatedScaleDown: on nodes or not, running or not.
-    private static List<Task> leaving(Task... tasks) {
+    private List<Task> leaving(Task... tasks) {
         TreeMap<Slot, List<Task>> slots = LeaderFixtures.bySlot(List.of(tasks));
         ScaleDownOrder order = new ScaleDownOrder();
-        slots.values().forEach(order::add);
+        slots.values().forEach(slot ->
+                order.add(leader.view.services().getFirst(), slot));
         return Stream.generate(order::take).limit(slots.size())
                 .map(slot -> slots.get(slot).getFirst()).toList();
     }

@@ -120,16 +120,6 @@ final class RestarterTest {
         assertEquals(TaskState.RUNNING, newest(web).desiredState());
     }
 
-    @Test void replacementWaitsForTheOldTaskAtMostAMinute() {
-        ServiceId web = service("'Delay':0");
-        leader.node("n2");
-        leader.setStatus(node, Node.Availability.DRAIN);
-        leader.pass(59_999);
-        assertEquals(TaskState.READY, newest(web).desiredState());
-        leader.pass(1);
-        assertEquals(TaskState.RUNNING, newest(web).desiredState());
-    }
-
     @Test void replacementThatFailsBeforeItsStartWaitsForIt() {
         ServiceId web = service("");
         end(web, TaskState.FAILED);

@@ -121,6 +121,6 @@ final class StartFirstDrainTest {
         drain("'ContainerSpec':{'Image':'i','Mounts':[{'Type':'volume','Source':'rows',"
                 + "'Target':'/d'}]}");
         assertOld(TaskState.SHUTDOWN);
-        assertEquals(TaskState.READY, replacement(old.getFirst()).desiredState());
+        assertEquals(TaskState.PENDING, replacement(old.getFirst()).state());
     }
 }

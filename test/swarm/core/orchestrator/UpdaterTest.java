@@ -137,15 +137,6 @@ final class UpdaterTest {
         assertEquals(7, wanted(web, "j"));
     }
 
-    @Test void stopFirstWaitsForAnOldTaskAtMostAMinute() {
-        ServiceId web = running(spec(1, "i", ""));
-        leader.update(web, spec(1, "j", ""));
-        leader.pass(59_999);
-        assertEquals(TaskState.READY, leader.desired(web).getFirst().desiredState());
-        leader.pass(1);
-        assertEquals(TaskState.RUNNING, leader.desired(web).getFirst().desiredState());
-    }
-
     @Test void startFirstKeepsTheOldTaskUntilTheNewOneRuns() {
         String first = update("'Parallelism':0,'Order':'start-first'");
         ServiceId web = running(spec(3, "i", first));

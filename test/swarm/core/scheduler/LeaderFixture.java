@@ -22,6 +22,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
@@ -267,8 +268,10 @@ public final class LeaderFixture {
     public void report(Task task, TaskState state) {
         now++;
         Task current = current(task);
+        TaskStatus status = state != TaskState.RUNNING ? current.status()
+                : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
         write(new Change.Update(current.withStatus(
-                current.status().withState(wallClock(), state, "").withAppliedAt(wallClock()))));
+                status.withState(wallClock(), state, "").withAppliedAt(wallClock()))));
     }
 
     /// Lets the agents of all reachable nodes bring their tasks to the desired state.

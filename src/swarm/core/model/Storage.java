@@ -1,0 +1,56 @@
+package swarm.core.model;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Where a task keeps its data. The mounts decide, unless the service has the label [#LABEL]. A
+/// task with mounts of several kinds has the last of them in this order.
+public enum Storage {
+    /// Nowhere. The task is replaced as in Docker.
+    NONE,
+    /// On storage that all nodes reach. The slot may run anywhere, but only one task may write.
+    SHARED,
+    /// On its node, to which the slot returns.
+    LOCAL;
+
+    /// The name of the label.
+    public static final String LABEL = "swarm.data";
+
+    /// Parses a value of the label; empty if it is invalid.
+    public static Optional<Storage> parse(String text) {
+        return Arrays.stream(values())
+                .filter(its -> its.name().toLowerCase(Locale.ROOT).equals(text)).findFirst();
+    }
+
+    /// Returns the storage of a template with these labels. Earlier releases stored any value; an
+    /// invalid one is ignored.
+    public static Storage of(TaskSpec spec, Map<String, String> labels) {
+        return Optional.ofNullable(labels.get(LABEL)).flatMap(Storage::parse)
+                .orElseGet(() -> ofMounts(spec));
+    }
+
+    /// Returns the storage of a task's slot. The service's present label counts, because a change
+    /// of it replaces no task.
+    public static Storage of(Task task, Service service) {
+        return concerns(task) ? of(task.spec(), service.spec().labels()) : NONE;
+    }
+
+    /// Returns whether the task's slot can have data, whatever the label will say. The slots of a
+    /// global service need no care, because they never change their node.
+    public static boolean concerns(Task task) {
+        return task.slot() > 0
+                && (!task.spec().mounts().isEmpty() || task.serviceLabels().containsKey(LABEL));
+    }
+
+    static Storage ofMounts(TaskSpec spec) {
+        return spec.mounts().stream().map(Mount::storage).max(Comparator.naturalOrder())
+                .orElse(NONE);
+    }
+
+    public boolean hasData() {
+        return this != NONE;
+    }
+}

@@ -1,0 +1,71 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static swarm.core.orchestrator.DataFixture.DB;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.store.Change;
+
+/// A node on which a slot's tasks cannot start counts as lost for that slot.
+final class DataRejectionTest {
+    /// Lets time pass while these nodes start no task. `end` is the state that they report.
+    private static void refuse(DataFixture db, List<NodeId> nodes, TaskState end, long ms) {
+        for (long passed = 0; passed < ms; passed += 500) {
+            for (Task task : db.leader.desired(DB)) {
+                if (task.state() == TaskState.ASSIGNED && nodes.contains(task.nodeId().get())) {
+                    db.leader.write(new Change.Update(task.withStatus(task.status()
+                            .withState(db.leader.wallClock(), end, "").withStartError("no path"))));
+                }
+            }
+            db.leader.pass(500);
+        }
+    }
+
+    private static DataFixture failed(String more) {
+        DataFixture db = new DataFixture("", more);
+        db.leader.report(db.first, TaskState.FAILED);
+        return db;
+    }
+
+    @Test void slotTriesAgainDuringTheWaitAndThenMoves() {
+        for (TaskState end : List.of(TaskState.REJECTED, TaskState.FAILED)) {
+            DataFixture db = failed("");
+            refuse(db, List.of(db.home), end, 120_000);
+            assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
+            refuse(db, List.of(db.home), end, 15_000);
+            db.run(5_000);
+            db.assertRunsOn(db.spare);
+        }
+    }
+
+    @Test void withoutAWaitItMovesAfterTheFirstRejection() {
+        DataFixture db = failed("'Labels':{'swarm.data-wait':'0s'}");
+        refuse(db, List.of(db.home), TaskState.REJECTED, 6_000);
+        db.run(5_000);
+        db.assertRunsOn(db.spare);
+    }
+
+    /// As with a registry that is away: the fault is not the node's.
+    @Test void slotReturnsIfTheOtherNodeRejectsItToo() {
+        DataFixture db = failed("");
+        refuse(db, List.of(db.home, db.spare), TaskState.REJECTED, 180_000);
+        db.run(6_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void startThatSucceedsEndsTheWait() {
+        DataFixture db = failed("");
+        refuse(db, List.of(db.home), TaskState.REJECTED, 60_000);
+        db.run(600_000);
+        db.assertRunsOn(db.home);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.leader.pass(119_000);
+        assertEquals(Optional.empty(), db.newest().nodeId());
+    }
+}

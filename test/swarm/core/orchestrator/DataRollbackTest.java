@@ -1,0 +1,104 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static swarm.core.orchestrator.DataFixture.DB;
+import static swarm.core.orchestrator.DataFixture.NOT_HOME;
+import static swarm.core.orchestrator.DataFixture.PROVED_MS;
+import static swarm.core.orchestrator.DataFixture.spec;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
+
+/// A rollback returns a slot to the data from which the update has moved it, and to no other.
+final class DataRollbackTest {
+    private static void assertRolledBack(DataFixture db) {
+        db.run(10_000);
+        assertTrue(db.leader.view.service(DB).orElseThrow()
+                .updateIs(UpdateStatus.State.ROLLBACK_COMPLETED));
+    }
+
+    @Test void afterAWrongConstraintHoweverLongTheTaskHasRun() {
+        for (String order : List.of("stop-first", "start-first")) {
+            String config = "'UpdateConfig':{'Order':'" + order + "'},'RollbackConfig':{'Order':'"
+                    + order + "'}";
+            for (String image : List.of("i", "j")) {
+                for (long ms : List.of(1_000L, 2 * PROVED_MS)) {
+                    DataFixture db = new DataFixture("", config);
+                    db.leader.update(DB, spec(1, image, NOT_HOME, config));
+                    db.run(ms);
+                    db.leader.elect();
+                    db.rollBack();
+                    assertRolledBack(db);
+                    Task task = db.assertRunsOn(db.home);
+                    assertEquals(Optional.empty(),
+                            db.leader.view.dataLocation("db/1").orElseThrow().noteFor(task));
+                }
+            }
+        }
+    }
+
+    @Test void byItselfIfTheProgramFailsOnTheEmptyVolume() {
+        String config = "'UpdateConfig':{'FailureAction':'rollback'}";
+        DataFixture db = new DataFixture("", config);
+        db.leader.update(DB, spec(1, "i", NOT_HOME, config));
+        db.run(3_000);
+        db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
+        assertRolledBack(db);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void afterAReservationThatDidNotFit() {
+        String cpus = "'Resources':{'Reservations':{'NanoCPUs':3000000000}}";
+        DataFixture db = new DataFixture("", "");
+        db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + cpus
+                + ",'Placement':{'Constraints':['node.id==n9']}");
+        db.leader.update(DB, spec(1, "i", cpus, ""));
+        db.run(120_000 + PROVED_MS);
+        db.assertRunsOn(db.spare);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void notAfterAMoveThatTheLossOfTheNodeCaused() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "j", "", ""));
+        db.run(10_000);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.run(120_000 + PROVED_MS);
+        db.leader.setStatus(db.home, Node.State.READY);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.spare);
+    }
+
+    /// Dropping the constraint replaces no task, and leads to the first spec again.
+    @Test void notAfterAMoveThatALaterUpdateHasKept() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", NOT_HOME, ""));
+        db.run(PROVED_MS);
+        db.leader.update(DB, spec(1, "i", "", ""));
+        db.leader.update(DB, spec(1, "bad", "", ""));
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.spare);
+    }
+
+    /// The node `n0` joins later and wins every tie.
+    @Test void notToANodeThatHasBeenDrained() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "j", NOT_HOME, ""));
+        db.run(PROVED_MS);
+        db.leader.node("n0");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.spare);
+    }
+}

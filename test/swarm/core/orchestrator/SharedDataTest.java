@@ -1,0 +1,127 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static swarm.core.orchestrator.DataFixture.DB;
+import static swarm.core.orchestrator.DataFixture.NFS;
+import static swarm.core.orchestrator.DataFixture.START_FIRST;
+import static swarm.core.orchestrator.DataFixture.mounting;
+import static swarm.core.orchestrator.DataFixture.spec;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Node;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.TaskState;
+import swarm.core.model.Version;
+import swarm.core.store.Change;
+
+/// A slot whose data is not on its node may run anywhere, but has one writer at a time.
+final class SharedDataTest {
+    private static final String LOCALTIME = "{'Source':'/etc/localtime','Target':'/etc/localtime'}";
+
+    private static String label(String storage) {
+        return "'Labels':{'swarm.data':'" + storage + "'}";
+    }
+
+    private static void assertMovesAfter(ServiceSpec spec, long ms) {
+        DataFixture db = new DataFixture(spec);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        if (ms > 0) {
+            db.leader.pass(ms - 1);
+            db.pending();
+            db.leader.pass(1);
+        }
+        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+    }
+
+    @Test void mountsAndLabelsDecideHowLongASlotWaitsForALostNode() {
+        assertMovesAfter(mounting(NFS, 1, "i", "", ""), 30_000);
+        assertMovesAfter(mounting(LOCALTIME, 1, "i", "", ""), 0);
+        assertMovesAfter(mounting(NFS, 1, "i", "", "'Labels':{'swarm.data-wait':'5m'}"), 300_000);
+        assertMovesAfter(spec(1, "i", "", label("shared")), 30_000);
+        assertMovesAfter(spec(1, "i", "", label("none")), 0);
+        assertMovesAfter(mounting(NFS, 1, "i", "", label("local")), 120_000);
+        assertMovesAfter(mounting("", 1, "i", "", label("local")), 120_000);
+    }
+
+    @Test void labelAppliesToAWaitInProgress() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.leader.pass(40_000);
+        db.leader.update(DB, spec(1, "i", "", label("shared")));
+        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+    }
+
+    @Test void labelBindsATaskThatAlreadyRuns() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
+        db.leader.update(DB, mounting(NFS, 1, "i", "", label("local")));
+        assertEquals(db.home, db.leader.view.dataLocation("db/1").orElseThrow().node());
+    }
+
+    @Test void waitSaysForWhatAndIsNotRepeatedForATaskThatWasGivenUp() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        assertEquals("waiting for data on n9 (volume share): the node is down, and its task may "
+                + "still write; this one starts after 30s, or if the node is drained or removed "
+                + "(label swarm.data-wait)", db.pending().status().err());
+        db.run(70_000);
+        db.leader.elect();
+        db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
+        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+    }
+
+    @Test void forcedUpdateSpreadsTheReplicasAfterADrain() {
+        for (String mount : List.of(NFS, LOCALTIME)) {
+            DataFixture db = new DataFixture(mounting(mount, 4, "i", "", ""));
+            db.leader.update(DB, mounting(mount, 4, "i", "'ForceUpdate':1", ""));
+            db.run(10_000);
+            assertEquals(Set.of(db.home, db.spare), new TreeSet<>(db.nodesBySlot().values()));
+            assertEquals(List.of(), db.leader.view.dataLocations());
+        }
+    }
+
+    @Test void nextTaskWaitsUntilTheOldOneHasEndedHoweverItWasStopped() {
+        String labelled = "'Placement':{'Constraints':['node.labels.old!=yes']}";
+        for (Consumer<DataFixture> stop : List.<Consumer<DataFixture>>of(
+                db -> db.leader.setStatus(db.home, Node.Availability.DRAIN),
+                db -> db.leader.label(db.home, "old", "yes"),
+                db -> db.leader.update(DB, mounting(NFS, 1, "j", "", "")),
+                db -> List.of(0, 1).forEach(replicas ->
+                        db.leader.update(DB, mounting(NFS, replicas, "i", labelled, ""))))) {
+            DataFixture db = new DataFixture(mounting(NFS, 1, "i", labelled, ""));
+            stop.accept(db);
+            db.leader.elect();
+            db.leader.pass(3_600_000);
+            db.pending();
+            db.run(6_000);
+            db.assertRunsOn(db.spare);
+        }
+    }
+
+    @Test void startFirstOverlapsOnlyUntilTheNewTaskRuns() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", START_FIRST));
+        db.leader.update(DB, mounting(NFS, 1, "j", "", START_FIRST));
+        assertEquals(db.first, db.leader.current(db.first));
+        db.leader.report(db.newest(), TaskState.RUNNING);
+        assertTrue(db.leader.current(db.first).shouldStop());
+    }
+
+    @Test void locationThatAnEarlierReleaseStoredIsDropped() {
+        for (List<String> mount : List.of(List.of(NFS, "share"),
+                List.of(LOCALTIME, "/etc/localtime"))) {
+            DataFixture db = new DataFixture(mounting(mount.getFirst(), 1, "i", "", ""));
+            db.leader.view.dataLocations().forEach(its -> db.leader.apply(Change.Delete.of(its)));
+            db.leader.apply(new Change.Create(new DataLocation("db/1", Version.NONE, Instant.EPOCH,
+                    DB, db.spare, "n1", List.of(mount.getLast()), Optional.empty())));
+            db.leader.elect();
+            assertEquals(List.of(), db.leader.view.dataLocations());
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.scheduler.LeaderFixture;
+
+/// With stop-first, a task starts when the old tasks of its slot have ended, or a minute after
+/// their grace period.
+final class StopFirstTest {
+    private static final ServiceId WEB = new ServiceId("web");
+    private static final long GRACE_MS = 600_000;
+
+    private final LeaderFixture leader = LeaderFixtures.all();
+    private final NodeId node = leader.node("n1");
+
+    private static ServiceSpec spec(String image, String more) {
+        return LeaderFixture.replicated("web", 1, "'ContainerSpec':{'Image':'" + image
+                + "','StopGracePeriod':" + GRACE_MS * 1_000_000 + "},'RestartPolicy':{'Delay':0}",
+                more);
+    }
+
+    private Task running(String more) {
+        leader.service("web", spec("i", more));
+        leader.runAgents();
+        leader.node("n2");
+        return leader.desired(WEB).getFirst();
+    }
+
+    private void assertDesired(TaskState state) {
+        assertEquals(List.of(state), leader.desired(WEB).stream().map(Task::desiredState).toList());
+    }
+
+    private void assertStartsAMinuteAfterTheGracePeriod() {
+        leader.pass(GRACE_MS + 59_999);
+        assertDesired(TaskState.READY);
+        leader.pass(1);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    @Test void inAnUpdate() {
+        running("");
+        leader.update(WEB, spec("j", ""));
+        assertStartsAMinuteAfterTheGracePeriod();
+    }
+
+    @Test void inADrain() {
+        running("");
+        leader.setStatus(node, Node.Availability.DRAIN);
+        assertStartsAMinuteAfterTheGracePeriod();
+    }
+
+    @Test void underANewLeader() {
+        running("");
+        leader.update(WEB, spec("j", ""));
+        leader.elect();
+        assertStartsAMinuteAfterTheGracePeriod();
+    }
+
+    @Test void whenASecondUpdateReplacesTheWaitingTask() {
+        Task old = running("");
+        leader.update(WEB, spec("j", ""));
+        Task waiting = leader.desired(WEB).getFirst();
+        leader.update(WEB, spec("k", ""));
+        leader.report(waiting, TaskState.SHUTDOWN);
+        assertDesired(TaskState.READY);
+        leader.report(old, TaskState.SHUTDOWN);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    @Test void withStartFirstARestartDoesNotWait() {
+        String config = "'UpdateConfig':{'Order':'start-first'}";
+        running(config);
+        leader.update(WEB, spec("j", config));
+        Task next = leader.desired(WEB).stream().max(SlotOrder.BY_AGE).orElseThrow();
+        leader.report(next, TaskState.RUNNING);
+        leader.report(next, TaskState.FAILED);
+        assertDesired(TaskState.RUNNING);
+    }
+}
