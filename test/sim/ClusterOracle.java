@@ -36,6 +36,8 @@ final class ClusterOracle {
 
     /// Tasks are checked when the index is a multiple of this, and at rest.
     private static final int CHECK_INTERVAL = 7;
+    /// The factor of both intervals in a world with a site, where each check takes longer.
+    private static final int SITE_INTERVALS = 10;
     /// The whole state is compared when the index is a multiple of this, and at rest.
     /// Writing the state as text takes longer than all other checks, and states that
     /// differ once stay different.
@@ -70,12 +72,13 @@ final class ClusterOracle {
     /// Runs after each round of a manager. Only the history of the first epoch is checked here.
     void afterRound(SimManager manager, boolean led) {
         View now = manager.manager.committed();
-        if (now.index() == manager.view().index() || now.index() % CHECK_INTERVAL > 0
+        int factor = world.site.isPresent() ? SITE_INTERVALS : 1;
+        if (now.index() == manager.view().index() || now.index() % (factor * CHECK_INTERVAL) > 0
                 || !manager.host.epochs.epoch().equals(InitialLog.EPOCH)) {
             return;
         }
         checkTasks(now);
-        if (now.index() % COMPARE_INTERVAL == 0) {
+        if (now.index() % (factor * COMPARE_INTERVAL) == 0) {
             compareStates(manager, led);
         }
     }
@@ -165,18 +168,24 @@ final class ClusterOracle {
         }
         View view = leader.get().view();
         List<String> reasons = new ArrayList<>(checkHosts(leader.get(), view));
+        if (world.users.pending() > 0) {
+            reasons.add(world.users.pending() + " requests pending");
+        }
+        if (world.site.filter(Site::isBusy).isPresent()) {
+            reasons.add("a stack is being deployed");
+        }
+        if (world.membership.isChanging()) {
+            reasons.add("a host is joining or leaving");
+        }
+        if (!reasons.isEmpty()) {
+            return reasons.getFirst();
+        }
         reasons.addAll(checkServices(view));
         view.tasks().stream().filter(task -> view.service(task.serviceId()).isEmpty()).forEach(
                 task -> reasons.add("the service of task " + task.id() + " was removed"));
         if (reasons.isEmpty()) {
             reasons.addAll(checkContainers(view));
             reasons.addAll(NetworkOracle.checkHosts(world.hosts(), view));
-        }
-        if (world.users.pending() > 0) {
-            reasons.add(world.users.pending() + " requests pending");
-        }
-        if (world.membership.isChanging()) {
-            reasons.add("a host is joining or leaving");
         }
         return reasons.isEmpty() ? "" : reasons.getFirst();
     }
@@ -229,6 +238,10 @@ final class ClusterOracle {
             if (name.startsWith(CRASHING_PREFIX)) {
                 continue;
             }
+            if (name.startsWith(Site.WAITING_PREFIX)) {
+                reasons.addAll(checkWaiting(service, view));
+                continue;
+            }
             if (service.jobStatus().isPresent()) {
                 reasons.addAll(checkJob(service, view));
                 continue;
@@ -259,6 +272,16 @@ final class ClusterOracle {
             }
         }
         return reasons;
+    }
+
+    /// Checks that a service that fits on no node has a task in each slot, which says why it waits.
+    private static List<String> checkWaiting(Service service, View view) {
+        List<Task> live = view.tasksOf(service.id()).stream()
+                .filter(task -> task.desiredState().before(TaskState.COMPLETE)).toList();
+        boolean waits = live.size() == slotCount(service, view) && live.stream().allMatch(task ->
+                task.state() == TaskState.PENDING && !task.status().err().isEmpty());
+        return waits ? List.of() : List.of(service.spec().name() + " has the tasks "
+                + live.stream().map(Task::status).toList());
     }
 
     /// Checks that a job has completed in each of its slots and has no task left to run.

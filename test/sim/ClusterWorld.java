@@ -13,15 +13,24 @@ import swarm.core.raft.MemberId;
 /// daemon's round and log on simulated disks, the real agents on simulated engines, a network, and
 /// users. After each period of faults everything must come to rest in the state that the users
 /// requested.
+///
+/// Some worlds begin with a large [Site]. They have only one period of faults.
 final class ClusterWorld extends World {
     /// After a heal everything is at rest within this time: a node is given up, its tasks are
     /// placed again, restarts wait for their delay, and updates replace one task after the other.
     private static final long PATIENCE_US = 120 * SECOND_US;
 
+    /// Each seed that is a multiple of this has a site.
+    static final long SITE_EVERY = 10;
+    /// A snapshot of a site is large, so it is taken after this many more entries.
+    private static final int SITE_SNAPSHOT_ENTRIES = 2_000;
+
     final SimTcpNetwork network;
     final SimMembership membership;
     final Users users;
     final ClusterOracle oracle = new ClusterOracle(this);
+    final CostOracle costs = new CostOracle();
+    final Optional<Site> site;
     final List<DataOracle> dataOracles = new ArrayList<>();
     final ClusterFaults faults;
     final Splits splits;
@@ -31,7 +40,12 @@ final class ClusterWorld extends World {
     private final RandomGenerator random;
     private final TreeMap<Integer, SimHost> hosts = new TreeMap<>();
 
+    /// Creates a world without a site.
     ClusterWorld(long seed) {
+        this(seed, false);
+    }
+
+    private ClusterWorld(long seed, boolean large) {
         super(seed);
         calm = true;
         SplittableRandom root = new SplittableRandom(seed);
@@ -40,7 +54,7 @@ final class ClusterWorld extends World {
         membership = new SimMembership(this, root.split());
         users = new Users(this, root.split());
         faults = new ClusterFaults(this, root.split());
-        int managers = 3 + 2 * random.nextInt(2);
+        int managers = large ? 3 : 3 + 2 * random.nextInt(2);
         int workers = 1 + random.nextInt(3);
         for (int number = 1; number <= managers + workers; number++) {
             hosts.put(number, new SimHost(number, this, root.split()));
@@ -49,7 +63,14 @@ final class ClusterWorld extends World {
             }
         }
         splits = new Splits(this, root.split());
-        membership.initSwarm(hosts.get(1), 20 + random.nextInt(1_000));
+        site = large ? Optional.of(new Site(this, root.split())) : Optional.empty();
+        membership.initSwarm(hosts.get(1),
+                (large ? SITE_SNAPSHOT_ENTRIES : 20) + random.nextInt(1_000));
+    }
+
+    /// Returns the world of a seed, with a site or without.
+    static ClusterWorld of(long seed) {
+        return new ClusterWorld(seed, seed % SITE_EVERY == 0);
     }
 
     List<SimHost> hosts() {
@@ -78,22 +99,30 @@ final class ClusterWorld extends World {
 
     @Override void run(long virtualSeconds) {
         begin();
+        site.ifPresent(this::deploy);
         users.start();
         do {
             runFaults(faults, (20 + random.nextInt(30)) * SECOND_US);
             awaitRest("the repair");
             users.checkOwnServices();
             changeLeader();
-        } while (time.nowUs() < virtualSeconds * SECOND_US);
+        } while (site.isEmpty() && time.nowUs() < virtualSeconds * SECOND_US);
         users.checkHistories();
+    }
+
+    private void deploy(Site large) {
+        calm = true;
+        large.start();
+        awaitRest("the deployment");
+        calm = false;
     }
 
     @Override String summary() {
         return "seed " + seed + ": hosts " + hosts.size() + ", events " + time.executed() + ", "
                 + faults + ", leaders " + oracle.leaders() + ", committed "
                 + leader().orElseThrow().view().index() + ", operations " + users.operations()
-                + ", tasks " + oracle.tasks() + ", virtual s " + ms() / 1000 + ", digest "
-                + timeline.digest();
+                + ", tasks " + oracle.tasks() + ", " + costs + ", virtual s " + ms() / 1000
+                + ", digest " + timeline.digest();
     }
 
     /// Changes the leader and restarts another daemon within the grace period. No

@@ -25,6 +25,8 @@ public final class MutantRunner {
     private static final long RAFT_SECONDS = 100;
     private static final String CLUSTER = "cluster";
     private static final int CLUSTER_SEEDS = 10;
+    private static final String SITE = "site";
+    private static final int SITE_SEEDS = 2;
     private static final long ONE_FAULT_PERIOD = 1;
 
     private MutantRunner() {}
@@ -41,11 +43,20 @@ public final class MutantRunner {
             }
             case CLUSTER -> firstSeed(CLUSTER_SEEDS, seed ->
                     new ClusterWorld(seed).run(ONE_FAULT_PERIOD));
+            case SITE -> (String) CountingLoader.call(MutantRunner.class, "firstSite");
             default -> failedTests(Class.forName(test));
         };
     }
 
-    private static String firstSeed(int seeds, LongConsumer run) {
+    static String firstSite() {
+        return firstSeed(SITE_SEEDS * ClusterWorld.SITE_EVERY, seed -> {
+            if (seed % ClusterWorld.SITE_EVERY == 0) {
+                ClusterWorld.of(seed).run(ONE_FAULT_PERIOD);
+            }
+        });
+    }
+
+    private static String firstSeed(long seeds, LongConsumer run) {
         for (long seed = 1; seed <= seeds; seed++) {
             try {
                 run.accept(seed);

@@ -161,7 +161,7 @@ final class SimManager {
         List<ManagerInput> inputs = List.copyOf(mailbox);
         mailbox.clear();
         boolean led = manager.isLeading();
-        Io.run(() -> round.run(host.clock.nowMs(), host.wallClock(), inputs));
+        host.world.costs.checkRound(() -> round.run(host.clock.nowMs(), host.wallClock(), inputs));
         host.world.oracle.afterRound(this, led);
         long tookMs = host.disk().tookMs();
         List<ManagerOutput> outputs = visible;

@@ -101,8 +101,8 @@ final class SimRpc {
                             latest -> reply.accept(
                                     latest instanceof ManagerOutput.ReadView(long token, View view,
                                             var quorum)
-                                    ? new ManagerOutput.Answer(token, read.query()
-                                    .answer(view, quorum))
+                                    ? new ManagerOutput.Answer(token, at.world.costs.checkRequest(
+                                            () -> read.query().answer(view, quorum)))
                                     : latest)));
             case Route.Write write -> write(at, requestId, write.operation(), deadlineMs, reply);
             case Route.Stale other ->
@@ -112,8 +112,9 @@ final class SimRpc {
 
     private static void write(SimHost at, String requestId, WriteOperation operation,
             long deadlineMs, Consumer<ManagerOutput.Reply> reply) {
+        WriteOperation checked = at.world.costs.checked(operation);
         at.manager().ifPresent(manager -> manager.ask(token ->
-                new ManagerInput.Write(token, requestId, operation, deadlineMs), answer -> {
+                new ManagerInput.Write(token, requestId, checked, deadlineMs), answer -> {
                     at.world.oracle.onAnswer(requestId, answer);
                     reply.accept(answer);
                 }));

@@ -24,6 +24,10 @@ public final class Simulate {
 
     /// Takes the first seed (random if absent), the number of seeds, and the world (all if absent).
     public static void main(String[] args) {
+        CountingLoader.call(Simulate.class, "simulate", (Object) args);
+    }
+
+    static void simulate(String[] args) {
         long first = Argument.of("SEED", args, 0).seed();
         long count = Argument.of("N", args, 1).number(1, COUNT_MAX, 10);
         List<String> names = Argument.of("WORLD", args, 2).among(WORLDS);
@@ -45,7 +49,8 @@ public final class Simulate {
     }
 
     private static boolean run(String name, long seed) {
-        World world = name.equals("raft") ? new RaftWorld(seed) : new ClusterWorld(seed);
+        World world = name.equals("raft") ? new RaftWorld(seed)
+                : name.equals("split") ? new ClusterWorld(seed) : ClusterWorld.of(seed);
         try {
             if (world instanceof ClusterWorld cluster && name.equals("split")) {
                 System.out.println("seed " + seed + ": " + cluster.splits.run(SPLIT_S));

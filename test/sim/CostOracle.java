@@ -1,0 +1,41 @@
+package sim;
+
+import java.util.function.Supplier;
+import swarm.core.api.WriteOperation;
+import swarm.runtime.IoAction;
+
+/// Checks that the cost of a manager's work does not grow with the swarm, by the number of objects
+/// of each kind that it [Reads]. A [Site] has more tasks and services than any of these bounds, and
+/// more networks and secrets than a request may read.
+final class CostOracle {
+    /// A step proposes a few batches of the loops, and sends the agents what was committed.
+    static final int STEP_READS_MAX = 1_000;
+    /// A request is about one object and what belongs to it, such as the tasks of a service.
+    static final int REQUEST_READS_MAX = 50;
+
+    final Reads.Bound steps = new Reads.Bound("a step of a manager", STEP_READS_MAX);
+    final Reads.Bound requests = new Reads.Bound("a request", REQUEST_READS_MAX);
+
+    /// Runs a round of a manager, and checks each of its steps.
+    void checkRound(IoAction round) {
+        steps.check(() -> {
+            Io.run(round::run);
+            return round;
+        });
+    }
+
+    <T> T checkRequest(Supplier<T> answer) {
+        return requests.check(answer);
+    }
+
+    /// Returns a write that is checked whenever it is decided.
+    WriteOperation checked(WriteOperation write) {
+        return write instanceof WriteOperation.OfSettings(WriteOperation change)
+                ? new WriteOperation.OfSettings(checked(change))
+                : (view, moment) -> checkRequest(() -> write.decide(view, moment));
+    }
+
+    @Override public String toString() {
+        return "reads " + steps.highest() + " a step and " + requests.highest() + " a request";
+    }
+}

@@ -1,0 +1,184 @@
+package sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import swarm.core.api.ApiResponse;
+import swarm.json.Json;
+
+/// A large site of small services, and its user. A stack has ten services, a network and a secret.
+/// Some services are also on a network that all stacks share, have a volume, or publish a port.
+/// The first stacks run. The tasks of the others wait for a label that no node has, so they cost
+/// the simulator no containers.
+///
+/// During faults the user inspects and updates services, deploys stacks again, and changes labels
+/// of nodes, after which all waiting tasks are tried again.
+final class Site {
+    /// Prefix of the services whose tasks fit on no node.
+    static final String WAITING_PREFIX = "waiting";
+
+    private static final int STACK_SERVICES = 10;
+    private static final int STACKS = CostOracle.STEP_READS_MAX / STACK_SERVICES + 10;
+    private static final int RUNNING_STACKS = 2;
+    private static final int DEPLOYED_AT_ONCE = 10;
+    private static final long THINK_US = 2_000_000;
+    private static final String API = "/v1.41/";
+    private static final String SHARED = "backbone";
+
+    private final ClusterWorld world;
+    private final RandomGenerator random;
+    private int nextStack;
+    /// The number of stacks that are being deployed or removed.
+    private int busy;
+
+    Site(ClusterWorld world, RandomGenerator random) {
+        this.world = world;
+        this.random = random;
+    }
+
+    boolean isBusy() {
+        return busy > 0;
+    }
+
+    /// Begins to deploy all stacks.
+    void start() {
+        Json.Obj subnet = Json.obj().with("Subnet", "10.200.0.0/16");
+        create("networks", network(SHARED).with("IPAM", Json.obj().with("Config", list(subnet))),
+                _ -> {
+                    for (int i = 0; i < DEPLOYED_AT_ONCE; i++) {
+                        deployNext();
+                    }
+                });
+        actLater();
+    }
+
+    private void deployNext() {
+        if (nextStack < STACKS) {
+            deploy(nextStack++, this::deployNext);
+        }
+    }
+
+    private void deploy(int stack, Runnable done) {
+        busy++;
+        Json.Obj secret = ofStack(stack, Json.obj().with("Name", name(stack)).with("Data", "a2V5"));
+        create("networks", ofStack(stack, network(name(stack))), _ -> create("secrets", secret,
+                _ -> world.users.askUntilKnown("GET", API + "secrets/" + name(stack), "",
+                        found -> deploy(stack, 0, Users.json(found).str("ID"), done))));
+    }
+
+    private void deploy(int stack, int service, String secretId, Runnable done) {
+        if (service == STACK_SERVICES) {
+            busy--;
+            done.run();
+        } else {
+            create("services", service(stack, service, secretId),
+                    _ -> deploy(stack, service + 1, secretId, done));
+        }
+    }
+
+    /// Creates an object. It may exist already, also by an attempt that got no answer.
+    private void create(String kind, Json.Obj spec, Consumer<ApiResponse> done) {
+        world.users.askUntilKnown("POST", API + kind + "/create", spec.text(), answer -> {
+            Violation.unless(answer.status() == 201 || answer.status() == 409,
+                    () -> "cannot create " + spec.text() + ": " + Users.json(answer).text());
+            done.accept(answer);
+        });
+    }
+
+    private static String name(int stack) {
+        return (stack < RUNNING_STACKS ? "running" : WAITING_PREFIX) + stack;
+    }
+
+    private static Json.Obj ofStack(int stack, Json.Obj spec) {
+        return spec.with("Labels", Json.obj().with("com.docker.stack.namespace", name(stack)));
+    }
+
+    private static Json.Obj network(String name) {
+        return Json.obj().with("Name", name).with("Driver", "overlay").with("CheckDuplicate", true);
+    }
+
+    private static Json.Obj service(int stack, int service, String secretId) {
+        String name = name(stack) + "_" + service;
+        Json.Obj spec = Users.spec(name, Users.replicas(service == 0 ? 3 : 1), "run", "any");
+        spec = Users.withContainer(spec, "Secrets", list(Json.obj().with("SecretID", secretId)
+                .with("SecretName", name(stack))
+                .with("File", Json.obj().with("Name", "key").with("UID", "0").with("GID", "0"))));
+        if (service == 1) {
+            spec = Users.withContainer(spec, "Mounts", list(Json.obj().with("Type", "volume")
+                    .with("Source", name).with("Target", "/data")));
+        } else if (service == 2) {
+            spec = spec.with("EndpointSpec",
+                    Json.obj().with("Ports", list(Json.obj().with("TargetPort", 80L))));
+        }
+        List<Json> networks = new ArrayList<>(List.of(Json.obj().with("Target", name(stack))));
+        if (service % 5 == 0) {
+            networks.add(Json.obj().with("Target", SHARED));
+        }
+        return ofStack(stack, spec).with("TaskTemplate", spec.obj("TaskTemplate")
+                .with("Networks", new Json.Arr(networks))
+                .with("Placement", Json.obj().with("Constraints", Json.arr(
+                        stack < RUNNING_STACKS ? List.of() : List.of("node.labels.rack==none")))));
+    }
+
+    private static Json list(Json only) {
+        return new Json.Arr(List.of(only));
+    }
+
+    // The user.
+
+    private void actLater() {
+        world.time.schedule(random.nextLong(THINK_US), () -> {
+            if (!world.calm) {
+                act(random.nextInt(random.nextBoolean() ? RUNNING_STACKS : STACKS));
+            }
+            actLater();
+        });
+    }
+
+    private void act(int stack) {
+        String service = name(stack) + "_" + random.nextInt(STACK_SERVICES);
+        switch (random.nextInt(5)) {
+            case 0 -> label(world.hosts().get(random.nextInt(world.hosts().size())));
+            case 1 -> read("services/" + service, found -> read("tasks?filters="
+                    + "%7B%22service%22:%5B%22" + found.str("ID") + "%22%5D%7D", _ -> { }));
+            case 2 -> read("networks/" + name(stack),
+                    found -> read("networks/" + found.str("Id").substring(0, 12), _ -> { }));
+            case 3 -> read("services/" + service, found -> world.users.ask("POST",
+                    Users.target(found), Users.withContainer(found.obj("Spec"), "Env",
+                            Json.arr(List.of("V=" + world.ms()))).text(), _ -> { }));
+            default -> {
+                if (!isBusy()) {
+                    busy++;
+                    deployAgain(stack, 0);
+                }
+            }
+        }
+    }
+
+    private void label(SimHost host) {
+        String path = "nodes/" + host.node.text();
+        read(path, node -> world.users.ask("POST", API + path + "/update?version="
+                + node.obj("Version").num("Index"), node.obj("Spec").with("Labels",
+                        Json.obj().with("rack", "r" + world.ms())).text(), _ -> { }));
+    }
+
+    /// Removes a stack from one of its objects on, and deploys it again.
+    private void deployAgain(int stack, int object) {
+        if (object == STACK_SERVICES + 2) {
+            deploy(stack, () -> busy--);
+            return;
+        }
+        String path = object < STACK_SERVICES ? "services/" + name(stack) + "_" + object
+                : (object == STACK_SERVICES ? "secrets/" : "networks/") + name(stack);
+        world.users.askUntilKnown("DELETE", API + path, "", _ -> deployAgain(stack, object + 1));
+    }
+
+    private void read(String path, Consumer<Json.Obj> found) {
+        world.users.ask("GET", API + path, "", answer -> {
+            if (answer.status() == 200) {
+                found.accept(Users.json(answer));
+            }
+        });
+    }
+}
