@@ -42,6 +42,11 @@ ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
 # The tests share the processors with daemons, and the serial collector takes least of them.
 SERIAL  = $(ON_PATH) -XX:+UseSerialGC
 RUN     = $(SERIAL) run.Run
+# The simulator runs much code and has no hot loop. With the usual inlining, compiling it takes more
+# processor time than the first seeds themselves.
+SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders \
+	-XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 \
+	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 APART  := sh test/run/world.sh
 
 .PHONY: all help lab lab-help lab-down test accept e2e soak sessions sim crashes fuzz chaos agents leaks mutants bench tidy man examples install uninstall bundle clean
@@ -84,7 +89,7 @@ sessions: build/tests.stamp ## replay the sessions that were recorded with Docke
 
 # Long runs, started by hand; the tests have a short round of each. The programs check the arguments.
 sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
-	@$(SERIAL) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
+	@$(SIMULATOR) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
 
 crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
 	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
@@ -102,7 +107,7 @@ leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or f
 	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
 
 mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
-	@$(SERIAL) sim.Mutants '$(NAME)'
+	@$(SIMULATOR) sim.Mutants '$(NAME)'
 
 bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
 	@$(APART) $(ON_PATH) -Dbench.form='$(FORM)' -Dbench.n='$(N)' bench.Bench '$(NAME)'
