@@ -21,6 +21,10 @@ record EncodedCommand(Command command, byte[] bytes) {
         return new EncodedCommand(command, command.toBytes());
     }
 
+    int changes() {
+        return command.transactions().stream().mapToInt(its -> its.changes().size()).sum();
+    }
+
     /// Encodes the transactions of control loops as commands within the limit, where that is
     /// possible. A command that is too large is halved repeatedly: first its transactions,
     /// then the changes of one transaction. This is safe because control loops reach their

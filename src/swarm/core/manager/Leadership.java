@@ -26,6 +26,7 @@ import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Command;
+import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
@@ -45,9 +46,10 @@ final class Leadership {
     /// How long nothing is proposed after a change that is too large for an entry.
     private static final long TOO_LARGE_MS = 1_000;
     /// The maximum of commands that the loops may propose in one step, so that steps stay short.
+    /// None follows a large one.
     private static final int PROPOSALS_PER_STEP = 2;
     /// The maximum of clients' writes that are decided in one step, for the same reason.
-    private static final int WRITES_PER_STEP = 64;
+    private static final int WRITES_PER_STEP = 32;
 
     private final Raft raft;
     private final Releases releases;
@@ -131,7 +133,11 @@ final class Leadership {
                             answer)), () -> writes.park(pending));
         }
         for (int i = 0; i < PROPOSALS_PER_STEP && !paused(moment) && anyWanted(moment); i++) {
+            boolean large = held.getFirst().changes() >= ControlLoop.BATCH_CHANGES / 2;
             proposeHeld(moment);
+            if (large) {
+                return;
+            }
         }
     }
 

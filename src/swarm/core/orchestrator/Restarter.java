@@ -129,8 +129,7 @@ public final class Restarter {
     /// than for an old task.
     List<Transaction> due(View view, Moment moment, Predicate<Task> held) {
         List<Transaction> due = new ArrayList<>();
-        while (!queue.isEmpty() && queue.first().at() <= moment.nowMs()
-                && due.size() < ControlLoop.BATCH_CHANGES) {
+        for (int i = 0; i < ControlLoop.BATCH_CHANGES && deadline() <= moment.nowMs(); i++) {
             TaskId id = queue.pollFirst().task();
             Optional<Task> task = view.task(id).filter(t -> t.desiredState() == TaskState.READY);
             long dueAt = starts.getOrDefault(id, 0L);

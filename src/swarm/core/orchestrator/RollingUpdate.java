@@ -5,6 +5,7 @@ import static swarm.runtime.Deadline.NEVER;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -40,6 +41,12 @@ final class RollingUpdate {
     private final Version spec;
     private final Restarter restarter;
     private final SlotIndex slotIndex = new SlotIndex();
+    /// The tasks that the service had at the beginning, and that are not in `slotIndex` yet.
+    private Iterator<Task> unread;
+    /// Whether each slot has been checked once. Before that the failure ratio is not known.
+    private boolean surveyed;
+    /// The last new task that has failed, until the failure ratio is checked.
+    private Optional<Task> culprit = Optional.empty();
     /// Slots with outdated tasks, as of their last check.
     private final TreeSet<Slot> outdatedSlots = new TreeSet<>();
     /// Slots whose new task is starting, and when each is done. NEVER until the task runs.
@@ -109,7 +116,7 @@ final class RollingUpdate {
     RollingUpdate(Service service, Restarter restarter, View view) {
         this.spec = service.specVersion();
         this.restarter = restarter;
-        view.tasksOf(service.id()).forEach(slotIndex::add);
+        this.unread = view.tasksOf(service.id()).iterator();
     }
 
     /// Returns whether this update leads to the service's current spec.
@@ -138,6 +145,11 @@ final class RollingUpdate {
         return slotIndex;
     }
 
+    /// Returns whether the last step has left tasks or slots for the next one.
+    boolean unfinished() {
+        return !over && (unread.hasNext() || slotIndex.hasDirty());
+    }
+
     /// Returns when the next step is due if nothing changes before.
     long deadline() {
         return settlingSlots.isEmpty() ? completeAt
@@ -151,9 +163,38 @@ final class RollingUpdate {
             over = true;
             return List.of();
         }
+        for (int i = 0; i < ControlLoop.CHECKS_MAX && unread.hasNext(); i++) {
+            slotIndex.add(unread.next());
+        }
+        if (unread.hasNext()) {
+            return List.of();
+        }
+        // An iterator keeps its whole view in memory.
+        unread = Collections.emptyIterator();
+        List<Transaction> wanted = checkSlots(context);
+        surveyed |= !slotIndex.hasDirty();
+        if (surveyed && culprit.isPresent()) {
+            if ((double) failures.size() / all.size() > context.config().maxFailureRatio()
+                    && context.config().actionOrPause() != UpdateConfig.FailureAction.CONTINUE) {
+                return fail(culprit.get(), context);
+            }
+            culprit = Optional.empty();
+        }
+        if (!wanted.isEmpty() || slotIndex.hasDirty()) {
+            return wanted;
+        }
+        if (!context.underWay()) {
+            return begin(context);
+        }
+        wanted.addAll(launch(context));
+        return wanted.isEmpty() ? complete(context) : wanted;
+    }
+
+    /// Checks the next slots that have changed, and returns what they need.
+    private List<Transaction> checkSlots(Context context) {
         List<Transaction> wanted = new ArrayList<>();
-        List<Task> failed = new ArrayList<>();
-        while (slotIndex.hasDirty() && wanted.size() < ControlLoop.BATCH_CHANGES / 2) {
+        for (int i = 0; i < ControlLoop.CHECKS_MAX && slotIndex.hasDirty()
+                && wanted.size() < ControlLoop.BATCH_CHANGES / 2; i++) {
             Slot slot = slotIndex.takeDirty();
             List<Task> present = present(slot, context);
             outdatedSlots.remove(slot);
@@ -162,7 +203,7 @@ final class RollingUpdate {
                 all.add(slot);
             }
             if (context.underWay()) {
-                failed(slot, context).ifPresent(failed::add);
+                culprit = failed(slot, context).or(() -> culprit);
                 follow(slot, present, context);
                 wanted.addAll(stopOld(present, context));
                 if (awaitsRestart(present, context)) {
@@ -170,18 +211,7 @@ final class RollingUpdate {
                 }
             }
         }
-        if (!context.underWay()) {
-            return begin(context);
-        }
-        if (!failed.isEmpty()
-                && (double) failures.size() / all.size() > context.config().maxFailureRatio()
-                && context.config().actionOrPause() != UpdateConfig.FailureAction.CONTINUE) {
-            return fail(failed.getLast(), context);
-        }
-        if (wanted.isEmpty()) {
-            wanted.addAll(launch(context));
-        }
-        return wanted.isEmpty() ? complete(context) : wanted;
+        return wanted;
     }
 
     /// Starts the update. An update with nothing to replace gets no status, except for
@@ -250,9 +280,9 @@ final class RollingUpdate {
     }
 
     /// Applies the service's failure action. A rollback is never rolled back itself.
-    private List<Transaction> fail(Task culprit, Context context) {
+    private List<Transaction> fail(Task task, Context context) {
         over = true;
-        String because = " due to failure or early termination of task " + culprit.id();
+        String because = " due to failure or early termination of task " + task.id();
         Optional<ServiceSpec> previous = context.service.previousSpec();
         if (context.service.rollingBack()) {
             return context.status(UpdateStatus.State.ROLLBACK_PAUSED, "rollback paused" + because);

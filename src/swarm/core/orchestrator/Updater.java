@@ -91,7 +91,7 @@ public final class Updater implements ControlLoop {
             ServiceId id = touched.removeFirst();
             checks += 1 + update(id).map(_ -> 0).orElseGet(() -> view.tasksOf(id).size());
             List<Transaction> wanted = reconcile(id, view, moment);
-            if (!wanted.isEmpty()) {
+            if (!wanted.isEmpty() || update(id).filter(RollingUpdate::unfinished).isPresent()) {
                 touched.add(id);
                 return wanted;
             }

@@ -93,7 +93,7 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
 
     private static boolean hasResources(NodeInfo node, Task task) {
         Resources wanted = task.spec().reservations();
-        return node.free().holds(wanted)
+        return wanted.equals(Resources.NONE) || node.free().holds(wanted)
                 && GenericResource.named(node.generic(task), wanted.genericResources());
     }
 
@@ -106,7 +106,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
         return new Filter("missing plugin on NODES", (node, _) -> {
             boolean logs = log.isEmpty() || hasPlugin(node, "Log", log.get())
                     || pluginNames(node, "Log").isEmpty();
-            return logs && volumes.stream().allMatch(name -> hasPlugin(node, "Volume", name));
+            return logs && (volumes.isEmpty()
+                    || volumes.stream().allMatch(name -> hasPlugin(node, "Volume", name)));
         });
     }
 
@@ -134,7 +135,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     private static Filter constraints(Task task) {
         List<Constraint> constraints = Constraint.parseAll(task.spec().constraints());
         return new Filter("scheduling constraints not satisfied on NODES",
-                (node, _) -> constraints.stream().allMatch(its -> its.matches(node.node())));
+                (node, _) -> constraints.isEmpty()
+                        || constraints.stream().allMatch(its -> its.matches(node.node())));
     }
 
     /// The image supports the node's platform. x86_64 equals amd64, and aarch64 equals arm64.

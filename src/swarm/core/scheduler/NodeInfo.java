@@ -88,6 +88,7 @@ final class NodeInfo {
         }
         for (String port : hostPorts(task)) {
             hostPorts.merge(port, by, Integer::sum);
+            hostPorts.remove(port, 0);
         }
     }
 
@@ -120,7 +121,7 @@ final class NodeInfo {
 
     /// Returns whether one of the task's host ports is in use.
     boolean portTaken(Task task) {
-        return hostPorts(task).stream().anyMatch(port -> hostPorts.getOrDefault(port, 0) > 0);
+        return !hostPorts.isEmpty() && hostPorts(task).stream().anyMatch(hostPorts::containsKey);
     }
 
     /// Counts a failure of a task on this node. A rejection counts as [#FAILURES_MAX] failures:
