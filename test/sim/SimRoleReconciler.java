@@ -102,7 +102,7 @@ final class SimRoleReconciler {
                 host.saveMembership(0, host.managerAddresses);
             }
             case RoleOutput.Report _, RoleOutput.Log _ -> { }
-            case RoleOutput.Leave _, RoleOutput.SaveManagers _ ->
+            case RoleOutput.Leave _, RoleOutput.SaveManagers _, RoleOutput.SignCertificate _ ->
                 throw new Violation("host " + host.number + " never has to " + output);
         }
     }

@@ -112,13 +112,18 @@ public final class Certificate {
     }
 
     /// Whether this certificate and the `following` ones form a chain to the root, each signed by
-    /// the next, and all are valid at this time.
+    /// the next. This certificate must be valid at this time, and the others not expired. Departs:
+    /// their start does not count, because a root that was made under a wrong date stays in use.
     public boolean chainsTo(Certificate root, List<Certificate> following, Instant wallClock) {
+        return validAt(wallClock) && signersLeadTo(root, following, wallClock);
+    }
+
+    private boolean signersLeadTo(Certificate root, List<Certificate> following, Instant now) {
         if (signedBy(root) || following.isEmpty()) {
-            return signedBy(root) && root.validAt(wallClock) && validAt(wallClock);
+            return signedBy(root) && !now.isAfter(root.notAfter());
         }
         Certificate next = following.getFirst();
-        return validAt(wallClock) && signedBy(next)
-                && next.chainsTo(root, following.subList(1, following.size()), wallClock);
+        return signedBy(next) && !now.isAfter(next.notAfter())
+                && next.signersLeadTo(root, following.subList(1, following.size()), now);
     }
 }

@@ -51,9 +51,9 @@ public record Identity(SigningKey key, List<Certificate> chain) {
         return SigningRequest.idOf(key.publicKey()).equals(node().nodeId());
     }
 
-    /// Whether the certificate has expired, so that peers reject it.
-    public boolean expiredAt(Instant wallClock) {
-        return wallClock.isAfter(certificate().notAfter());
+    /// Whether the certificate has expired or is not valid yet, so that peers reject it.
+    public boolean outOfDateAt(Instant wallClock) {
+        return !certificate().validAt(wallClock);
     }
 
     /// Returns the time to request the next certificate. It is random at each call, so that nodes

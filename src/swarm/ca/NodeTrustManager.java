@@ -15,7 +15,7 @@ import javax.net.ssl.X509TrustManager;
 /// purpose, so the key usages of the peer's certificate are not checked either.
 ///
 /// If this node's certificate has expired, expired certificates of peers are accepted too.
-/// Otherwise nodes that were all off for long could never reconnect.
+/// This keeps a node connected whose clock is ahead, and nodes that were all off for long.
 ///
 /// A joining node knows only the digest of the root. The peer sends the root as the last
 /// certificate of its chain. The chain of this handshake must lead to that root and begin with a

@@ -92,7 +92,7 @@ public final class Tls {
     }
 
     /// Returns the context of a member that requests a new certificate: a client that sends no
-    /// certificate, because its own may have expired.
+    /// certificate, because its own may be out of date.
     public static Tls renewing(Identity identity, Certificate root, InstantSource wallClock,
             SecureRandom random) {
         return new Tls(NOBODY, trust(identity, root, wallClock), random);

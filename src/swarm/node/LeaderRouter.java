@@ -64,12 +64,12 @@ public final class LeaderRouter implements AutoCloseable {
         }
     }
 
-    /// Returns the leader's reply to a request of this node. With an expired certificate, the node
-    /// can only ask for a new one.
+    /// Returns the leader's reply to a request of this node. With a certificate out of date, the
+    /// node can only ask for a new one.
     <T extends RpcReply> T ask(List<String> managers, RpcRequest request, Class<T> expected,
             long timeoutMs) throws IOException {
         long deadline = Time.now() + timeoutMs;
-        return (credentials.expired() && request instanceof RpcRequest.IssueCertificate
+        return (credentials.outOfDate() && request instanceof RpcRequest.IssueCertificate
                 ? new LeaderRpc(credentials.renewalDialer(), Protocol.JOIN, deadline)
                 : new LeaderRpc(self.state().own(credentials.dialer()), Protocol.ASK, deadline))
                 .ask(managers, request, expected).reply();

@@ -14,7 +14,9 @@ import java.util.function.BooleanSupplier;
 import swarm.ca.NodeSubject;
 import swarm.ca.SigningRequest;
 import swarm.core.agent.AgentOutput;
+import swarm.core.api.ClusterCa;
 import swarm.core.api.Route;
+import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
@@ -183,7 +185,7 @@ final class RoleReconciler implements AutoCloseable {
                         .filter(addr -> !addr.equals(state.advertised())).toList(),
                 new RoleMachine.Certificate(credentials.identity().node().manager(),
                         credentials.tlsInfo().certIssuerPublicKey(), credentials.dueForRenewal(),
-                        credentials.expired()), credentials.epochs().status());
+                        credentials.outOfDate()), credentials.epochs().status());
     }
 
     private void perform(RoleOutput output) throws IOException {
@@ -206,11 +208,8 @@ final class RoleReconciler implements AutoCloseable {
             }
             case RoleOutput.AskToJoinRaft(List<String> managers, Node.Manager member) -> send(() ->
                     new RoleInput.JoinedRaft(joinRaft(managers, member, Optional.empty())));
-            case RoleOutput.SaveCertificate(String certificate) -> {
-                certify(certificate);
-                host.log().info("this node has a new certificate, which is valid until "
-                        + credentials.identity().certificate().notAfter());
-            }
+            case RoleOutput.SaveCertificate(String certificate) -> renew(certificate);
+            case RoleOutput.SignCertificate _ -> signCertificate();
             case RoleOutput.SaveManagers(List<ManagerAddress> managers) -> {
                 node.addresses.replace(managers);
                 host.log().info("the others find this manager at " + node.state().advertised()
@@ -335,6 +334,26 @@ final class RoleReconciler implements AutoCloseable {
 
     private String request() {
         return SigningRequest.make(credentials.identity().key(), host.random()).pem();
+    }
+
+    /// Does nothing if the log does not have this node as a manager, for example an empty one.
+    private void signCertificate() {
+        try {
+            if (node.manager().isPresent()
+                    && node.manager().get().staleRead() instanceof ManagerOutput.ReadView read
+                    && read.view().node(node.state().node()).flatMap(Node::manager).isPresent()) {
+                renew(ClusterCa.signOwn(read.view().cluster().orElseThrow(),
+                        credentials.identity(), Time.wall(), host.random()));
+            }
+        } catch (IOException full) {
+            host.log().warnRateLimited("saving the certificate", full);
+        }
+    }
+
+    private void renew(String certificate) throws IOException {
+        certify(certificate);
+        host.log().info("this node has a new certificate, which is valid until "
+                + credentials.identity().certificate().notAfter());
     }
 
     private void certify(String certificate) throws IOException {

@@ -248,9 +248,9 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     private AgentLoop agent(NodeState state) throws IOException {
-        if (self.credentials.expired()) {
-            host.log().info("the certificate of this node has expired; requesting a new one from "
-                    + "a manager. If no manager is running, run `leave` and join again");
+        if (self.credentials.outOfDate()) {
+            host.log().info("the certificate of this node is out of date, or the clock is wrong; "
+                    + "requesting a new certificate");
         }
         AgentConfig config = new AgentConfig(state.node(), state.cluster(),
                 host.hostname(), state.addr(), AdvertiseAddress.bindable(state.addr()),

@@ -9,37 +9,18 @@ import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.MalformedException;
-import swarm.ca.RootCa;
 import swarm.ca.SigningKey;
-import swarm.ca.SigningRequest;
-import swarm.core.model.Cluster;
-import swarm.core.raft.Entry;
-import swarm.core.raft.SnapshotMeta;
-import swarm.core.store.Command;
-import swarm.core.store.Store;
-import swarm.core.store.View;
-import swarm.io.disk.Seal;
-import swarm.io.disk.StateDir;
-import swarm.io.disk.Wal;
-import swarm.json.JsonException;
 
 /// A node is identified by its key, whatever its address and name. Managers follow changes of both,
 /// and a copy of a manager is notified that it is a copy.
 class IdentitySlow {
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     @Test
     void changedHostNameIsShownAndDuplicateNamesAreAmbiguous() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 2)) {
@@ -134,43 +115,6 @@ class IdentitySlow {
         }
     }
 
-    @Tag("soak")
-    @Test
-    void nodesReturnAfterTheirCertificatesExpired() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, 2)) {
-            expire(cluster, 4);
-            cluster.start(4);
-            cluster.awaitStates(TreeMap::new);
-            expire(cluster, 0, 1, 2, 3, 4);
-            for (int i = 0; i < 5; i++) {
-                cluster.start(i);
-            }
-            cluster.awaitStates(TreeMap::new);
-            for (Lab lab : cluster.nodes()) {
-                Lab.await("it has a new certificate",
-                        () -> !identity(lab).expiredAt(Instant.now()));
-            }
-        }
-    }
-
-    /// Keeps nodes off until their certificates have expired.
-    private static void expire(TestCluster cluster, int... nodes) throws Exception {
-        for (int node : nodes) {
-            cluster.node(node).kill();
-        }
-        Path seen = cluster.node(0).dir().resolve("seen");
-        CommandResult.run("rm", "-rf", seen.toString()).ok();
-        CommandResult.run("cp", "-a", cluster.node(0).state().toString(), seen.toString()).ok();
-        RootCa root = root(seen);
-        Instant then = Instant.now().minus(Duration.ofMinutes(30));
-        for (int node : nodes) {
-            Identity old = identity(cluster.node(node));
-            Certificate ended = root.sign(SigningRequest.make(old.key(), RANDOM), old.node(),
-                    Duration.ofMinutes(10), then, RANDOM);
-            Files.writeString(cluster.node(node).state().resolve("node.crt"), ended.pem());
-        }
-    }
-
     /// The current identity of a node: its certificate and key.
     static Identity identity(Lab lab) throws IOException {
         try {
@@ -178,21 +122,6 @@ class IdentitySlow {
                     SigningKey.fromPem(Files.readString(lab.state().resolve("node.key"))));
         } catch (MalformedException e) {
             throw new IOException(e);
-        }
-    }
-
-    /// The swarm's root CA, from the first manager's log.
-    private static RootCa root(Path state) throws IOException, JsonException, MalformedException {
-        try (StateDir dir = StateDir.open(state)) {
-            Wal.Opened log = Wal.open(dir.log(), new Seal(dir.dataKey(RANDOM), RANDOM),
-                    Wal.SEGMENT_BYTES, SnapshotMeta.NONE);
-            log.wal().close();
-            Entry founding = log.recovered().entries().stream()
-                    .filter(entry -> entry.kind() == Entry.Kind.COMMAND).findFirst().orElseThrow();
-            View view = Store.apply(View.empty(), founding.index(),
-                    Command.fromBytes(founding.data())).view();
-            Cluster cluster = view.cluster().orElseThrow();
-            return RootCa.fromPem(cluster.tlsInfo().trustRoot(), cluster.signer().key());
         }
     }
 }

@@ -82,6 +82,19 @@ final class CertificateTest {
         assertFalse(read("node.pem").chainsTo(brief, List.of(), NOW.plus(Duration.ofHours(1))));
     }
 
+    @Test void rootsThatWereMadeUnderALaterDateVerify() {
+        Instant ahead = NOW.plus(Duration.ofDays(365));
+        RootCa old = RootCa.generate(ahead, new SeededRandom(1));
+        RootCa next = RootCa.generate(ahead, new SeededRandom(2));
+        Certificate cross = old.crossSign(next.certificate(), ahead, new SeededRandom(3));
+        Certificate node = next.sign(
+                SigningRequest.make(SigningKey.generate(new SeededRandom(4)), new SeededRandom(5)),
+                new NodeSubject("n", NodeSubject.Role.WORKER, "c"), Duration.ofDays(1), NOW,
+                new SeededRandom(6));
+        assertTrue(node.chainsTo(next.certificate(), List.of(), NOW));
+        assertTrue(node.chainsTo(old.certificate(), List.of(cross), NOW));
+    }
+
     @Test void nodeCannotSign() throws IOException, MalformedException {
         SigningKey key = SigningKey.fromPem(GoldenFiles.text("node.key"));
         Certificate node = read("node.pem");

@@ -54,10 +54,12 @@ final class IdentityTest {
         assertThrows(MalformedException.class, () -> Identity.fromPem(root, key));
     }
 
-    @Test void expiresAfterItsLastMoment() {
+    @Test void isOutOfDateBeforeItsFirstMomentAndAfterItsLast() {
         Identity identity = identity(Duration.ofHours(2));
-        assertFalse(identity.expiredAt(NOW.plus(Duration.ofHours(2))));
-        assertTrue(identity.expiredAt(NOW.plus(Duration.ofHours(2)).plusSeconds(1)));
+        assertFalse(identity.outOfDateAt(NOW.plus(Duration.ofHours(2))));
+        assertTrue(identity.outOfDateAt(NOW.plus(Duration.ofHours(2)).plusSeconds(1)));
+        assertFalse(identity.outOfDateAt(NOW.minus(Duration.ofHours(1))));
+        assertTrue(identity.outOfDateAt(NOW.minus(Duration.ofHours(1)).minusSeconds(1)));
     }
 
     @Test void renewsBetweenHalfAndFourFifthsOfItsLife() {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 import swarm.ca.Certificate;
+import swarm.ca.Identity;
 import swarm.ca.JoinToken;
 import swarm.ca.MalformedException;
 import swarm.ca.NodeSubject;
@@ -35,6 +36,12 @@ public final class ClusterCa {
                 new NodeSubject(request.nodeId(), role, cluster.id()),
                 Duration.ofNanos(cluster.spec().caConfig().nodeCertExpiry()), now, random);
         return certificate.pem() + next.map(Cluster.Rotation::cross).orElse("") + signer.cross();
+    }
+
+    /// Signs a new certificate for the manager that has this state, and so the root's key.
+    public static String signOwn(Cluster cluster, Identity own, Instant now, SecureRandom random) {
+        return sign(cluster, SigningRequest.make(own.key(), random).by(own.node().nodeId()),
+                NodeSubject.Role.MANAGER, now, random);
     }
 
     private static RootCa root(TlsInfo shown, String key) {

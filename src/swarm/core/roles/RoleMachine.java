@@ -8,11 +8,17 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Node;
 import swarm.core.protocol.RpcReply;
+import swarm.runtime.Backoff;
 
 /// Gives a node the role in its node record and a current certificate, in the epoch that goes on.
 /// A promoted worker joins raft and starts its manager. A demoted manager stops once raft has
 /// removed it. Messages of the agent's session are only hints: before any change, the leader is
 /// asked for the record. A change that fails half way is repeated.
+///
+/// A certificate that is out of date by the node's clock, expired or not valid yet, is replaced at
+/// once. A manager that gets none from a leader signs one itself, because the managers need valid
+/// certificates to elect a leader. This gives it no new right: it has the root's key anyway, and
+/// its node record decides what it may do.
 ///
 /// A state machine. [RoleAction] chooses the next change, and [EpochCheck] the epoch.
 /// [RoleReconciler] performs the outputs in the daemon. Invariant: at most one request to the
@@ -23,8 +29,10 @@ public final class RoleMachine {
     /// A node without a session waits this long, plus a random delay of up to the same length,
     /// before it asks whether it is still a member.
     private static final long ALONE_MS = 10_000;
-    /// How often the age of the certificate is checked.
-    private static final long CERTIFICATE_MS = 60_000;
+    /// How often the certificate is checked, because the clock can be set at any time. The interval
+    /// grows while new certificates are no better, as on a node whose clock is wrong.
+    private static final long CERTIFICATE_MS = 5_000;
+    private static final long CERTIFICATE_MAX_MS = 60_000;
 
     /// The node at the time of a step.
     ///
@@ -40,11 +48,13 @@ public final class RoleMachine {
         }
     }
 
-    /// The node's certificate: whether it is a manager's, its issuer's public key, and its age.
-    public record Certificate(boolean manager, String issuer, boolean due, boolean expired) { }
+    /// The node's certificate: whether it is a manager's, its issuer's public key, whether it is
+    /// due for renewal, and whether it is expired or not valid yet.
+    public record Certificate(boolean manager, String issuer, boolean due, boolean outOfDate) { }
 
     private final RandomGenerator random;
     private final EpochCheck epochCheck = new EpochCheck();
+    private final Backoff certificateChecks = new Backoff(CERTIFICATE_MS, CERTIFICATE_MAX_MS);
     /// When to ask the leader for the record, and when to check the certificate; monotonic ms.
     private long askAt;
     private long certificateAt;
@@ -110,9 +120,12 @@ public final class RoleMachine {
         if (asking || now < Math.min(askAt, certificateAt)) {
             return;
         }
-        boolean wanted = now >= askAt && !self.superseded() || certificateOutdated(self);
+        boolean wanted = now >= askAt && !self.superseded() || needsCertificate(self);
         askAt = now >= askAt ? NEVER : askAt;
-        certificateAt = now + CERTIFICATE_MS;
+        if (!needsCertificate(self)) {
+            certificateChecks.succeeded();
+        }
+        certificateAt = now + certificateChecks.nextDelayMs();
         if (wanted) {
             asking = true;
             action = Optional.empty();
@@ -120,11 +133,12 @@ public final class RoleMachine {
         }
     }
 
-    /// Whether the certificate is old, was signed by a root that is being replaced, or has a role
-    /// that the node has lost.
-    private boolean certificateOutdated(Self self) {
+    /// Whether the certificate is old or out of date, was signed by a root that is being replaced,
+    /// or has a role that the node has lost.
+    private boolean needsCertificate(Self self) {
         Certificate certificate = self.certificate();
-        return certificate.due() || certificate.manager() && self.member().raftId() == 0
+        return certificate.due() || certificate.outOfDate()
+                || certificate.manager() && self.member().raftId() == 0
                 || !signer.isEmpty() && !signer.equals(certificate.issuer());
     }
 
@@ -140,7 +154,7 @@ public final class RoleMachine {
     /// Takes one action towards the record.
     private void onRecord(long now, Self self, RpcReply.IssuedCertificate record,
             List<RoleOutput> out) {
-        if (certificateOutdated(self) && record.role().isPresent()) {
+        if (needsCertificate(self) && record.role().isPresent()) {
             out.add(new RoleOutput.SaveCertificate(record.certificate()));
         }
         RoleAction next = self.superseded() ? RoleAction.REST
@@ -179,7 +193,10 @@ public final class RoleMachine {
 
     /// Logs a failure once, and tries again: soon if a leader is there or the node needs one.
     private void onFailed(long now, Self self, String why, List<RoleOutput> out) {
-        boolean soon = self.served() || self.certificate().expired();
+        boolean soon = self.served() || self.certificate().outOfDate();
+        if (self.runs() && self.certificate().outOfDate()) {
+            out.add(new RoleOutput.SignCertificate());
+        }
         if (action.equals(Optional.of(RoleAction.BEGIN))) {
             out.add(new RoleOutput.Report("this node cannot become a manager: " + why));
         }

@@ -7,7 +7,8 @@ import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
 
 /// The outputs of [RoleMachine], to be performed in order. If one fails, the rest is dropped and
-/// the next input is `Failed`. `Follow` and `Refuse` are exceptions: the next survey repeats them.
+/// the next input is `Failed`. `Follow`, `Refuse` and `SignCertificate` are exceptions: they are
+/// repeated later.
 public sealed interface RoleOutput {
     /// Greet these managers, ask them about the writes, and pass each result to the tracker.
     record Greet(List<String> addrs, List<String> writes) implements RoleOutput { }
@@ -26,6 +27,9 @@ public sealed interface RoleOutput {
 
     /// Use this certificate from now on.
     record SaveCertificate(String certificate) implements RoleOutput { }
+
+    /// Sign a certificate with the root's key in the own manager's log, and use it from now on.
+    record SignCertificate() implements RoleOutput { }
 
     /// Use these addresses of the managers from now on.
     record SaveManagers(List<ManagerAddress> managers) implements RoleOutput { }

@@ -59,13 +59,13 @@ public final class Credentials {
         tls = Optional.empty();
     }
 
-    /// Whether the certificate is due for renewal. It may still be valid, see [#expired].
+    /// Whether the certificate is due for renewal. It may still be valid, see [#outOfDate].
     public boolean dueForRenewal() {
         return !Time.wall().isBefore(renewAt);
     }
 
-    public boolean expired() {
-        return identity.expiredAt(Time.wall());
+    public boolean outOfDate() {
+        return identity.outOfDateAt(Time.wall());
     }
 
     /// Replaces the trusted root, also for the time after a restart. If it cannot be saved, the old
@@ -119,9 +119,9 @@ public final class Credentials {
         return new Dialer(handshakeConfig());
     }
 
-    /// Returns the greeting of the manager at an address, also if the certificate has expired.
+    /// Returns the greeting of the manager at an address, also with a certificate out of date.
     public Optional<Greeting> greet(String addr, List<String> writes) {
-        return expired() ? renewalDialer().greet(addr, Protocol.JOIN, writes)
+        return outOfDate() ? renewalDialer().greet(addr, Protocol.JOIN, writes)
                 : dialer().greet(addr, Protocol.ASK, writes);
     }
 

@@ -6,8 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import swarm.ca.Identity;
-import swarm.ca.NodeSubject;
-import swarm.ca.SigningRequest;
 import swarm.ca.UnlockKey;
 import swarm.core.api.ClusterCa;
 import swarm.core.api.Membership;
@@ -124,13 +122,13 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
                 spec.encryptionConfig().autoLockManagers(), cluster.unlockKey(), random));
     }
 
-    /// Signs a new certificate for the manager if its own has expired or is a worker's.
+    /// Signs a new certificate for the manager if its own is out of date or is a worker's.
     private void certify(StateFiles files, View view) throws IOException {
         Identity shown = NodeState.identity(files);
-        if (shown.expiredAt(now) || !shown.node().manager()) {
-            SigningRequest request = SigningRequest.make(shown.key(), random);
-            NodeState.certify(files, ClusterCa.sign(view.cluster().orElseThrow(), request,
-                    NodeSubject.Role.MANAGER, now, random), shown.key());
+        if (shown.outOfDateAt(now) || !shown.node().manager()) {
+            NodeState.certify(files,
+                    ClusterCa.signOwn(view.cluster().orElseThrow(), shown, now, random),
+                    shown.key());
         }
     }
 }

@@ -221,9 +221,9 @@ class ForceNewClusterTest {
         state.force(NOW, Epoch.NONE);
         assertEquals(before, NodeState.identity(state.files).certificatePem());
         Instant late = NOW.plus(Duration.ofDays(100));
-        assertTrue(NodeState.identity(state.files).expiredAt(late));
+        assertTrue(NodeState.identity(state.files).outOfDateAt(late));
         state.force(late, Epoch.NONE);
-        assertFalse(NodeState.identity(state.files).expiredAt(late));
+        assertFalse(NodeState.identity(state.files).outOfDateAt(late));
         assertEquals(state.nodeState.node().text(), NodeState.identity(state.files).node()
                 .nodeId());
     }
