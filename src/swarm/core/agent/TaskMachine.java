@@ -7,7 +7,6 @@ import java.util.Optional;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.ContainerSpec;
 import swarm.core.model.Placement;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
@@ -30,13 +29,6 @@ final class TaskMachine {
     /// Interval between inspections of a container that is becoming healthy or being removed.
     private static final long POLL_MS = 1_000;
 
-    /// How long a task that should stop runs on after the last node has ceased to lead clients to
-    /// it, so that it answers the requests in progress. Departs: Docker waits two seconds in all,
-    /// whatever the other nodes have applied.
-    private static final long LEAVE_MS = 1_000;
-    /// The longest that it runs on in all. It covers an election and a node's missed heartbeats.
-    private static final long LEAVE_MAX_MS = 10_000;
-
     /// How long a lost engine is awaited for a task that has not started, or for a job's result.
     private static final long ENGINE_WAIT_MS = 5_000;
 
@@ -45,6 +37,7 @@ final class TaskMachine {
 
     private final ObservedContainer observed;
     private final LocalRestarts restarts;
+    private final StopDelay stopDelay = new StopDelay();
     private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
 
     /// Replaced by [#onHost].
@@ -62,11 +55,8 @@ final class TaskMachine {
     /// The statuses that the agent has not taken yet, in order.
     private final List<TaskStatus> moves = new ArrayList<>();
 
-    /// True if the engine has confirmed in this run that the image is present.
-    private boolean imageThere;
-
-    /// The container to create in this run. Set once, when its image is present.
-    private Optional<EngineCall.ContainerRequest> plan = Optional.empty();
+    /// Replaced at the start of each run.
+    private Preparation preparation = new Preparation();
 
     /// Why the engine could not start the container; empty if it did not fail.
     private Optional<String> startError = Optional.empty();
@@ -87,11 +77,6 @@ final class TaskMachine {
 
     /// When the task ended, in monotonic ms. Only valid in a terminal state.
     private long endedAt;
-
-    /// When to stop the container of a task that should stop, and the limit of that time, in
-    /// monotonic ms. Set by [#planStop]; MAX_VALUE before.
-    private long leaveAt = Long.MAX_VALUE;
-    private long leaveBy = Long.MAX_VALUE;
 
     TaskMachine(AgentConfig self, SavedTasks.SavedTask savedTask, boolean doubted, long now) {
         this.self = self;
@@ -236,8 +221,7 @@ final class TaskMachine {
     void planStop(boolean routed, long now) {
         if (task.shouldStop()) {
             boolean found = !status.portStatus().inner().isEmpty() || !task.networks().isEmpty();
-            leaveBy = Math.min(leaveBy, now + (found ? LEAVE_MAX_MS : 0));
-            leaveAt = Math.min(leaveBy, routed ? leaveBy : Math.min(leaveAt, now + LEAVE_MS));
+            stopDelay.plan(found, routed, now);
         }
     }
 
@@ -276,7 +260,7 @@ final class TaskMachine {
             return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName())));
         }
         if (observed.alive() && mustEnd()) {
-            boolean leaves = task.shouldStop() && !unhealthy && now < leaveAt;
+            boolean leaves = task.shouldStop() && !unhealthy && !stopDelay.over(now);
             return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
                     task.spec().container().graceNs()));
         }
@@ -289,7 +273,7 @@ final class TaskMachine {
             return Optional.empty();
         }
         return switch (status.state()) {
-            case PREPARING -> preparing();
+            case PREPARING -> preparation.nextCall(task).filter(_ -> observed.id().isEmpty());
             case STARTING -> observed.ended() || observed.alive() || observed.leaving()
                     ? Optional.empty() : observed.id().map(EngineCall.Start::new);
             case NEW, PENDING, ASSIGNED, ACCEPTED, READY, RUNNING, COMPLETE, SHUTDOWN, FAILED,
@@ -329,8 +313,7 @@ final class TaskMachine {
     /// Returns when [#advance] is due if nothing happens before.
     long deadline(long now, boolean alone) {
         long again = call.isPresent() ? Long.MAX_VALUE : backoff.deadline(now);
-        long leave = leaveAt > now ? leaveAt : Long.MAX_VALUE;
-        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), leave));
+        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), stopDelay.deadline(now)));
     }
 
     /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
@@ -427,26 +410,16 @@ final class TaskMachine {
         pollAt = changing ? Math.min(pollAt, now + POLL_MS) : pollAt;
     }
 
-    private Optional<EngineCall> preparing() {
-        if (observed.id().isPresent()) {
-            return Optional.empty();
-        }
-        ContainerSpec spec = task.spec().container();
-        return imageThere ? plan.map(EngineCall.Create::new)
-                : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
-                        task.serviceId().text() + " " + task.specVersion().index()));
-    }
-
     /// Plans the container once its image and its files are present. Returns true if the plan
     /// failed, which ends the task.
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
-        if (status.state() != TaskState.PREPARING || task.shouldStop() || !imageThere
-                || plan.isPresent() || !held.completeFor(task)) {
+        if (status.state() != TaskState.PREPARING || task.shouldStop()
+                || !preparation.awaitsPlan() || !held.completeFor(task)) {
             return false;
         }
         try {
-            plan = Optional.of(ContainerPlan.of(task, status.run(), self, platform, held));
+            preparation.onPlan(ContainerPlan.of(task, status.run(), self, platform, held));
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
@@ -466,7 +439,7 @@ final class TaskMachine {
 
     private void onDone(EngineCall made) {
         switch (made) {
-            case EngineCall.EnsureImage _ -> imageThere = true;
+            case EngineCall.EnsureImage _ -> preparation.onImage();
             case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
             case EngineCall.Remove _ -> observed.onRemoved();
             case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
@@ -519,8 +492,7 @@ final class TaskMachine {
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
     private void startOver(Instant wallClock, long run) {
         set(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(run));
-        imageThere = false;
-        plan = Optional.empty();
+        preparation = new Preparation();
         startError = Optional.empty();
         unhealthy = false;
     }
