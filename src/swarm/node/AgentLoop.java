@@ -43,7 +43,7 @@ final class AgentLoop implements AutoCloseable {
 
     /// Whether the agent has a session with a manager, as of its last event.
     private volatile boolean inSession;
-    /// Why the managers refuse this node, as of the agent's last event; empty if they do not.
+    /// Why the managers refuse this node, as of the agent's last step; empty if they do not.
     private volatile Optional<String> refusal = Optional.empty();
     /// The node's problems, and whether the engine has yet to answer, as of the agent's last step.
     private volatile List<Problem> current = List.of();
@@ -134,6 +134,7 @@ final class AgentLoop implements AutoCloseable {
                     perform(agent.step(Time.now(), Time.wall(), new AgentInput.Tick()));
                 }
                 current = agent.problems(Time.now());
+                refusal = agent.refusal();
                 awaitsEngine = agent.awaitsEngine();
                 file.retry();
             }
@@ -172,14 +173,9 @@ final class AgentLoop implements AutoCloseable {
 
     private void onEvent(AgentEvent event) {
         switch (event) {
-            case AgentEvent.SessionGranted _, AgentEvent.ManagersBack _ -> {
-                refusal = Optional.empty();
-                inSession = true;
-            }
+            case AgentEvent.SessionGranted _, AgentEvent.ManagersBack _ -> inSession = true;
             case AgentEvent.ManagersLost _ -> inSession = false;
             case AgentEvent.SessionRefused refused -> {
-                // The end of a session is followed by a new one, unless that is refused, too.
-                refusal = Optional.of(refused.reason()).filter(_ -> !inSession || !refused.again());
                 inSession = false;
                 if (!refused.again()) {
                     node.roles().checkNow();

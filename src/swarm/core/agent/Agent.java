@@ -137,6 +137,11 @@ public final class Agent {
                 ofParts().stream()).toList();
     }
 
+    /// Returns why the managers refuse this node; empty if they do not.
+    public Optional<String> refusal() {
+        return session.refusal();
+    }
+
     /// Whether the engine has neither described itself nor failed since the start.
     public boolean awaitsEngine() {
         return watch.awaited();
@@ -217,7 +222,7 @@ public final class Agent {
             }
             case AgentMessage.SessionRefused sessionRefused when session.asked(
                     sessionRefused.session()) -> {
-                session.refused(sessionRefused.again(), now);
+                session.refused(sessionRefused.reason(), sessionRefused.again(), now);
                 out.add(new AgentOutput.Event(
                         new AgentEvent.SessionRefused(sessionRefused.reason(),
                         sessionRefused.again())));

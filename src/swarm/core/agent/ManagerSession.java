@@ -111,9 +111,9 @@ final class ManagerSession {
     /// When a manager last answered; at first the time of the agent's start.
     private long heardAt;
 
-    /// True if a manager refused a session. The node is then rejected, not disconnected, and must
-    /// not restart tasks by itself.
-    private boolean unwanted;
+    /// Why a manager refused to grant a session; empty if none did. The node is then rejected, not
+    /// disconnected, and must not restart tasks by itself. The mere end of a session is no refusal.
+    private Optional<String> refusal = Optional.empty();
 
     ManagerSession(RandomGenerator random, long now) {
         this.random = random;
@@ -140,6 +140,10 @@ final class ManagerSession {
         return id;
     }
 
+    Optional<String> refusal() {
+        return refusal;
+    }
+
     /// True if no manager has answered for so long that the node counts as down.
     boolean isCutOff(long now) {
         return now >= aloneAt();
@@ -148,7 +152,8 @@ final class ManagerSession {
     /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
     /// manager refused the node.
     long aloneAt() {
-        return unwanted ? NEVER : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs();
+        return refusal.isPresent() ? NEVER
+                : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs();
     }
 
     long silentMs(long now) {
@@ -219,7 +224,7 @@ final class ManagerSession {
     void granted(AgentMessage.Session session, long now) {
         id = session.session();
         described = Optional.empty();
-        unwanted = false;
+        refusal = Optional.empty();
         askedAt = NEVER;
         reserveAt = now + random.nextLong(RESERVE_MS);
         answered(session.heartbeatMs(), now);
@@ -248,10 +253,10 @@ final class ManagerSession {
     /// Handles a refusal: the manager does not have this session, or rejects the node. A node that
     /// had a session requests the next one within one heartbeat, whatever was refused before.
     /// Otherwise it would count as down.
-    void refused(boolean again, long now) {
+    void refused(String reason, boolean again, long now) {
         long waitMs = refusals.nextDelayMs() - RETRY_MS;
         long mostMs = id.isEmpty() ? waitMs : Math.min(waitMs, periodMs);
-        unwanted = id.isEmpty() || !again;
+        refusal = Optional.of(reason).filter(_ -> id.isEmpty() || !again);
         id = "";
         mislinked = false;
         beatAt = NEVER;

@@ -100,6 +100,21 @@ class AgentStepTest {
     }
 
     @Test
+    void endOfASessionIsNoRefusalEvenAfterTheManagersWereLost() {
+        grant("s");
+        while (now < 5_000) {
+            now += 100;
+            step(new AgentInput.Tick());
+        }
+        step(new AgentInput.FromManager(new AgentMessage.SessionRefused("s", "invalid", true)));
+        assertEquals(Optional.empty(), agent.refusal());
+        step(new AgentInput.FromManager(new AgentMessage.SessionRefused("", "in use", true)));
+        assertEquals(Optional.of("in use"), agent.refusal());
+        grant("t");
+        assertEquals(Optional.empty(), agent.refusal());
+    }
+
+    @Test
     void statusesAreSavedWithinASecond() throws JsonException {
         grant("s");
         List<AgentOutput> out = step(assignAll("s", 1, TestObjects.task("t1", "n1", "run")));

@@ -53,13 +53,13 @@ class ManagerSessionTest {
     @Test
     void nodeThatHadASessionAsksForTheNextWithinAHeartbeat() {
         for (int refusal = 0; refusal < 20; refusal++) {
-            session.refused(true, now);
+            session.refused("why", true, now);
             pass(10_000);
         }
         for (int leader = 0; leader < 20; leader++) {
             grant();
             out.clear();
-            session.refused(true, now);
+            session.refused("why", true, now);
             pass(1_000);
             assertEquals(1, sent(AgentMessage.Register.class));
         }
@@ -199,10 +199,10 @@ class ManagerSessionTest {
         session.linkDown(now);
         pass(0);
         session.linkUp(now);
-        session.refused(true, now);
+        session.refused("why", true, now);
         pass(0);
         assertEquals(1, sent(AgentMessage.Register.class));
-        session.refused(true, now);
+        session.refused("why", true, now);
         pass(0);
         assertEquals(1, sent(AgentMessage.Register.class), "and then less and less often");
         pass(101);
@@ -215,10 +215,10 @@ class ManagerSessionTest {
             if (sent(AgentMessage.Register.class) > 0) {
                 out.removeIf(AgentOutput.ToManager.class::isInstance);
                 grant();
-                session.refused(true, now);
+                session.refused("why", true, now);
                 out.add(new AgentOutput.Save(new byte[0]));
             } else if (ms == 0) {
-                session.refused(true, now);
+                session.refused("why", true, now);
             }
             pass(1);
         }
@@ -241,7 +241,7 @@ class ManagerSessionTest {
 
     @Test
     void finalRefusalIsRespected() {
-        session.refused(false, now);
+        session.refused("why", false, now);
         session.notLeading("b:2377", now, out);
         session.linkDown(now);
         pass(100_000);
