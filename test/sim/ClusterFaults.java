@@ -17,7 +17,7 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
         KILL, KILL_LEADER, KILL_ALL, KILL_AT_OUTPUT, POWER, POWER_ALL, POWER_AT_DISK, PAUSE,
         PAUSE_LEADER, PARTITION, ISOLATE, ONE_WAY, LOSS, DELAY, SLOW_DISK, FAILED_SYNC,
         CLOCK_LEAP, CLOCK_PACE, ENGINE_AWAY, ENGINE_HANGS, ENGINE_LOSSY, CONTAINER_DIES,
-        CONTAINER_REMOVED, TRANSFER_LEADERSHIP, LOSE_DISK, LEAVE, FLAP, SLOW, STOP
+        CONTAINER_REMOVED, TRANSFER_LEADERSHIP, LOSE_DISK, LEAVE, FLAP, SLOW, STOP, REBOOT
     }
 
     private final ClusterWorld world;
@@ -55,6 +55,7 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             case KILL_LEADER -> leader.ifPresent(host -> kill(host, false, lastsUs));
             case KILL_ALL -> all.forEach(host -> kill(host, false, lastsUs));
             case STOP -> stopInOrder(likely, lastsUs);
+            case REBOOT -> reboot(victim, lastsUs);
             case POWER -> kill(likely, true, lastsUs);
             case POWER_ALL -> all.forEach(host -> kill(host, true, lastsUs));
             case PAUSE -> pause(victim, lastsUs);
@@ -136,6 +137,17 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
                 host.start();
             }
         });
+    }
+
+    /// Shuts a host down in order: the daemon, then the engine with its containers. Half of the
+    /// hosts return before they can reach a manager.
+    private void reboot(SimHost host, long lastsUs) {
+        host.kill("to reboot", false);
+        host.engine.down(world.ms(), 1, false, true);
+        kill(host, true, lastsUs);
+        if (random.nextBoolean()) {
+            cut(Paths.betweenSides(List.of(host.number)), lastsUs + 6 * SECOND_US);
+        }
     }
 
     private void degradeNetwork(double loss, long late, long lastsUs) {

@@ -97,7 +97,9 @@ final class SimAgent {
             waiting.add(input);
             return;
         }
+        host.bootOracle.onInput(input);
         for (AgentOutput output : agent.step(host.clock.nowMs(), host.wallClock(), input)) {
+            host.bootOracle.onOutput(output);
             perform(output);
         }
         wakeLater();

@@ -25,7 +25,8 @@ import swarm.core.model.Resources;
 /// containers start, fail, hang and disappear. The first word of a container's arguments
 /// decides what it does: `run` (forever), `exit N MS`, `stubborn` (ignores the stop signal),
 /// `sick MS` (becomes unhealthy), `well MS` (becomes healthy), `broken` (cannot be started).
-/// The image `missing` cannot be pulled.
+/// With `polite` as its last word it exits with 0 when it is asked to stop. The image `missing`
+/// cannot be pulled.
 ///
 /// The engine survives the agent, and counts what oracles need. Owned by one thread.
 public final class SimEngine {
@@ -48,6 +49,10 @@ public final class SimEngine {
     private long downUntil;
     private boolean hanging;
     private boolean wasDown;
+
+    /// How often the engine has stopped with its containers, and how often it has lost power.
+    private int boots;
+    int powerLosses;
 
     /// The current life of the agent. Answers to calls of an earlier life are dropped.
     private int life;
@@ -76,6 +81,9 @@ public final class SimEngine {
         private long startedAt;
         private long exitAt = Long.MAX_VALUE;
         private long exitWith;
+        private int startBoot;
+        /// Whether its program has ended by itself.
+        private boolean finished;
         private Optional<Container.Health> health = Optional.empty();
         private long healthAt = Long.MAX_VALUE;
 
@@ -180,15 +188,33 @@ public final class SimEngine {
             inputs.add(new AgentInput.FromEngine(new EngineEvent.Disconnected("refused")));
         }
         if (kills) {
+            boots++;
             containers.values().stream().filter(SimContainer::alive)
-                    .forEach(container -> exit(container, KILLED));
+                    .forEach(container -> exit(container, onSignal(container, KILLED)));
         }
     }
 
     /// Ends the engine with its machine. Pending calls have no effect.
     public void powerOff(long now) {
         scheduled.clear();
+        powerLosses++;
+        containers.values().stream().filter(SimContainer::alive)
+                .forEach(container -> exit(container, KILLED));
         down(now, 1, false, true);
+    }
+
+    private static long onSignal(SimContainer container, long otherwise) {
+        return container.request.spec().args().getLast().equals("polite") ? 0 : otherwise;
+    }
+
+    /// Whether the container's program was ended from outside.
+    boolean wasStopped(String id) {
+        return byNameOrId(id).filter(container -> !container.finished).isPresent();
+    }
+
+    /// Whether the container was started in the present boot.
+    boolean isOfThisBoot(String id) {
+        return byNameOrId(id).filter(container -> container.startBoot == boots).isPresent();
     }
 
     public boolean isDown(long now) {
@@ -323,7 +349,7 @@ public final class SimEngine {
             case EngineCall.Describe _ -> new EngineAnswer.Described(
                     new Placement.Platform("x86_64", "linux"),
                     new Resources(4_000_000_000L, 1L << 33),
-                    new Node.Engine("sim", new TreeMap<>(), List.of()));
+                    new Node.Engine("sim", new TreeMap<>(), List.of()), "boot" + boots);
             case EngineCall.ListContainers list when list.label().equals(Container.ATTACHMENT) ->
                 new EngineAnswer.Listed(attached.values().stream().map(SimEngine::inspected)
                         .toList());
@@ -380,6 +406,7 @@ public final class SimEngine {
         starts.merge(container.request.name(), 1, Integer::sum);
         container.state = Container.State.RUNNING;
         container.startedAt = now;
+        container.startBoot = boots;
         switch (words.getFirst()) {
             case "exit" -> {
                 container.exitWith = Long.parseLong(words.get(1));
@@ -402,7 +429,7 @@ public final class SimEngine {
                 : 1 + random.nextLong(50);
         scheduled.add(now + durationMs, () -> {
             if (container.alive()) {
-                exit(container, stubborn ? KILLED : TERMINATED);
+                exit(container, stubborn ? KILLED : onSignal(container, TERMINATED));
                 sendEvent(container);
             }
             answer(callerLife, callId, new EngineAnswer.Done());
@@ -412,6 +439,7 @@ public final class SimEngine {
     private void advance(SimContainer container, long now) {
         if (container.alive() && container.exitAt <= now) {
             exit(container, container.exitWith);
+            container.finished = true;
             sendEvent(container);
         } else if (container.alive() && container.healthAt <= now) {
             container.healthAt = Long.MAX_VALUE;

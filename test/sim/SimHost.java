@@ -40,6 +40,7 @@ final class SimHost extends SimProcess {
     final int number;
     final ClusterWorld world;
     final SimEngine engine;
+    final BootOracle bootOracle;
     private final long clockOffsetMs;
     private SimDisk disk;
 
@@ -73,6 +74,7 @@ final class SimHost extends SimProcess {
         this.number = number;
         this.world = world;
         this.engine = new SimEngine(random);
+        this.bootOracle = new BootOracle(engine);
         this.clockOffsetMs = random.nextLong(CLOCK_OFFSET_MAX_MS);
         replaceDisk();
     }

@@ -79,6 +79,8 @@ final class Users {
                 .with("Data", "a2V5").text(), made -> secretId = json(made).str("ID"));
         create("crash", 0, "exit 1 3000", _ -> { });
         create(QUIET, 0, "run", _ -> { });
+        askUntilKnown("POST", "/v1.41/services/create",
+                spec("polite", replicas(3), "run polite", "on-failure").text(), _ -> { });
         for (int user = 0; user < count; user++) {
             own.put(user, new TreeSet<>(List.of(0L)));
             idle(user);
@@ -191,7 +193,7 @@ final class Users {
                         .with("MaxConcurrent", 1L + random.nextInt(3))
                         .with("TotalCompletions", 1L + random.nextInt(5)));
         ask("POST", "/v1.41/services/create", withValue(spec(name, mode,
-                "exit 0 " + random.nextInt(8_000), "on-failure"), value).text(), done);
+                "exit 0 " + random.nextInt(8_000) + " polite", "on-failure"), value).text(), done);
     }
 
     private Json.Obj withSecret(Json.Obj spec) {

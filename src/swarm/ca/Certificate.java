@@ -112,8 +112,8 @@ public final class Certificate {
     }
 
     /// Whether this certificate and the `following` ones form a chain to the root, each signed by
-    /// the next. This certificate must be valid at this time, and the others not expired. Departs:
-    /// their start does not count, because a root that was made under a wrong date stays in use.
+    /// the next. This certificate must be valid at this time, and the others not expired.
+    /// Departs: their start does not count, because a root made under a wrong date stays in use.
     public boolean chainsTo(Certificate root, List<Certificate> following, Instant wallClock) {
         return validAt(wallClock) && signersLeadTo(root, following, wallClock);
     }

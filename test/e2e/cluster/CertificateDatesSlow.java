@@ -62,7 +62,7 @@ class CertificateDatesSlow {
         }
     }
 
-    /// The removed manager is the first to return, and signs a certificate for itself.
+    /// The removed manager returns while there is no leader, and signs a certificate for itself.
     @Tag("soak")
     @Test
     void majorityWithOneExpiredCertificateElectsALeaderAndKeepsARemovedManagerOut()
@@ -75,11 +75,13 @@ class CertificateDatesSlow {
             cluster.node(2).kill();
             cluster.node(1).kill();
             stopWithCertificates(cluster, EXPIRED, 0);
-            startAndAwaitCertificates(cluster, 3);
             cluster.start(1);
             cluster.start(0);
             Lab.await("two of three write", () -> cluster.node(0).swarm("node", "update",
                     "--label-add", "back=yes", cluster.id(0)).status() == 0);
+            cluster.node(0).kill();
+            startAndAwaitCertificates(cluster, 3);
+            cluster.start(0);
             Lab.await("the removed manager has left", () ->
                     TestCluster.info(cluster.node(3)).str("LocalNodeState").equals("inactive"));
             assertEquals(3, cluster.list(0, "/nodes").size());

@@ -38,7 +38,7 @@ import swarm.runtime.Suspension;
 /// - Before the first full set of assignments in a session, the agent removes nothing. After it,
 ///   the agent removes every container of its own that is not in the set.
 /// - While a manager answers, only the managers replace tasks. If none has answered for three
-///   heartbeats, the agent restarts tasks by itself, see [LocalRestarts].
+///   heartbeats, the agent restarts tasks by itself, see [LocalRestarts] and [TaskBoot].
 ///
 /// Invariants: one machine per task; assignments are saved before they are acted on or
 /// acknowledged. (swarmkit agent/agent.go, agent/worker.go)
@@ -108,7 +108,11 @@ public final class Agent {
             session.ignoreGap(now - promised);
             watch.resetSilence(now);
         }
+        Optional<String> boot = watch.boot();
         take(now, wallClock, in, out);
+        if (!boot.equals(watch.boot())) {
+            machines.wakeAll();
+        }
         checkManagers(now, out);
         watch.checkSilence(now, out);
         List<AgentOutput> made = advance(now, wallClock);
@@ -320,8 +324,9 @@ public final class Agent {
     private void assign(Task task, long now) {
         boolean begun = task.state().after(TaskState.ASSIGNED);
         if (!machines.ids().contains(task.id())) {
-            machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status()), begun,
-                    now));
+            String boot = watch.boot().filter(_ -> !begun).orElse("");
+            machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status(), boot),
+                    begun, now));
         }
         TaskMachine machine = machines.wake(task.id()).orElseThrow();
         machine.assign(task);
@@ -402,9 +407,13 @@ public final class Agent {
             case EngineEvent.AttachedChanged _ -> attached.onChanged(now);
             case EngineEvent.Resync _ -> {
                 machines.wakeAll().forEach(TaskMachine::engineBack);
+                watch.onGap();
                 watch.lookNow(now);
             }
-            case EngineEvent.Disconnected(String why) -> watch.lost(why, now, out);
+            case EngineEvent.Disconnected(String why) -> {
+                watch.onGap();
+                watch.lost(why, now, out);
+            }
         }
     }
 
@@ -442,7 +451,7 @@ public final class Agent {
             machine.abandonPull().ifPresent(calls::end);
             machine.planStop(routes.stillRouted(machine.id()), now);
             routes.observe(machine.task(), machine.status().state(), machine.container());
-            machine.onHost(self, routes.isApplied(machine.id()));
+            machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
             machine.advance(now, wallClock, alone, watch.platform(), held);
             routes.prepare(machine.task(), isStarting(machine));
             machine.nextCall(now)
@@ -486,13 +495,22 @@ public final class Agent {
             if (moves.isEmpty()) {
                 machines.idleIfDone(machine, now, alone);
             }
+            if (machine.takeBootChange()) {
+                planSave(machine, machine.status().state().before(TaskState.RUNNING), now);
+            }
             for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
-                lines.remove(machine.id());
-                saveAt = Math.min(saveAt, Math.max(now, savedAt + SAVE_MS));
+                planSave(machine, status.state() == TaskState.COMPLETE, now);
                 out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
             }
         }
+    }
+
+    /// Has a task saved again. That is `urgent` if it could not be observed again after a boot:
+    /// that the task has completed, and in which boot it starts.
+    private void planSave(TaskMachine machine, boolean urgent, long now) {
+        lines.remove(machine.id());
+        saveAt = Math.min(saveAt, urgent ? now : Math.max(now, savedAt + SAVE_MS));
     }
 
     private void saveStatuses(long now, List<AgentOutput> out) {
@@ -502,17 +520,15 @@ public final class Agent {
         }
     }
 
-    /// Saves the tasks that may still run. Tasks that have ended and will not run again are left
-    /// out.
+    /// Saves the tasks that may still run. Tasks that have ended as the managers want are left out.
     private void save(List<AgentOutput> out) {
         List<byte[]> all = new ArrayList<>();
         for (TaskMachine machine : machines.all()) {
-            TaskStatus status = machine.status();
-            boolean over = status.state().terminal()
-                    && machine.task().desiredState().after(TaskState.RUNNING);
+            TaskState state = machine.status().state();
+            boolean over = state.terminal()
+                    && (machine.task().shouldStop() || state == machine.task().desiredState());
             if (!over && !machine.forgotten()) {
-                all.add(lines.computeIfAbsent(machine.id(),
-                        _ -> SavedTasks.line(machine.task(), status)));
+                all.add(lines.computeIfAbsent(machine.id(), _ -> SavedTasks.line(machine.saved())));
             }
         }
         saveAt = NEVER;

@@ -71,6 +71,12 @@ final class EngineMonitor {
     /// Empty while the engine answers, or may still answer for the first time.
     private Optional<Loss> loss = Optional.empty();
 
+    /// The present boot; empty from a gap in the engine's events until the next description.
+    private Optional<String> boot = Optional.empty();
+
+    /// True if the description in progress was requested before such a gap.
+    private boolean describingBeforeGap;
+
     /// True once the daemon has begun to stop in order.
     private boolean stopping;
 
@@ -103,6 +109,16 @@ final class EngineMonitor {
         return loss;
     }
 
+    Optional<String> boot() {
+        return boot;
+    }
+
+    /// Handles the start or the end of a gap in the events: another engine may answer from now on.
+    void onGap() {
+        boot = Optional.empty();
+        describingBeforeGap = describing;
+    }
+
     /// Whether the engine has neither described itself nor failed since the start.
     boolean awaited() {
         return described.isEmpty() && loss.isEmpty();
@@ -131,6 +147,7 @@ final class EngineMonitor {
         silentSince = waits() ? silentSince : now;
         if (!describing && now >= describeAt) {
             describing = true;
+            describingBeforeGap = false;
             describeAt = NEVER;
             due.add(new EngineCall.Describe());
         }
@@ -195,6 +212,7 @@ final class EngineMonitor {
                     new AgentEvent.EngineFound(found.engine().engineVersion())));
         }
         described = Optional.of(found);
+        boot = Optional.of(found.boot()).filter(_ -> !describingBeforeGap);
         loss = Optional.empty();
         probeAt = NEVER;
     }

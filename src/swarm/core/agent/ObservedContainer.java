@@ -69,10 +69,17 @@ final class ObservedContainer {
         return shown;
     }
 
-    /// Returns the container as the status of its task shows it.
-    Optional<TaskStatus.ContainerStatus> status() {
-        return id.map(its -> new TaskStatus.ContainerStatus(its,
+    /// Adds the container to a status, from its start on: users look into one that is not healthy
+    /// yet. Other nodes reach its ports at `address`.
+    TaskStatus addedTo(TaskStatus status, String address) {
+        if (status.state().before(TaskState.STARTING) || id.isEmpty()) {
+            return status;
+        }
+        TaskStatus seen = status.withContainer(new TaskStatus.ContainerStatus(id.get(),
                 shown.map(Container::pid).orElse(0L), shown.map(Container::exitCode).orElse(0L)));
+        return status.state() == TaskState.RUNNING && alive()
+                ? seen.withPorts(TaskStatus.PortStatus.of(shown.orElseThrow().ports(), address))
+                : seen;
     }
 
     boolean alive() {

@@ -11,6 +11,7 @@ import swarm.core.model.TaskStatus;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 
 /// The tasks as the agent last saved them. The file has one line of JSON per task, with the
 /// assignment and the observed status. It is needed when a node starts while no manager can be
@@ -20,8 +21,8 @@ public record SavedTasks(List<SavedTask> tasks) {
     /// The value for a node that never had a task.
     public static final SavedTasks NONE = new SavedTasks(List.of());
 
-    /// One task.
-    public record SavedTask(Task task, TaskStatus status) { }
+    /// One task. `boot` is the last one in which it ran or was allowed to start, see [TaskBoot].
+    public record SavedTask(Task task, TaskStatus status, @Since(4) String boot) { }
 
     /// Parses the output of [#toBytes].
     ///
@@ -38,8 +39,8 @@ public record SavedTasks(List<SavedTask> tasks) {
     }
 
     /// Returns the line of one task.
-    static byte[] line(Task task, TaskStatus status) {
-        byte[] json = RecordCodec.toBytes(new SavedTask(task, status), JsonView.LOG);
+    static byte[] line(SavedTask task) {
+        byte[] json = RecordCodec.toBytes(task, JsonView.LOG);
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         return line;

@@ -1,7 +1,6 @@
 package swarm.core.agent;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.Container;
@@ -14,7 +13,6 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.runtime.Backoff;
-import swarm.runtime.Invariant;
 
 /// Runs one task on its node, one legal step at a time. [#advance] takes the steps that need no
 /// engine call, and [#nextCall] returns the call that leads to the next step. States, messages and
@@ -32,11 +30,16 @@ final class TaskMachine {
     /// How long a lost engine is awaited for a task that has not started, or for a job's result.
     private static final long ENGINE_WAIT_MS = 5_000;
 
+    private static final String INTERRUPTED = "the container has ended, and its host or engine "
+            + "was stopped";
+
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
 
+    private final ObservedStatus statuses;
     private final ObservedContainer observed;
     private final LocalRestarts restarts;
+    private final TaskBoot boot;
     private final StopDelay stopDelay = new StopDelay();
     private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
 
@@ -48,12 +51,6 @@ final class TaskMachine {
 
     /// The last assignment from a manager. Replaced by [#assign].
     private Task task;
-
-    /// The observed status. Changed by [#set], which records it for the agent, and by [#assign].
-    private TaskStatus status;
-
-    /// The statuses that the agent has not taken yet, in order.
-    private final List<TaskStatus> moves = new ArrayList<>();
 
     /// Replaced at the start of each run.
     private Preparation preparation = new Preparation();
@@ -75,16 +72,13 @@ final class TaskMachine {
     /// not.
     private long pollAt = Long.MAX_VALUE;
 
-    /// When the task ended, in monotonic ms. Only valid in a terminal state.
-    private long endedAt;
-
     TaskMachine(AgentConfig self, SavedTasks.SavedTask savedTask, boolean doubted, long now) {
         this.self = self;
         this.task = savedTask.task();
-        this.status = savedTask.status();
+        this.statuses = new ObservedStatus(savedTask.status(), now);
         this.observed = new ObservedContainer(doubted);
-        this.restarts = new LocalRestarts(status.run(), now);
-        this.endedAt = now;
+        this.restarts = new LocalRestarts(status().run(), now);
+        this.boot = new TaskBoot(savedTask.boot());
     }
 
     Task task() {
@@ -96,7 +90,16 @@ final class TaskMachine {
     }
 
     TaskStatus status() {
-        return status;
+        return statuses.current();
+    }
+
+    SavedTasks.SavedTask saved() {
+        return new SavedTasks.SavedTask(task, status(), boot.last());
+    }
+
+    /// Returns whether the boot to save has changed since the previous call.
+    boolean takeBootChange() {
+        return boot.takeChange();
     }
 
     /// Takes an assignment. The desired state never goes back. If this machine was restored from
@@ -107,8 +110,9 @@ final class TaskMachine {
             return;
         }
         task = assigned;
-        if (assigned.status().run() > status.run()) {
-            status = assigned.status();
+        boot.onAssigned();
+        if (assigned.status().run() > status().run()) {
+            statuses.adopt(assigned.status());
             observed.markStale();
         }
     }
@@ -118,11 +122,14 @@ final class TaskMachine {
         return observed.shown();
     }
 
-    /// Takes the node's present addresses, and whether its kernel leads other nodes to the
-    /// container. The task is not RUNNING before it does.
-    void onHost(AgentConfig config, boolean routed) {
+    /// Takes the node's present addresses, its boot, and whether its kernel leads other nodes to
+    /// the container. The task is not RUNNING before it does.
+    void onHost(AgentConfig config, Optional<String> presentBoot, boolean routed) {
         self = config;
         reachable = routed;
+        if (boot.onEngine(presentBoot)) {
+            onContainerEvent();
+        }
     }
 
     /// Marks the task as no longer assigned.
@@ -146,7 +153,7 @@ final class TaskMachine {
 
     /// Requests an inspection, because the container has changed or may have.
     void onContainerEvent() {
-        if (!status.state().before(TaskState.STARTING)) {
+        if (!state().before(TaskState.STARTING)) {
             observed.markStale();
         }
     }
@@ -163,9 +170,9 @@ final class TaskMachine {
     /// - A start that is in progress may still succeed.
     /// - A task that has not started and would not be replaced loses nothing by waiting.
     void onEngineLost(EngineMonitor.Loss loss, List<String> ended, long now, Instant wallClock) {
-        boolean ran = status.state() == TaskState.RUNNING;
+        boolean ran = state() == TaskState.RUNNING;
         boolean due = ran && task.jobIteration().isEmpty() || now - loss.since() >= ENGINE_WAIT_MS;
-        if (!due || forgotten || status.state().terminal()
+        if (!due || forgotten || state().terminal()
                 || !containerId().map(ended::contains).orElse(true)
                 || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
             return;
@@ -183,7 +190,7 @@ final class TaskMachine {
 
     /// Returns the id of the task's container, as last observed, saved or stored by a manager.
     Optional<String> containerId() {
-        return observed.id().or(() -> status.containerStatus()
+        return observed.id().or(() -> status().containerStatus()
                 .or(task.status()::containerStatus).map(TaskStatus.ContainerStatus::containerId));
     }
 
@@ -211,16 +218,14 @@ final class TaskMachine {
 
     /// Returns the statuses since the last call, in order.
     List<TaskStatus> takeMoves() {
-        List<TaskStatus> taken = List.copyOf(moves);
-        moves.clear();
-        return taken;
+        return statuses.takeMoves();
     }
 
     /// Sets the time at which a task that should stop does. `routed` tells whether some node may
     /// still lead clients to it. Called before each [#advance].
     void planStop(boolean routed, long now) {
         if (task.shouldStop()) {
-            boolean found = !status.portStatus().inner().isEmpty() || !task.networks().isEmpty();
+            boolean found = !status().portStatus().inner().isEmpty() || !task.networks().isEmpty();
             stopDelay.plan(found, routed, now);
         }
     }
@@ -234,12 +239,17 @@ final class TaskMachine {
         }
         if (now >= rerunAt(alone)) {
             restarts.began(now);
-            startOver(wallClock, status.run() + 1);
+            startOver(wallClock, status().run() + 1);
         }
         boolean moved = true;
         while (moved) {
             moved = !forgotten
                     && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
+        }
+        boolean awaitsResult = !state().terminal()
+                && (observed.ended() || observed.leaving());
+        if (settled() && (observed.alive() || boot.confirmed() && !awaitsResult)) {
+            boot.renew();
         }
     }
 
@@ -264,18 +274,19 @@ final class TaskMachine {
             return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
                     task.spec().container().graceNs()));
         }
-        boolean leftOver = status.state() == TaskState.PREPARING
-                && observed.ofOtherRun(status.run());
+        boolean leftOver = state() == TaskState.PREPARING
+                && observed.ofOtherRun(status().run());
         if (forgotten || leftOver) {
             return observed.id().map(EngineCall.Remove::new);
         }
         if (mustEnd()) {
             return Optional.empty();
         }
-        return switch (status.state()) {
+        return switch (state()) {
             case PREPARING -> preparation.nextCall(task).filter(_ -> observed.id().isEmpty());
             case STARTING -> observed.ended() || observed.alive() || observed.leaving()
-                    ? Optional.empty() : observed.id().map(EngineCall.Start::new);
+                    || !boot.confirmed() ? Optional.empty()
+                    : observed.id().map(EngineCall.Start::new);
             case NEW, PENDING, ASSIGNED, ACCEPTED, READY, RUNNING, COMPLETE, SHUTDOWN, FAILED,
                     REJECTED, REMOVE, ORPHANED -> Optional.empty();
         };
@@ -302,7 +313,7 @@ final class TaskMachine {
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
             case EngineAnswer.Created created -> observed.onCreated(created.containerId());
             case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> explain(waits.message());
+            case EngineAnswer.InProgress waits -> statuses.explain(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _ -> { }
         }
         if (!(answer instanceof EngineAnswer.Failed)) {
@@ -318,8 +329,12 @@ final class TaskMachine {
 
     /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
     private long rerunAt(boolean alone) {
-        return alone && status.state().terminal() && settled() && !forgotten
-                ? restarts.dueAt(task, status.state(), endedAt) : Long.MAX_VALUE;
+        return alone && boot.confirmed() && state().terminal() && settled() && !forgotten
+                ? restarts.dueAt(task, state(), statuses.movedAt()) : Long.MAX_VALUE;
+    }
+
+    private TaskState state() {
+        return status().state();
     }
 
     private boolean settled() {
@@ -327,11 +342,11 @@ final class TaskMachine {
     }
 
     private boolean mustEnd() {
-        return forgotten || task.shouldStop() || unhealthy || status.state().terminal();
+        return forgotten || task.shouldStop() || unhealthy || state().terminal();
     }
 
     private boolean step(long now, Instant wallClock) {
-        TaskState state = status.state();
+        TaskState state = state();
         if (state.terminal()) {
             return false;
         }
@@ -341,7 +356,7 @@ final class TaskMachine {
         }
         return switch (state) {
             case NEW, PENDING, ASSIGNED ->
-                    move(status.timestamp(), TaskState.ACCEPTED, "accepted", now);
+                    move(status().timestamp(), TaskState.ACCEPTED, "accepted", now);
             case ACCEPTED -> move(wallClock, TaskState.PREPARING, "preparing", now);
             case PREPARING -> settled() && finishPreparing(wallClock, now);
             case READY -> task.desiredState().after(TaskState.READY)
@@ -357,7 +372,7 @@ final class TaskMachine {
             return end(wallClock, TaskState.REJECTED, "the container name \"" + task.containerName()
                     + "\" is in use by a container that is not this node's", now);
         }
-        return observed.id().isPresent() && !observed.ofOtherRun(status.run())
+        return observed.id().isPresent() && !observed.ofOtherRun(status().run())
                 && move(wallClock, TaskState.READY, "prepared", now);
     }
 
@@ -365,7 +380,7 @@ final class TaskMachine {
     /// already ended counts as having been running, as in Docker.
     private boolean finishStarting(Instant wallClock, long now) {
         if (startError.isPresent() && !observed.alive()) {
-            return enter(status.withState(wallClock, TaskState.FAILED, status.message())
+            return enter(status().withState(wallClock, TaskState.FAILED, status().message())
                     .withStartError(startError.get()), now);
         }
         if (observed.id().isEmpty()) {
@@ -386,7 +401,7 @@ final class TaskMachine {
     }
 
     private boolean finishRunning(Instant wallClock, long now) {
-        Optional<String> replaced = observed.contradiction(status, task.containerName())
+        Optional<String> replaced = observed.contradiction(status(), task.containerName())
                 .or(() -> observed.contradiction(task.status(), task.containerName()));
         if (replaced.isPresent()) {
             return end(wallClock, TaskState.FAILED, replaced.get(), now);
@@ -398,8 +413,10 @@ final class TaskMachine {
         if (!observed.ended()) {
             return failAsMissing(wallClock, now);
         }
-        return observed.failure(unhealthy).map(err -> end(wallClock, TaskState.FAILED, err, now))
-                .orElseGet(() -> move(wallClock, TaskState.COMPLETE, "finished", now));
+        return observed.failure(unhealthy)
+                .or(() -> Optional.of(INTERRUPTED).filter(_ -> boot.interrupted()))
+                .map(err -> end(wallClock, TaskState.FAILED, err, now)).orElseGet(() ->
+                        boot.known() && move(wallClock, TaskState.COMPLETE, "finished", now));
     }
 
     private boolean failAsMissing(Instant wallClock, long now) {
@@ -414,12 +431,12 @@ final class TaskMachine {
     /// failed, which ends the task.
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
-        if (status.state() != TaskState.PREPARING || task.shouldStop()
+        if (state() != TaskState.PREPARING || task.shouldStop()
                 || !preparation.awaitsPlan() || !held.completeFor(task)) {
             return false;
         }
         try {
-            preparation.onPlan(ContainerPlan.of(task, status.run(), self, platform, held));
+            preparation.onPlan(ContainerPlan.of(task, status().run(), self, platform, held));
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
@@ -429,10 +446,10 @@ final class TaskMachine {
     private void onSeen(Container container, Instant wallClock) {
         boolean ours = owns(container);
         observed.onInspected(container, ours);
-        if (ours && ContainerLabels.run(container) > status.run()) {
+        if (ours && ContainerLabels.run(container) > status().run()) {
             startOver(wallClock, ContainerLabels.run(container));
         }
-        if (!status.state().before(TaskState.STARTING) && !status.state().terminal()) {
+        if (!state().before(TaskState.STARTING) && !state().terminal()) {
             unhealthy |= observed.health(Container.Health.UNHEALTHY) && observed.alive();
         }
     }
@@ -491,50 +508,22 @@ final class TaskMachine {
 
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
     private void startOver(Instant wallClock, long run) {
-        set(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(run));
+        statuses.beginRun(run, wallClock);
         preparation = new Preparation();
         startError = Optional.empty();
         unhealthy = false;
     }
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
-        return enter(status.withState(wallClock, state, status.message()).withErr(err), now);
+        return enter(status().withState(wallClock, state, status().message()).withErr(err), now);
     }
 
     private boolean move(Instant at, TaskState state, String message, long now) {
-        return enter(status.withState(at, state, message), now);
+        return enter(status().withState(at, state, message), now);
     }
 
     private boolean enter(TaskStatus next, long now) {
-        endedAt = now;
-        set(withContainer(next));
+        statuses.move(observed.addedTo(next, self.address()), now);
         return true;
-    }
-
-    /// Adds the container from its start on: users look into one that is not healthy yet.
-    private TaskStatus withContainer(TaskStatus moved) {
-        if (moved.state().before(TaskState.STARTING) || observed.status().isEmpty()) {
-            return moved;
-        }
-        TaskStatus seen = moved.withContainer(observed.status().get());
-        return moved.state() == TaskState.RUNNING && observed.alive()
-                ? seen.withPorts(TaskStatus.PortStatus.of(observed.shown().orElseThrow().ports(),
-                        self.address()))
-                : seen;
-    }
-
-    /// Says what the task waits for.
-    private void explain(String err) {
-        TaskStatus next = status.withErr(err);
-        if (next.explains(status)) {
-            status = next;
-            moves.add(next);
-        }
-    }
-
-    private void set(TaskStatus next) {
-        Invariant.check(next.newerThan(status), "a task's (run, state) only goes forward");
-        status = next;
-        moves.add(next);
     }
 }

@@ -10,9 +10,10 @@ public sealed interface EngineAnswer {
     /// The call succeeded.
     record Done() implements EngineAnswer { }
 
-    /// The engine and its machine.
-    record Described(Placement.Platform platform, Resources resources, Node.Engine engine)
-            implements EngineAnswer { }
+    /// The engine and its machine. `boot` changes when the host boots, and when the engine starts
+    /// again without its containers.
+    record Described(Placement.Platform platform, Resources resources, Node.Engine engine,
+            String boot) implements EngineAnswer { }
 
     /// The swarm's containers.
     record Listed(List<Container> containers) implements EngineAnswer { }

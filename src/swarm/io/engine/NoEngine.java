@@ -22,7 +22,7 @@ public final class NoEngine implements Engine {
         return switch (call) {
             case EngineCall.Describe _ -> new EngineAnswer.Described(
                     new Placement.Platform("", ""), Resources.NONE,
-                    new Node.Engine("none", new TreeMap<>(), List.of()));
+                    new Node.Engine("none", new TreeMap<>(), List.of()), "");
             case EngineCall.ListContainers _ -> new EngineAnswer.Listed(List.of());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds());
             case EngineCall.Inspect _, EngineCall.EnsureImage _, EngineCall.Create _,

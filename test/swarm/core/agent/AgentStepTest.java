@@ -52,7 +52,7 @@ class AgentStepTest {
                 Optional.empty())));
         answer(first, EngineCall.Describe.class, new EngineAnswer.Described(
                 new Placement.Platform("x86_64", "linux"), Resources.NONE,
-                new Node.Engine("1", new TreeMap<>(), List.of())));
+                new Node.Engine("1", new TreeMap<>(), List.of()), "boot"));
         answer(first, EngineCall.ListContainers.class, new EngineAnswer.Listed(List.of()));
         List<AgentOutput> linked = step(new AgentInput.LinkUp());
         assertInstanceOf(AgentMessage.Register.class, sent(linked).getFirst());

@@ -122,7 +122,7 @@ class AutonomyTest {
     }
 
     @Test
-    void rebootedNodeStartsItsTasksWithoutAManager() {
+    void restartedDaemonStartsItsTasksWithoutAManager() {
         begin(task(RestartPolicy.Condition.ANY, 0));
         world.killAgent(host);
         world.cut(host, true);

@@ -22,6 +22,7 @@ import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.io.engine.Engine;
 import swarm.io.engine.FileAccess;
+import swarm.io.engine.HostBoot;
 import swarm.io.engine.LineSplitter;
 import swarm.io.engine.LogFrame;
 import swarm.io.engine.TmpfsFiles;
@@ -170,7 +171,8 @@ public final class DockerEngine implements Engine {
         access = Optional.of(FileAccess.of(info.object("ServerVersion")));
         processes.onDescribed(info.object("ServerVersion").bool("LiveRestoreEnabled"));
         return EngineInfo.described(info.object("ServerVersion"), api.endpoint.text(),
-                List.copyOf(HostSubnets.all().keySet()));
+                List.copyOf(HostSubnets.all().keySet()),
+                HostBoot.id() + " " + networks.defaultBridgeId());
     }
 
     private EngineAnswer list(EngineCall.ListContainers list) throws IOException {

@@ -237,6 +237,17 @@ public final class DockerNetworks {
         }
     }
 
+    /// Returns the id of the engine's default bridge; empty if it has none, or does not show it.
+    /// The API has no other sign of a restart: an engine makes this network again at each start,
+    /// unless live-restore has kept containers.
+    String defaultBridgeId() throws IOException {
+        EngineResponse found =
+                list("/networks?filters=", Json.obj().with("type", Json.arr(List.of("builtin"))));
+        return found.status() != 200 ? "" : found.found().asArr().stream().map(Json::asObj)
+                .filter(network -> network.str("Name").equals("bridge"))
+                .map(network -> network.str("Id")).findFirst().orElse("");
+    }
+
     private List<Json.Obj> networks(Json.Obj filters) throws IOException {
         return list("/networks?filters=", filters.with("label", Json.arr(List.of(Network.LABEL))))
                 .found().asArr().stream().map(Json::asObj).toList();

@@ -21,7 +21,8 @@ final class EngineInfo {
     /// Returns the description; `subnets` are those of the machine. Refuses an engine that is in a
     /// Docker swarm, in whatever state (active, pending, locked, error): it would run the tasks of
     /// two swarms.
-    static EngineAnswer described(Json.Obj info, String address, List<String> subnets) {
+    static EngineAnswer described(Json.Obj info, String address, List<String> subnets,
+            String boot) {
         String state = info.obj("Swarm").str("LocalNodeState");
         if (!state.isEmpty() && !state.equals("inactive")) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "the engine at " + address
@@ -35,7 +36,7 @@ final class EngineInfo {
                         info.arr("GenericResources").stream().map(Json::asObj)
                                 .map(EngineInfo::resource).toList()),
                 new Node.Engine(info.str("ServerVersion"), labels(info.arr("Labels")),
-                        plugins(info.obj("Plugins")), "", subnets));
+                        plugins(info.obj("Plugins")), "", subnets), boot);
     }
 
     private static GenericResource resource(Json.Obj said) {

@@ -32,6 +32,7 @@ import swarm.core.model.PortConfig;
 import swarm.core.model.Resources;
 import swarm.io.engine.Engine;
 import swarm.io.engine.FileAccess;
+import swarm.io.engine.HostBoot;
 import swarm.io.engine.LogFrame;
 import swarm.io.engine.TmpfsFiles;
 import swarm.json.Json;
@@ -80,7 +81,7 @@ public final class ProcessEngine implements Engine {
         this.root = root;
         this.environment = environment;
         this.files = new TmpfsFiles(root);
-        this.boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        this.boot = HostBoot.id();
     }
 
     /// Opens the engine with the tasks in this directory. Tasks that were only partly created or
@@ -160,7 +161,7 @@ public final class ProcessEngine implements Engine {
 
     @Override public void close() { }
 
-    private static EngineAnswer describe() throws IOException {
+    private EngineAnswer describe() throws IOException {
         String architecture = System.getProperty("os.arch");
         Matcher memory = MEMORY.matcher(Files.readString(Path.of("/proc/meminfo")));
         return new EngineAnswer.Described(
@@ -168,7 +169,7 @@ public final class ProcessEngine implements Engine {
                         System.getProperty("os.name").toLowerCase(Locale.ROOT)),
                 new Resources(Runtime.getRuntime().availableProcessors() * NANOS_PER_CORE,
                         memory.find() ? Long.parseLong(memory.group(1)) * KIB : 0),
-                new Node.Engine("process", new TreeMap<>(), List.of()));
+                new Node.Engine("process", new TreeMap<>(), List.of()), boot);
     }
 
     private EngineAnswer list(EngineCall.ListContainers list) throws IOException {

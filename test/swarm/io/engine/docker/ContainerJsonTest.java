@@ -137,7 +137,7 @@ class ContainerJsonTest {
                      "Authorization": null, "Log": ["syslog", "json-file"]},
                  "Swarm": {"LocalNodeState": "inactive"}}""").asObj();
         EngineAnswer.Described described =
-                (EngineAnswer.Described) EngineInfo.described(info, "unix:///x", List.of());
+                (EngineAnswer.Described) EngineInfo.described(info, "unix:///x", List.of(), "");
         assertEquals(4_000_000_000L, described.resources().nanoCpus());
         assertEquals(List.of(GenericResource.of("gpu", "a"), GenericResource.of("ssd", 3)),
                 described.resources().genericResources());
@@ -146,7 +146,7 @@ class ContainerJsonTest {
                 described.engine().plugins().stream().map(p -> p.type() + " " + p.name()).toList()
                 .toString());
         assertTrue(EngineInfo.described(info.with("Swarm", Json.obj().with("LocalNodeState",
-                "active")), "unix:///x", List.of()) instanceof EngineAnswer.Failed);
+                "active")), "unix:///x", List.of(), "") instanceof EngineAnswer.Failed);
     }
 
     @Test void swapIsGivenBesideTheMemoryLimit() throws JsonException {
