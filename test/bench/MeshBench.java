@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import sim.TestObjects;
 import swarm.core.model.Backend;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
@@ -68,9 +69,9 @@ final class MeshBench {
     /// Publishes a port of the mesh that leads to this task, and returns it.
     private static int publish(Mesh mesh, int task) throws IOException {
         int published = Lab.freePort();
-        mesh.set(List.of(new Backend(new TaskId("t"), "t", "127.0.0.1", List.of(
-                new PortConfig("", "tcp", task, published,
-                        Optional.of(PortConfig.PublishMode.INGRESS))))));
+        mesh.set(TestObjects.byTask(List.of(new Backend(new TaskId("t"), "t", "127.0.0.1",
+                List.of(new PortConfig("", "tcp", task, published,
+                        Optional.of(PortConfig.PublishMode.INGRESS)))))));
         Lab.await("the port is open", () -> {
             try (SocketChannel client = dial(published)) {
                 return client.isConnected();

@@ -18,7 +18,7 @@ import swarm.core.routes.RouteTables;
 import swarm.net.kernel.Overlay;
 
 /// The cost of a network on one node: for its first state, and for each task that is replaced. The
-/// tasks are on 50 hosts, and do not run.
+/// tasks are on 50 hosts, and do not run. [SiteNode] measures the same for a whole site.
 ///
 /// Each size is measured in a process of its own, with the flags of a daemon, in a network
 /// namespace of its own that has the bridge and the address of the first host.
@@ -43,12 +43,16 @@ final class NetworkScale {
                 + " its tasks on %d hosts%n  %-24s %9s %9s %9s %9s%n", HOSTS, "", "wall ms",
                 "daemon", "programs", "heap MiB"));
         for (int services : size == RunSize.FULL ? List.of(10, 30, 100) : List.of(2)) {
-            text.append(measure(services, services, size.of(10, 1)));
+            text.append(measure(NetworkScale.class, "" + services, "" + services,
+                    "" + size.of(10, 1)));
+        }
+        for (int services : size == RunSize.FULL ? List.of(100, 10_000) : List.<Integer>of()) {
+            text.append(measure(SiteNode.class, "" + services, "40"));
         }
         return text.toString();
     }
 
-    private static String measure(int services, int tasks, int changes) throws IOException {
+    private static String measure(Class<?> main, String... arguments) throws IOException {
         Process process = ThreeProcesses.java(List.of("unshare", "--net", "sh", "-euc", """
                 ip link set lo up
                 ip link add eth0 type veth peer name eth1
@@ -58,8 +62,7 @@ final class NetworkScale {
                 ip addr add %s/16 dev %1$s
                 ip link set %1$s up
                 exec "$@"
-                """.formatted(NETWORK.bridge(), NETWORK.gateway()), "sh"), NetworkScale.class,
-                "" + services, "" + tasks, "" + changes);
+                """.formatted(NETWORK.bridge(), NETWORK.gateway()), "sh"), main, arguments);
         String text = new String(process.getInputStream().readAllBytes());
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException("the measurement failed");
@@ -92,7 +95,7 @@ final class NetworkScale {
             NetworkEndpoint now = scale.endpoint(service, 0, change);
             table = table.with(List.of(now), List.of(scale.endpoint(service, 0, 0).task()));
             scale.overlay.set(RouteTables.of(NODE, 4_789, true, List.of(table)), () -> { });
-            scale.overlay.awaitApplied();
+            scale.overlay.awaitTables();
         }
         System.out.print(start.row("  one replaced", changes, before));
         scale.overlay.close();
@@ -114,14 +117,14 @@ final class NetworkScale {
                 List.of("service" + service), subnet + 1, List.of(), true, false, false);
     }
 
-    private static double heapMiB() {
+    static double heapMiB() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
                 / (double) (1 << 20);
     }
 
     /// The time, and the processor time of this process and of the programs that it ran, in ms.
-    private record Usage(double wall, double own, double programs) {
+    record Usage(double wall, double own, double programs) {
         static Usage now() throws IOException {
             Path self = Path.of("/proc/self");
             return new Usage(System.nanoTime() / 1e6, Idle.ticks(self, 14) * 10.0,

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.model.Backend;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Dependency;
 import swarm.core.model.FileReference;
@@ -23,6 +24,7 @@ import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
+import swarm.core.store.SharedMap;
 
 /// Objects of the swarm in which everything is left out that a test does not need.
 public final class TestObjects {
@@ -72,6 +74,14 @@ public final class TestObjects {
                 new Network.Spec(spec.name(), spec.labels(), spec.driverConfiguration(),
                         spec.internal(), true, spec.scope(), true),
                 plain.driverState(), plain.ipamOptions(), List.of());
+    }
+
+    public static SharedMap<TaskId, Backend> byTask(List<Backend> backends) {
+        SharedMap<TaskId, Backend> all = SharedMap.empty();
+        for (Backend backend : backends) {
+            all = all.with(backend.task(), backend);
+        }
+        return all;
     }
 
     /// Returns the node `nN` at 10.77.0.N, which has the tunnel for published ports.

@@ -68,8 +68,10 @@ final class AgentLoop implements AutoCloseable {
         node.traffic().restore().ifPresent(
                 routes -> mailbox.put(new AgentInput.RoutesRestored(routes)));
         mailbox.put(new AgentInput.Tick());
-        watch = Optional.of(host.engine().watch(
-                event -> mailbox.put(new AgentInput.FromEngine(event))));
+        watch = Optional.of(host.engine().watch(event -> {
+            node.traffic().overlay.onEngineChange();
+            mailbox.put(new AgentInput.FromEngine(event));
+        }));
         thread.start();
     }
 
@@ -198,6 +200,11 @@ final class AgentLoop implements AutoCloseable {
             if (call.call() instanceof EngineCall.Describe) {
                 reportDataPath();
             }
+            if (call.call() instanceof EngineCall.Create
+                    || call.call() instanceof EngineCall.Start
+                    || answer instanceof EngineAnswer.Inspected) {
+                node.traffic().overlay.onEngineChange();
+            }
             mailbox.put(new AgentInput.CallFinished(call.callId(), answer));
         } catch (RuntimeException | Error e) {
             host.log().warn("an engine's call failed in a way it should not", e);
@@ -208,7 +215,7 @@ final class AgentLoop implements AutoCloseable {
 
     private void perform(RouteOutput output) {
         switch (output) {
-            case RouteOutput.SetPorts set -> node.traffic().mesh.set(set.backends());
+            case RouteOutput.SetPorts set -> node.traffic().mesh.set(set.byTask());
             case RouteOutput.SetRoutes set -> node.traffic().set(set);
             case RouteOutput.Probe probe ->
                 Thread.ofVirtual().name("probe").start(() -> perform(probe));
@@ -223,7 +230,7 @@ final class AgentLoop implements AutoCloseable {
     }
 
     private void perform(RouteOutput.AwaitNetworks await) {
-        if (node.traffic().overlay.awaitApplied()) {
+        if (node.traffic().overlay.awaitTables()) {
             mailbox.put(new AgentInput.NetworksApplied(await.number()));
         }
     }

@@ -28,12 +28,13 @@ final class NodeTraffic implements AutoCloseable {
     private final NodeContext host;
     private final NodeState state;
     private final RetriedWrite file;
-    /// The content of the file; empty if there is none. Used by the thread of the overlay.
-    private Optional<SavedRoutes> saved = Optional.empty();
+    /// Used by the thread of the overlay, once it runs.
+    private final RouteFiles files;
 
     NodeTraffic(Membership node) {
         this.host = node.host;
         this.state = node.state();
+        files = new RouteFiles(host.files());
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
         overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
@@ -65,30 +66,18 @@ final class NodeTraffic implements AutoCloseable {
     /// Returns the tables that were saved last. Damaged ones are ignored: the managers have them.
     Optional<SavedRoutes> restore() {
         try {
-            Optional<byte[]> bytes = host.files().read(StateDir.ROUTES);
-            saved = bytes.isEmpty() ? saved : Optional.of(SavedRoutes.fromBytes(bytes.get()));
+            return files.read();
         } catch (IOException | JsonException e) {
             host.log().warn("cannot read " + StateDir.ROUTES + "; waiting for a manager", e);
+            return Optional.empty();
         }
-        return saved;
     }
 
     void set(RouteOutput.SetRoutes routes) {
         overlay.set(routes.tables(), () -> {
             relay.set(routes.tables());
-            save(Optional.of(routes.saved()).filter(tables -> !tables.isEmpty()));
+            file.run(() -> files.save(routes.known()));
         });
-    }
-
-    private void save(Optional<SavedRoutes> now) {
-        if (now.equals(saved)) {
-            file.retry();
-        } else if (now.isEmpty()) {
-            file.run(() -> host.files().remove(StateDir.ROUTES));
-        } else {
-            file.run(() -> host.files().replace(StateDir.ROUTES, now.get().toBytes()));
-        }
-        saved = now;
     }
 
     /// Removes what the kernel has for a node that has left its swarm.

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import sim.TestObjects;
 import swarm.core.model.Backend;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
@@ -85,6 +86,10 @@ class MeshTest {
         return made[0];
     }
 
+    private static void set(Mesh its, List<Backend> backends) {
+        its.set(TestObjects.byTask(backends));
+    }
+
     private static String request(int port, byte[] words) throws IOException {
         try (Socket socket = connect(port)) {
             socket.getOutputStream().write(words);
@@ -97,7 +102,7 @@ class MeshTest {
     void connectionsAreBalancedOverReachableTasks() throws IOException {
         int published = Lab.freePort();
         int nobody = Lab.freePort();
-        mesh.set(List.of(backend("a", "tcp", task("a"), published),
+        set(mesh, List.of(backend("a", "tcp", task("a"), published),
                 backend("b", "tcp", task("b"), published),
                 backend("lost", "tcp", nobody, published)));
         TreeSet<String> met = new TreeSet<>();
@@ -113,7 +118,7 @@ class MeshTest {
     @Test
     void halfClosedConnectionStillReceives() throws IOException {
         int published = Lab.freePort();
-        mesh.set(List.of(backend("a", "tcp", task("a"), published)));
+        set(mesh, List.of(backend("a", "tcp", task("a"), published)));
         byte[] bulk = new byte[BULK];
         Arrays.fill(bulk, (byte) 'x');
         assertEquals(BULK + 1, request(published, bulk).length());
@@ -122,12 +127,12 @@ class MeshTest {
     @Test
     void openConnectionSurvivesTheRemovalOfItsTask() throws IOException {
         int published = Lab.freePort();
-        mesh.set(List.of(backend("a", "tcp", task("a"), published)));
+        set(mesh, List.of(backend("a", "tcp", task("a"), published)));
         try (Socket socket = connect(published)) {
             assertEquals('a', socket.getInputStream().read());
-            mesh.set(List.of(backend("b", "tcp", task("b"), published)));
+            set(mesh, List.of(backend("b", "tcp", task("b"), published)));
             assertEquals("b", request(published, new byte[0]));
-            mesh.set(List.of());
+            set(mesh, List.of());
             socket.getOutputStream().write('!');
             socket.shutdownOutput();
             assertEquals('!', socket.getInputStream().read());
@@ -145,7 +150,7 @@ class MeshTest {
     void resetOfATaskIsForwardedAsAReset() throws IOException {
         int published = Lab.freePort();
         try (ServerSocket task = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            mesh.set(List.of(backend("a", "tcp", task.getLocalPort(), published)));
+            set(mesh, List.of(backend("a", "tcp", task.getLocalPort(), published)));
             try (Socket socket = connect(published)) {
                 try (Socket accepted = task.accept()) {
                     accepted.getOutputStream().write('x');
@@ -163,12 +168,12 @@ class MeshTest {
         int published;
         try (ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             published = other.getLocalPort();
-            mesh.set(List.of(backend("a", "tcp", task, published)));
+            set(mesh, List.of(backend("a", "tcp", task, published)));
             Lab.await("it is told", () -> !shut.isEmpty()
                     && shut.getLast().contains("cannot bind published port " + published));
-            mesh.set(List.of());
+            set(mesh, List.of());
             Lab.await("nobody wants it", () -> shut.getLast().isEmpty());
-            mesh.set(List.of(backend("a", "tcp", task, published)));
+            set(mesh, List.of(backend("a", "tcp", task, published)));
             Lab.await("it is told again", () -> !shut.getLast().isEmpty());
         }
         assertEquals("a", request(published, new byte[0]));
@@ -178,7 +183,7 @@ class MeshTest {
     @Test
     void datagramsAreAnsweredAndGoToAnotherTaskIfOneIsGone() throws IOException {
         int published = Lab.freePort();
-        mesh.set(List.of(backend("lost", "udp", Lab.freePort(), published),
+        set(mesh, List.of(backend("lost", "udp", Lab.freePort(), published),
                 backend("a", "udp", echo(), published)));
         awaitEcho("127.0.0.1", published);
     }
@@ -191,7 +196,7 @@ class MeshTest {
         addAddress("10.78.0.1");
         Mesh everywhere = new Mesh("10.78.0.1", log::add, shut::add);
         open.add(everywhere);
-        everywhere.set(List.of(backend("a", "udp", echo(), published)));
+        set(everywhere, List.of(backend("a", "udp", echo(), published)));
         awaitEcho("10.78.0.1", published);
         awaitEcho("127.0.0.1", published);
         addAddress("10.78.0.2");

@@ -143,6 +143,26 @@ class OverlayTest {
     }
 
     @Test
+    void changedTasksReachTheKernelWithoutALookAtItsInterfaces()
+            throws IOException, InterruptedException {
+        apply(front);
+        NetworkTable table = NetworkTable.of(front, overlay.endpoints(front.id()));
+        for (int number = 3; number < 9; number++) {
+            table = table.with(List.of(task(front, number, 10 + number, number)),
+                    List.of(new TaskId("t" + (number - 1))));
+            set(List.of(table));
+            overlay.awaitTables();
+            assertEquals("10.0.1.1" + number + " 10.0.1.2 dst 10.77.0." + number
+                    + " to-destination 10.0.1.1" + number + " to-destination 10.0.1.11", run("""
+                    echo $(ip -4 neigh show dev vx4097 nud permanent | cut -d' ' -f1 | sort) \\
+                        $(bridge fdb show dev vx4097 | grep -o 'dst [0-9.]*') \\
+                        $(iptables -t nat -S SWARM-4097-0a000102 | grep -o 'to-destination.*')
+                    """).strip());
+        }
+        assertEquals("", overlay.problem());
+    }
+
+    @Test
     void interfacesOfOthersStay() throws IOException, InterruptedException {
         run("ip link add vx77 type vxlan id 77 dstport 4790");
         try {

@@ -1,61 +1,136 @@
 package swarm.core.routes;
 
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
+import swarm.core.store.SharedMap;
 
-/// A network and all tasks on it, on whatever node they are.
-public record NetworkTable(Network network, SortedMap<TaskId, NetworkEndpoint> endpoints) {
-    public NetworkTable {
-        endpoints = Collections.unmodifiableSortedMap(endpoints);
+/// A network and all tasks on it, on whatever node they are. It is immutable. Its indexes follow
+/// each change, so that no user has to walk a large network for one task.
+public final class NetworkTable {
+    private final Network network;
+    private final SharedMap<TaskId, NetworkEndpoint> endpoints;
+    private final EndpointIndex addresses;
+    private final EndpointIndex places;
+    private final EndpointIndex virtualIps;
+    private final EndpointIndex blocks;
+
+    /// The users' containers by node.
+    private final EndpointIndex attached;
+
+    private NetworkTable(Network network) {
+        this.network = network;
+        endpoints = SharedMap.empty();
+        addresses = new EndpointIndex(its -> List.of(its.address()));
+        places = new EndpointIndex(its -> List.of(place(its)));
+        virtualIps = new EndpointIndex(its -> serves(its) ? List.of(its.virtualIp()) : List.of());
+        blocks = new EndpointIndex(
+                its -> serves(its) ? List.of(block(its.virtualIp())) : List.of());
+        attached = new EndpointIndex(
+                its -> its.attached() ? List.of(its.node().text()) : List.of());
+    }
+
+    private NetworkTable(NetworkTable before, SharedMap<TaskId, NetworkEndpoint> now) {
+        List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(before.endpoints);
+        network = before.network;
+        endpoints = now;
+        addresses = before.addresses.with(changes);
+        places = before.places.with(changes);
+        virtualIps = before.virtualIps.with(changes);
+        blocks = before.blocks.with(changes);
+        attached = before.attached.with(changes);
     }
 
     public static NetworkTable of(Network network, List<NetworkEndpoint> endpoints) {
-        return new NetworkTable(network, new TreeMap<>()).with(endpoints, List.of());
-    }
-
-    /// Returns the users' containers on a node, once for each network that they are attached to.
-    public static List<NetworkEndpoint> attachments(Collection<NetworkTable> tables, NodeId node) {
-        return tables.stream().flatMap(table -> table.endpoints().values().stream())
-                .filter(endpoint -> endpoint.attached() && endpoint.node().equals(node)).toList();
+        return new NetworkTable(network).with(endpoints, List.of());
     }
 
     /// Returns the table after a change.
     public NetworkTable with(List<NetworkEndpoint> changed, List<TaskId> gone) {
-        TreeMap<TaskId, NetworkEndpoint> now = new TreeMap<>(endpoints);
-        gone.forEach(now::remove);
-        changed.forEach(endpoint -> now.put(endpoint.task(), endpoint));
-        return new NetworkTable(network, now);
+        SharedMap<TaskId, NetworkEndpoint> now = endpoints;
+        for (TaskId task : gone) {
+            now = now.without(task);
+        }
+        for (NetworkEndpoint endpoint : changed) {
+            now = now.with(endpoint.task(), endpoint);
+        }
+        return new NetworkTable(this, now);
     }
 
-    /// Returns the tasks by address. If two have the same one, that is because an agent without a
+    public Network network() {
+        return network;
+    }
+
+    public SharedMap<TaskId, NetworkEndpoint> endpoints() {
+        return endpoints;
+    }
+
+    /// Returns the users' containers on a node, once for each network that they are attached to.
+    public static List<NetworkEndpoint> attachments(Collection<NetworkTable> tables, NodeId node) {
+        return tables.stream().flatMap(table -> table.attached.find(node.text()).stream()).toList();
+    }
+
+    /// Returns the task at an address. If two have the same one, that is because an agent without a
     /// manager has started a task again whose address was assigned anew; the running task counts.
-    public SortedMap<String, NetworkEndpoint> byAddress() {
-        TreeMap<String, NetworkEndpoint> addresses = new TreeMap<>();
-        for (NetworkEndpoint endpoint : endpoints.values()) {
-            if (endpoint.running() || !addresses.containsKey(endpoint.address())) {
-                addresses.put(endpoint.address(), endpoint);
-            }
-        }
-        return addresses;
+    public Optional<NetworkEndpoint> at(String address) {
+        return addresses.find(address).stream()
+                .reduce((first, later) -> later.running() ? later : first);
     }
 
-    /// Returns the addresses of the running tasks behind each virtual address.
-    public SortedMap<String, List<String>> byVirtualIp() {
-        TreeMap<String, List<String>> services = new TreeMap<>();
-        for (NetworkEndpoint endpoint : endpoints.values()) {
-            if (endpoint.running() && !endpoint.virtualIp().isEmpty()) {
-                services.computeIfAbsent(endpoint.virtualIp(), _ -> new ArrayList<>())
-                        .add(endpoint.address());
-            }
-        }
-        return services;
+    /// Whether an endpoint is the one that counts [#at] its address.
+    public boolean holdsAddress(NetworkEndpoint endpoint) {
+        return at(endpoint.address()).equals(Optional.of(endpoint));
+    }
+
+    /// Returns the endpoints by [#place].
+    public EndpointIndex places() {
+        return places;
+    }
+
+    /// Returns a key that the endpoints with the same node and host share.
+    public static String place(NetworkEndpoint endpoint) {
+        return endpoint.host() + " " + endpoint.node();
+    }
+
+    /// Returns the running tasks behind virtual addresses, by the first address of their /24.
+    public EndpointIndex blocks() {
+        return blocks;
+    }
+
+    private static String block(String address) {
+        return address.substring(0, address.lastIndexOf('.') + 1) + "0";
+    }
+
+    /// Returns the addresses of the running tasks behind a virtual address.
+    public Stream<String> behind(String virtualIp) {
+        return virtualIps.find(virtualIp).stream().map(NetworkEndpoint::address);
+    }
+
+    /// Whether an address is a virtual one with running tasks.
+    public boolean isVirtual(String address) {
+        return !virtualIps.find(address).isEmpty();
+    }
+
+    private static boolean serves(NetworkEndpoint endpoint) {
+        return endpoint.running() && !endpoint.virtualIp().isEmpty();
+    }
+
+    @Override public boolean equals(Object other) {
+        return this == other || other instanceof NetworkTable table
+                && network.equals(table.network) && endpoints.size() == table.endpoints.size()
+                && endpoints.since(table.endpoints).isEmpty();
+    }
+
+    @Override public int hashCode() {
+        return network.id().hashCode();
+    }
+
+    @Override public String toString() {
+        return network.name() + endpoints;
     }
 }

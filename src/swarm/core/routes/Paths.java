@@ -45,14 +45,16 @@ final class Paths {
         return List.copyOf(answered);
     }
 
-    /// Sets the nodes to probe. A node that was not probed before is probed at once.
-    void watch(List<Peer> peers, SortedSet<NodeId> busy) {
-        List<NodeId> nodes = peers.stream().map(Peer::node).toList();
+    /// Sets the nodes to probe. A node that was not probed before is probed at once. Returns
+    /// whether the state of a node has changed.
+    boolean watch(List<Peer> peers, SortedSet<NodeId> busy) {
+        TreeSet<NodeId> nodes = new TreeSet<>(peers.stream().map(Peer::node).toList());
         watched = peers;
         used = busy;
-        answered.retainAll(new TreeSet<>(nodes));
-        misses.keySet().retainAll(new TreeSet<>(nodes));
+        boolean dropped = answered.retainAll(nodes);
+        misses.keySet().retainAll(nodes);
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
+        return dropped;
     }
 
     State state(NodeId node) {

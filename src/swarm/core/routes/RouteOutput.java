@@ -3,14 +3,24 @@ package swarm.core.routes;
 import java.util.List;
 import swarm.core.model.Backend;
 import swarm.core.model.Peer;
+import swarm.core.model.TaskId;
+import swarm.core.store.SharedMap;
 
 /// The outputs of [NodeRoutes], which the packages of `net` perform in the given order.
 public sealed interface RouteOutput {
     /// Open exactly the published ports of these tasks, and have the proxy forward them there.
-    record SetPorts(List<Backend> backends) implements RouteOutput { }
+    record SetPorts(SharedMap<TaskId, Backend> byTask) implements RouteOutput {
+        public List<Backend> backends() {
+            return byTask.values();
+        }
+    }
 
-    /// Configure the kernel according to these tables, and then save `saved`.
-    record SetRoutes(RouteTables tables, SavedRoutes saved) implements RouteOutput { }
+    /// Configure the kernel according to these tables, and then save `known`.
+    record SetRoutes(RouteTables tables, KnownRoutes known) implements RouteOutput {
+        public SavedRoutes saved() {
+            return known.saved();
+        }
+    }
 
     /// Find out which of the peers the tunnel reaches, and answer with `AgentInput.Probed`.
     record Probe(Peer self, List<Peer> peers) implements RouteOutput { }

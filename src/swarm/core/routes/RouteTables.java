@@ -78,6 +78,14 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
                 : relay.filter(_ -> isRelayed()).or(() -> Optional.of(to.host()));
     }
 
+    /// Whether other tables differ from these at most in the tasks on networks and behind ports.
+    public boolean differsOnlyInTasks(RouteTables other) {
+        return port == other.port && owner == other.owner && peers.equals(other.peers)
+                && forwarding.isPresent() == other.forwarding.isPresent()
+                && networks.stream().map(NetworkTable::network).toList()
+                        .equals(other.networks.stream().map(NetworkTable::network).toList());
+    }
+
     public boolean isRelayed() {
         return self().filter(Peer::relayed).isPresent();
     }

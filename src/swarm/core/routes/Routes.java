@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.engine.Container;
-import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.NetworkEndpoint;
@@ -33,23 +32,17 @@ public final class Routes {
     private final Paths paths = new Paths();
     /// Empty on a loopback address.
     private Optional<DataPath> path = Optional.empty();
-    private final SortedMap<NodeId, Peer> peers = new TreeMap<>();
-    /// Whether the kernels forward the swarm's published ports.
-    private boolean forwarding;
-    private final SortedMap<TaskId, Backend> backends = new TreeMap<>();
+
+    /// The sum of the managers' messages. Replaced by `follow`.
+    private KnownRoutes known = KnownRoutes.NONE;
+    private final PlannedPorts ports = new PlannedPorts();
+
     /// The running containers on this node that have ports for other nodes.
     private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
-
-    /// By network id.
-    private final SortedMap<String, NetworkTable> networks = new TreeMap<>();
-    /// The UDP port of the tunnels; 0 before the first message.
-    private long tunnelPort;
 
     /// True if the proxy's ports, or the kernel's tables, are to be output at the end of this step.
     private boolean portsDue;
     private boolean tablesDue;
-    /// The ports that the kernel is to forward, as of the last output for the proxy.
-    private List<RouteTables.Port> forwarded = List.of();
     /// When the tunnel for published ports is removed; NEVER while it is used, 0 if there is none.
     private long tunnelUntil;
 
@@ -68,7 +61,9 @@ public final class Routes {
     }
 
     public void onDataPath(DataPath now) {
-        portsDue |= !backends.isEmpty() && !path.equals(Optional.of(now));
+        if (!known.backends().isEmpty() && !path.equals(Optional.of(now))) {
+            planAll();
+        }
         path = Optional.of(now);
     }
 
@@ -78,59 +73,51 @@ public final class Routes {
 
     /// Whether the managers have given this node its number.
     public boolean isNumbered() {
-        return peers.containsKey(node) && peers.get(node).number() > 0;
+        return known.peers().containsKey(node) && known.peers().get(node).number() > 0;
     }
 
     public void onPeers(AgentMessage.Peers message) {
-        if (message.all()) {
-            peers.clear();
-        }
-        message.gone().forEach(peers::remove);
-        message.peers().forEach(peer -> peers.put(peer.node(), peer));
-        forwarding = message.forwarding();
+        follow(known.with(message));
         portsDue = true;
     }
 
     public void onProbed(List<NodeId> answered) {
-        portsDue |= paths.onProbed(answered);
+        if (paths.onProbed(answered)) {
+            planAll();
+        }
     }
 
     public void onBackends(AgentMessage.PortBackends message) {
-        if (message.all()) {
-            backends.clear();
-        }
-        message.gone().forEach(backends::remove);
-        message.backends().forEach(backend -> backends.put(backend.task(), backend));
+        follow(known.with(message));
         portsDue = true;
     }
 
-    /// On a new link, the changes of an unknown network may arrive before the complete state.
     public void onNetworks(AgentMessage.Networks message) {
-        if (message.all()) {
-            networks.clear();
-        }
-        for (AgentMessage.NetworkUpdate update : message.networks()) {
-            if (update.left()) {
-                networks.remove(update.id());
-            } else if (update.network().isPresent()) {
-                networks.put(update.id(),
-                        NetworkTable.of(update.network().get(), update.endpoints()));
-            } else {
-                networks.computeIfPresent(update.id(),
-                        (_, table) -> table.with(update.endpoints(), update.gone()));
-            }
-        }
-        tunnelPort = message.port();
+        follow(known.with(message));
         tablesDue = true;
     }
 
+    private void follow(KnownRoutes now) {
+        boolean tunnelled = isTunnelled();
+        ports.follow(known, now);
+        known = now;
+        if (tunnelled != isTunnelled()) {
+            planAll();
+        }
+    }
+
+    private void planAll() {
+        ports.touchAll();
+        portsDue = true;
+    }
+
     public List<NetworkEndpoint> attachments() {
-        return NetworkTable.attachments(networks.values(), node);
+        return NetworkTable.attachments(known.networks().values(), node);
     }
 
     /// Has the networks applied again, because the engine may have added a container's interface.
     public void onContainerStarted() {
-        tablesDue |= !networks.isEmpty();
+        tablesDue |= !known.networks().isEmpty();
     }
 
     /// Follows the ports of a task's container. Until it has been inspected after a restart of the
@@ -146,31 +133,37 @@ public final class Routes {
         if (!now.equals(before)) {
             now.ifPresentOrElse(found -> local.put(task.id(), found),
                     () -> local.remove(task.id()));
-            portsDue = true;
+            onLocalChange(task.id());
         }
         return !now.equals(before);
     }
 
     /// Drops the container of a task that the agent no longer has.
     public void onTaskRemoved(TaskId task) {
-        portsDue |= local.keySet().remove(task);
+        if (local.keySet().remove(task)) {
+            onLocalChange(task);
+        }
+    }
+
+    private void onLocalChange(TaskId task) {
+        known.backends().find(task).ifPresent(ports::touch);
+        portsDue = true;
     }
 
     /// Outputs what has become due in this step.
     void tick(long now, List<RouteOutput> out) {
         if (portsDue) {
-            PortPlan plan = new PortPlan(node, self().filter(_ -> isTunnelled()), path, peers,
-                    local, paths);
-            out.add(new RouteOutput.SetPorts(
-                    backends.values().stream().map(plan::forProxy).toList()));
-            forwarded = forwarding ? plan.forKernel(backends.values()) : List.of();
+            ports.plan(new PortPlan(node, self().filter(_ -> isTunnelled()), path, known.peers(),
+                    local, paths));
+            out.add(new RouteOutput.SetPorts(ports.forProxy()));
         }
-        if (tunnelPort > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
-            out.add(new RouteOutput.SetRoutes(tables(now), saved()));
+        if (known.port() > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
+            out.add(new RouteOutput.SetRoutes(tables(now),
+                    known.withObserved(List.copyOf(local.values()), paths.answered())));
         }
         List<Peer> probed = paths.startProbe(now);
         if (!probed.isEmpty()) {
-            out.add(new RouteOutput.Probe(peers.get(node), probed));
+            out.add(new RouteOutput.Probe(known.peers().get(node), probed));
         }
         portsDue = false;
         tablesDue = false;
@@ -182,11 +175,11 @@ public final class Routes {
 
     /// Returns why other nodes' containers cannot be reached; empty if they can.
     public String problem() {
-        return !isNumbered() ? "" : peers.get(node).relayed() && !isOwner()
-                && backends.values().stream().anyMatch(its -> its.node().equals(Optional.of(node)))
+        Peer self = known.peers().get(node);
+        return !isNumbered() ? "" : self.relayed() && !isOwner() && ports.nodes().contains(node)
                 ? "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
                         + "relay needs root and a Docker engine"
-                : paths.problem(peers.get(node), tunnelPort);
+                : paths.problem(self, known.port());
     }
 
     private boolean isOwner() {
@@ -195,52 +188,44 @@ public final class Routes {
 
     /// Returns this node if it can have the tunnel for published ports.
     private Optional<Peer> self() {
-        return Optional.ofNullable(peers.get(node)).filter(self -> self.tunnel() && isOwner());
+        return Optional.ofNullable(known.peers().get(node))
+                .filter(self -> self.tunnel() && isOwner());
     }
 
     /// Whether published ports use the tunnel. All nodes come to the same result.
     private boolean isTunnelled() {
-        return forwarding
-                || backends.values().stream().anyMatch(its -> PortPlan.needsTunnel(its, peers));
+        return known.forwarding() || ports.anyNeedsTunnel();
     }
 
     /// A node with a network has the tunnel too, because the probes show whether its port is open.
     private RouteTables tables(long now) {
         boolean tunnelled = isTunnelled();
-        boolean needed = tunnelled || !networks.isEmpty()
+        boolean needed = tunnelled || !known.networks().isEmpty()
                 || local.values().stream().anyMatch(RouteTables.LocalTask::closed);
         tunnelUntil = self().isEmpty() || !needed && now >= tunnelUntil ? 0
                 : needed ? NEVER : Math.min(tunnelUntil, now + LINGER_MS);
         watch(tunnelled);
         List<RouteTables.LocalTask> tasks = local.values().stream().map(task ->
                 new RouteTables.LocalTask(task.task(), task.addresses(), task.ports().stream()
-                        .filter(port -> !port.onHost()).toList(), task.closed() || forwarding))
-                .toList();
-        return new RouteTables(node, tunnelPort, isOwner(), new TreeMap<>(peers),
+                        .filter(port -> !port.onHost()).toList(),
+                        task.closed() || known.forwarding())).toList();
+        List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
+        return new RouteTables(node, known.port(), isOwner(), known.peers(),
                 Optional.of(new RouteTables.Forwarding(forwarded, tasks))
-                        .filter(_ -> tunnelUntil > 0), List.copyOf(networks.values()));
+                        .filter(_ -> tunnelUntil > 0), List.copyOf(known.networks().values()));
     }
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
     private void watch(boolean all) {
         TreeSet<NodeId> neighbours = new TreeSet<>();
-        networks.values().stream().filter(table -> !all && !table.network().encrypted()).forEach(
-                table -> table.endpoints().values().forEach(its -> neighbours.add(its.node())));
-        TreeSet<NodeId> used = new TreeSet<>();
-        backends.values().forEach(backend -> backend.node().ifPresent(used::add));
-        paths.watch(peers.values().stream().filter(peer -> self().isPresent() && peer.tunnel()
+        known.networks().values().stream().filter(table -> !all && !table.network().encrypted())
+                .forEach(table -> table.places().samples()
+                        .forEach(its -> neighbours.add(its.node())));
+        boolean probing = self().isPresent();
+        if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
                 && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))
-                .toList(), used);
-    }
-
-    private SavedRoutes saved() {
-        return new SavedRoutes(
-                new AgentMessage.Peers(true, List.copyOf(peers.values()), List.of(), forwarding),
-                new AgentMessage.PortBackends(true, List.copyOf(backends.values()), List.of()),
-                new AgentMessage.Networks(true, tunnelPort, networks.values().stream().map(table ->
-                        new AgentMessage.NetworkUpdate(table.network().id(),
-                                Optional.of(table.network()),
-                                List.copyOf(table.endpoints().values()), List.of())).toList()),
-                List.copyOf(local.values()), paths.answered());
+                .toList(), ports.nodes())) {
+            ports.touchAll();
+        }
     }
 }

@@ -8,8 +8,8 @@ import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.json.Since;
 
-/// The tables that a node has applied last. A daemon that starts while no manager answers has its
-/// names and ports again from these. `answered` are the nodes that its tunnel has reached.
+/// The stored form of [KnownRoutes], or of their changes. A daemon that starts while no manager
+/// answers has its names and ports again from these.
 @Since(3)
 public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends backends,
         AgentMessage.Networks networks, List<RouteTables.LocalTask> local, List<NodeId> answered) {
@@ -22,11 +22,5 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
 
     public byte[] toBytes() {
         return RecordCodec.toBytes(this, JsonView.LOG);
-    }
-
-    /// Whether there is nothing worth saving.
-    public boolean isEmpty() {
-        return peers.peers().isEmpty() && backends.backends().isEmpty()
-                && networks.networks().isEmpty() && local.isEmpty();
     }
 }

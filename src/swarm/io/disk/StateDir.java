@@ -64,6 +64,8 @@ public final class StateDir implements AutoCloseable {
     public static final String AGENT = "agent.json";
     /// Where the node leads published ports and the names and addresses of networks.
     public static final String ROUTES = "routes.json";
+    /// The changes of the routes since that file was written.
+    public static final String ROUTE_CHANGES = "routes.log";
 
     /// What past memberships have left in the engine.
     public static final String LEFTOVERS = "leftovers.json";
@@ -83,7 +85,7 @@ public final class StateDir implements AutoCloseable {
     /// release 2 wrote `led.json`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, "led.json");
+                    ROUTES, ROUTE_CHANGES, "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 

@@ -47,6 +47,14 @@ public final class StateFiles {
         disk.syncDirectory();
     }
 
+    /// Adds bytes to an existing file, durably. A crash may leave a part of them.
+    public void append(String name, byte[] bytes) throws IOException {
+        try (Disk.DiskFile file = disk.open(name)) {
+            file.write(file.size(), ByteBuffer.wrap(bytes));
+            file.sync();
+        }
+    }
+
     /// Deletes a file durably, if it exists, together with the rest of an interrupted replacement.
     public void remove(String name) throws IOException {
         List<String> there = new ArrayList<>(disk.list());

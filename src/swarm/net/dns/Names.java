@@ -2,19 +2,22 @@ package swarm.net.dns;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.ResolverSettings;
+import swarm.core.routes.EndpointIndex;
 import swarm.core.routes.NetworkTable;
 
 /// The names on the swarm's networks. A container is known by its source address, and finds only
@@ -36,29 +39,51 @@ public final class Names {
     private static final List<Integer> TYPES =
             List.of(DnsMessage.A, DnsMessage.AAAA, DnsMessage.MX);
 
-    /// A network, its tasks by address, and its addresses by stack and name. The names are in lower
-    /// case. A service without a running task has its names, but no address.
-    private record Zone(NetworkTable table, SortedMap<String, NetworkEndpoint> tasks,
-            TreeMap<String, TreeMap<String, TreeSet<String>>> names) { }
+    /// A network with its containers: by stack and name in lower case (see `keys`), by those names
+    /// that have a dot and are not a task's, and by place if they have name servers of their own.
+    /// `found` keeps the addresses of the known names that were asked for, because a service may
+    /// have thousands of tasks. Several threads use it.
+    public record Zone(NetworkTable table, EndpointIndex names, EndpointIndex dotted,
+            EndpointIndex withServers, Map<String, TreeSet<String>> found) {
+        private static Zone empty(Network network) {
+            return new Zone(NetworkTable.of(network, List.of()), new EndpointIndex(Names::keys),
+                    new EndpointIndex(its -> Stream.concat(
+                            its.names().stream().skip(its.attached() ? 0 : 1),
+                            its.serviceNames().stream()).filter(name -> name.contains("."))
+                            .toList()),
+                    new EndpointIndex(its -> its.nameservers().isEmpty() ? List.of()
+                            : List.of(NetworkTable.place(its))), new ConcurrentHashMap<>());
+        }
 
-    /// In the order of the networks' names.
-    private final List<Zone> zones = new ArrayList<>();
-    /// Containers by address.
-    private final TreeMap<String, NetworkEndpoint> clients = new TreeMap<>();
+        private Zone with(NetworkTable now) {
+            var changes = now.endpoints().since(table.endpoints());
+            return new Zone(now, names.with(changes), dotted.with(changes),
+                    withServers.with(changes), new ConcurrentHashMap<>());
+        }
+    }
+
+    /// By network id.
+    private final TreeMap<String, Zone> zones = new TreeMap<>();
 
     public Names(List<NetworkTable> tables) {
+        this(tables, new TreeMap<>());
+    }
+
+    private Names(List<NetworkTable> tables, TreeMap<String, Zone> before) {
         for (NetworkTable table : tables) {
-            Zone zone = new Zone(table, table.byAddress(), new TreeMap<>());
-            TreeSet<String> running = new TreeSet<>();
-            zone.tasks().values().stream().filter(NetworkEndpoint::running)
-                    .forEach(endpoint -> running.addAll(endpoint.names()));
-            zone.tasks().values().forEach(endpoint -> List.of(ANY_STACK, stack(endpoint))
-                    .forEach(stack -> add(zone.names().computeIfAbsent(stack, _ -> new TreeMap<>()),
-                            endpoint, running)));
-            clients.putAll(zone.tasks());
-            zones.add(zone);
+            Zone zone = Optional.ofNullable(before.get(table.network().id()))
+                    .orElseGet(() -> Zone.empty(table.network()));
+            zones.put(table.network().id(), zone.table() == table ? zone : zone.with(table));
         }
-        zones.sort(Comparator.comparing(zone -> zone.table().network().name()));
+    }
+
+    /// Returns the names of later tables. Only their differences to the present ones are read.
+    public Names with(List<NetworkTable> tables) {
+        return new Names(tables, zones);
+    }
+
+    public Collection<Zone> zones() {
+        return zones.values();
     }
 
     /// Returns the stack of a task, if it has one. `docker stack deploy` names a service
@@ -71,31 +96,31 @@ public final class Names {
                 .orElse(ANY_STACK);
     }
 
-    /// Adds the names of a container. `running` has the names of all containers that run.
-    private static void add(TreeMap<String, TreeSet<String>> names, NetworkEndpoint endpoint,
-            TreeSet<String> running) {
-        Function<String, TreeSet<String>> addresses = name ->
-                names.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new TreeSet<>());
-        for (String name : endpoint.names()) {
-            if (endpoint.running() || !endpoint.attached() && !running.contains(name)) {
-                addresses.apply(name).add(endpoint.address());
-            }
-        }
-        List<String> task = endpoint.running() ? List.of(endpoint.address()) : List.of();
-        for (String name : endpoint.serviceNames()) {
-            addresses.apply(TASKS + name).addAll(task);
-            addresses.apply(name).addAll(task.isEmpty() || endpoint.virtualIp().isEmpty() ? task
-                    : List.of(endpoint.virtualIp()));
-        }
+    /// Returns a key for each name of a container and its service, in its stack and in any.
+    private static List<String> keys(NetworkEndpoint endpoint) {
+        return Stream.of(ANY_STACK, stack(endpoint)).distinct().flatMap(stack ->
+                Stream.concat(endpoint.names().stream(), endpoint.serviceNames().stream())
+                        .map(name -> key(stack, name.toLowerCase(Locale.ROOT)))).toList();
     }
 
-    /// Returns the networks of the container with an address. One that the managers do not know is
-    /// on the network of that address.
+    private static String key(String stack, String name) {
+        return stack.length() + ":" + stack + name;
+    }
+
+    /// Returns the container with an address.
+    private Optional<NetworkEndpoint> container(String address) {
+        return zones.reversed().values().stream()
+                .flatMap(zone -> zone.table().at(address).stream()).findFirst();
+    }
+
+    /// Returns the networks of the container with an address, in the order of their names. One that
+    /// the managers do not know is on the network of that address.
     private List<Zone> zones(String client) {
-        Optional<NetworkEndpoint> task = Optional.ofNullable(clients.get(client));
-        return zones.stream().filter(zone -> task.isPresent()
-                ? zone.table().endpoints().containsKey(task.get().task())
-                : zone.table().network().subnet().hasHost(client)).toList();
+        Optional<NetworkEndpoint> task = container(client);
+        return zones.values().stream().filter(zone -> task.isPresent()
+                ? zone.table().endpoints().find(task.get().task()).isPresent()
+                : zone.table().network().subnet().hasHost(client))
+                .sorted(Comparator.comparing(zone -> zone.table().network().name())).toList();
     }
 
     /// Returns whether an address is on one of the networks. Others get no reply.
@@ -126,9 +151,10 @@ public final class Names {
 
     /// Returns the addresses of a name in lower case; empty if it is unknown here.
     private List<String> addresses(String client, String name) {
-        String own = Optional.ofNullable(clients.get(client)).map(Names::stack).orElse(ANY_STACK);
+        String own = container(client).map(Names::stack).orElse(ANY_STACK);
+        List<Zone> reached = zones(client);
         for (String stack : List.of(own, ANY_STACK)) {
-            List<TreeSet<String>> found = zones(client).stream()
+            List<TreeSet<String>> found = reached.stream()
                     .flatMap(zone -> find(zone, stack, name).stream()).toList();
             if (!found.isEmpty()) {
                 return found.stream().filter(addresses -> !addresses.isEmpty()).findFirst()
@@ -139,16 +165,56 @@ public final class Names {
     }
 
     private static Optional<TreeSet<String>> find(Zone zone, String stack, String name) {
-        TreeMap<String, TreeSet<String>> names = zone.names().getOrDefault(stack, new TreeMap<>());
         String suffix = "." + zone.table().network().name().toLowerCase(Locale.ROOT);
         // A service may have the name of its network: `tasks.web` is then a whole name.
-        return Optional.ofNullable(names.get(name.endsWith(suffix) && !names.containsKey(name)
-                ? name.substring(0, name.length() - suffix.length()) : name));
+        return findWhole(zone, stack, name).or(() -> name.endsWith(suffix)
+                ? findWhole(zone, stack, name.substring(0, name.length() - suffix.length()))
+                : Optional.empty());
+    }
+
+    /// Returns the addresses of a name on one network; empty if the name is unknown. A service
+    /// without a running task has its names, but no address.
+    private static Optional<TreeSet<String>> findWhole(Zone zone, String stack, String name) {
+        String key = key(stack, name);
+        Optional<TreeSet<String>> addresses = Optional.ofNullable(zone.found().get(key))
+                .or(() -> collect(zone, stack, name));
+        addresses.ifPresent(known -> zone.found().putIfAbsent(key, known));
+        return addresses;
+    }
+
+    private static Optional<TreeSet<String>> collect(Zone zone, String stack, String name) {
+        List<NetworkEndpoint> named = named(zone, stack, name);
+        List<NetworkEndpoint> own = named.stream().filter(its -> has(its.names(), name)).toList();
+        boolean anyRuns = !own.isEmpty() && named(zone, ANY_STACK, name).stream()
+                .anyMatch(its -> its.running() && has(its.names(), name));
+        TreeSet<String> addresses = new TreeSet<>();
+        own.stream().filter(its -> its.running() || !its.attached() && !anyRuns)
+                .forEach(its -> addresses.add(its.address()));
+        List<NetworkEndpoint> service =
+                named.stream().filter(its -> has(its.serviceNames(), name)).toList();
+        service.stream().filter(NetworkEndpoint::running).forEach(its ->
+                addresses.add(its.virtualIp().isEmpty() ? its.address() : its.virtualIp()));
+        String rest = name.startsWith(TASKS) ? name.substring(TASKS.length()) : "";
+        List<NetworkEndpoint> tasks = named(zone, stack, rest).stream()
+                .filter(its -> has(its.serviceNames(), rest)).toList();
+        tasks.stream().filter(NetworkEndpoint::running)
+                .forEach(its -> addresses.add(its.address()));
+        return Optional.of(addresses)
+                .filter(_ -> !addresses.isEmpty() || !service.isEmpty() || !tasks.isEmpty());
+    }
+
+    private static List<NetworkEndpoint> named(Zone zone, String stack, String name) {
+        return zone.names().find(key(stack, name)).stream().filter(zone.table()::holdsAddress)
+                .toList();
+    }
+
+    private static boolean has(List<String> names, String name) {
+        return names.stream().anyMatch(name::equalsIgnoreCase);
     }
 
     /// Returns the name of the container at an address, with the network's name.
     private Optional<String> name(String client, String address) {
-        return zones(client).stream().flatMap(zone -> Optional.ofNullable(zone.tasks().get(address))
+        return zones(client).stream().flatMap(zone -> zone.table().at(address)
                 .filter(endpoint -> endpoint.running() || !endpoint.attached())
                 .map(endpoint -> endpoint.names().getFirst() + "." + zone.table().network().name())
                 .stream()).findFirst();
@@ -173,8 +239,8 @@ public final class Names {
     /// Returns whether this node cannot ask the container's servers. Only containers on the same
     /// node can reply to the gateway's address, which every node has.
     boolean asksItself(String client) {
-        return inside(client).stream().anyMatch(server -> !clients.containsKey(server)
-                || !clients.get(server).node().equals(clients.get(client).node()));
+        return inside(client).stream().anyMatch(server -> !container(server)
+                .map(NetworkEndpoint::node).equals(container(client).map(NetworkEndpoint::node)));
     }
 
     private List<Network> networks(String client) {
@@ -182,7 +248,6 @@ public final class Names {
     }
 
     private List<String> nameservers(String client) {
-        return Optional.ofNullable(clients.get(client)).map(NetworkEndpoint::nameservers)
-                .orElse(List.of());
+        return container(client).map(NetworkEndpoint::nameservers).orElse(List.of());
     }
 }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Writes the rules that spread new connections over the tasks of a service.
 ///
@@ -27,11 +28,13 @@ final class Balancer {
     /// The zones in `before`, by address or port.
     private final TreeMap<String, Integer> zones = new TreeMap<>();
 
-    /// Adds to `rules`. `before` is what the kernel has, with the zones in the chain `raw`.
-    Balancer(Ruleset before, String raw, Ruleset rules) {
+    /// Adds to `rules`. `before` is what the kernel has, with the zones in the chain `block` of
+    /// `raw`. Earlier releases have no blocks, and keep them in the chain `owner`.
+    Balancer(Ruleset before, String owner, String block, Ruleset rules) {
         this.before = before;
         this.rules = rules;
-        before.rules("raw", raw).stream().map(ZONE::matcher).filter(Matcher::find)
+        Stream.of(owner, block).flatMap(chain -> before.rules("raw", chain).stream())
+                .map(ZONE::matcher).filter(Matcher::find)
                 .forEach(rule -> zones.put(rule.group(1), Integer.valueOf(rule.group(2))));
     }
 

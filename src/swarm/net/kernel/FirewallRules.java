@@ -1,6 +1,8 @@
 package swarm.net.kernel;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
@@ -11,11 +13,13 @@ import swarm.core.routes.NetworkTable;
 ///
 /// | table | chain | entered by | purpose |
 /// |---|---|---|---|
-/// | nat | `SWARM-N` | packets from the bridge | finds the service of a virtual address |
+/// | nat | `SWARM-N` | packets from the bridge | finds the block of a virtual address |
+/// | nat | `SWARM-N-BLOCK` | new connections to a /24 | finds the service |
 /// | nat | `SWARM-N-ADDRESS` | new connections to a virtual address | chooses a task; the \
 /// address is hexadecimal |
 /// | nat | `SWARM-N-SELF` | packets to the bridge | lets a task reach itself by a virtual address |
-/// | raw | `SWARM-N` | UDP packets from the bridge | sets their zone, see [Balancer] |
+/// | raw | `SWARM-N`, `SWARM-N-BLOCK` | UDP packets from the bridge | sets their zone, see \
+/// [Balancer] |
 /// | mangle | `SWARM-N` | packets from the bridge of an internal network | drops those to the \
 /// host, but for DNS queries |
 /// | filter | `SWARM-N` | packets from the bridge | admits those to other containers, whatever \
@@ -23,6 +27,9 @@ import swarm.core.routes.NetworkTable;
 /// | filter | `SWARM-N-HOSTS` | the tunnel's port, if it is `closed` to other hosts | drops \
 /// their packets |
 record FirewallRules(Network network, long port, boolean closed) {
+    /// The hexadecimal digits that the addresses of a /24 share.
+    private static final int BLOCK_DIGITS = 6;
+
     /// Returns the chain that packets from the bridge enter, and the beginning of the others'
     /// names. `device` is the network's tunnel.
     static String chain(String device) {
@@ -40,17 +47,15 @@ record FirewallRules(Network network, long port, boolean closed) {
         List<String> nat = rules.enter("nat", "PREROUTING", from, chain);
         List<String> raw = rules.enter("raw", "PREROUTING", from + " -p udp", chain);
         NameRules.add(rules, chain, table);
-        Balancer balancer = new Balancer(before, chain, rules);
-        table.byVirtualIp().forEach((address, tasks) -> {
-            String service = chain + "-" + TaskNetwork.macAddress(address)
-                    .substring("02:42:".length()).replace(":", "");
-            nat.add("-d " + address + " -j " + service);
-            balancer.choose(service, "",
-                    tasks.stream().map(task -> "DNAT --to-destination " + task).toList());
-            raw.add("-d " + address + " -j " + balancer.zone(address, service));
+        table.blocks().groups().forEach((first, tasks) -> {
+            String block = chain + "-" + hexadecimal(first).substring(0, BLOCK_DIGITS);
+            nat.add("-d " + first + "/24 -j " + block);
+            raw.add("-d " + first + "/24 -j " + block);
+            rules.block(block, tasks, before, last -> services(chain, block, tasks.values(), last));
         });
         rules.enter("nat", "POSTROUTING", "-o " + network.bridge(), chain + "-SELF").addAll(
-                table.byAddress().values().stream().filter(local).map(NetworkEndpoint::address)
+                table.places().select(local).stream().filter(table::holdsAddress)
+                .map(NetworkEndpoint::address).sorted()
                 .map(address -> "-s " + address + " -d " + address + " -j SNAT --to-source "
                         + network.gateway()).toList());
         if (network.spec().internal()) {
@@ -64,5 +69,27 @@ record FirewallRules(Network network, long port, boolean closed) {
                     chain + "-HOSTS").add("-j DROP");
         }
         return rules;
+    }
+
+    /// Returns the chains of a block of virtual addresses, behind which these tasks are.
+    private static Ruleset services(String chain, String block, List<NetworkEndpoint> tasks,
+            Ruleset before) {
+        TreeMap<String, List<String>> targets = new TreeMap<>();
+        tasks.forEach(task -> targets.computeIfAbsent(task.virtualIp(), _ -> new ArrayList<>())
+                .add("DNAT --to-destination " + task.address()));
+        Ruleset rules = new Ruleset();
+        Balancer balancer = new Balancer(before, chain, block, rules);
+        targets.forEach((address, its) -> {
+            String service = chain + "-" + hexadecimal(address);
+            rules.chain("nat", block).add("-d " + address + " -j " + service);
+            balancer.choose(service, "", its);
+            rules.chain("raw", block).add(
+                    "-d " + address + " -j " + balancer.zone(address, service));
+        });
+        return rules;
+    }
+
+    private static String hexadecimal(String address) {
+        return TaskNetwork.macAddress(address).substring("02:42:".length()).replace(":", "");
     }
 }

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 
@@ -16,12 +18,19 @@ import swarm.core.model.IpAddress;
 /// [swarm.runtime.HostInterface] it has links without an address, their bridges, and their tunnels.
 final class Interfaces {
     /// The bridges that Docker names, and those of the swarm's networks.
-    private static final String ENGINE_BRIDGE = "br-(vx[0-9]+|[0-9a-f]{12})";
+    private static final Pattern ENGINE_BRIDGE = Pattern.compile("br-(vx[0-9]+|[0-9a-f]{12})");
+
+    /// The beginnings of the lines for a link and for an address.
+    private static final Pattern LINK = Pattern.compile("[0-9]+: ([^\\s@]+)(@\\S*)?: <");
+    private static final Pattern ADDRESS = Pattern.compile("[0-9]+: (\\S+)\\s+inet6? ([^\\s/]+)");
 
     /// The line of `ip -d -o link` for each interface, by name.
     private final TreeMap<String, String> links = new TreeMap<>();
     /// The name of the interface for each IP address.
     private final TreeMap<String, String> addresses = new TreeMap<>();
+
+    /// The interfaces in each bridge, by its name.
+    private final TreeMap<String, List<String>> members = new TreeMap<>();
 
     private Interfaces() { }
 
@@ -29,13 +38,16 @@ final class Interfaces {
         Interfaces all = new Interfaces();
         for (String line : Command.run("link show\naddress show\n", "ip", "-d", "-o", "-batch", "-")
                 .orFail("cannot list the interfaces of this machine").lines().toList()) {
-            String[] words = line.split("\\s+");
-            if (line.matches("[0-9]+: \\S+: <.*")) {
-                all.links.put(words[1].replaceFirst("(@.*)?:$", ""), line + " ");
-            } else if (line.matches("[0-9]+: \\S+\\s+inet6? .*")) {
-                all.addresses.put(words[3].replaceFirst("/.*", ""), words[1]);
+            Matcher words = LINK.matcher(line);
+            if (words.lookingAt()) {
+                all.links.put(words.group(1), line + " ");
+            } else if (words.usePattern(ADDRESS).lookingAt()) {
+                all.addresses.put(words.group(2), words.group(1));
             }
         }
+        all.names().forEach(name -> all.members
+                .computeIfAbsent(all.value(name, "master"), _ -> new ArrayList<>()).add(name));
+        all.members.remove("");
         return all;
     }
 
@@ -61,13 +73,15 @@ final class Interfaces {
     String value(String name, String key) {
         String link = link(name);
         int start = link.indexOf(" " + key + " ");
-        return start < 0 ? "" : link.substring(start + key.length() + 2).split(" ", 2)[0];
+        int from = start + key.length() + 2;
+        return start < 0 ? "" : link.substring(from, Math.max(from, link.indexOf(' ', from)));
     }
 
     /// Returns the kernel's number of an interface, which is new if it was created again; 0 if
     /// there is no such interface.
     int index(String name) {
-        return links.containsKey(name) ? Integer.parseInt(link(name).split(":", 2)[0]) : 0;
+        return links.containsKey(name)
+                ? Integer.parseInt(link(name), 0, link(name).indexOf(':'), 10) : 0;
     }
 
     /// Whether an address is one of this machine.
@@ -77,20 +91,25 @@ final class Interfaces {
 
     /// Returns the interfaces in the bridges of the swarm's networks.
     List<String> onNetworks() {
-        return names().stream().filter(name -> value(name, "master").startsWith("br-vx")).toList();
+        return members.keySet().stream().filter(bridge -> bridge.startsWith("br-vx"))
+                .flatMap(bridge -> in(bridge).stream()).toList();
+    }
+
+    /// Returns the interfaces in a bridge.
+    List<String> in(String bridge) {
+        return members.getOrDefault(bridge, List.of());
     }
 
     /// Returns what the rules for published ports need. A bridge is one of containers if it has the
     /// engine's name for one, or only virtual interfaces in it.
     PortRules.Host host() {
         TreeMap<String, Boolean> bridges = new TreeMap<>();
-        names().forEach(name -> bridges.merge(value(name, "master"), name.startsWith("veth"),
-                Boolean::logicalAnd));
-        bridges.remove("");
+        members.forEach((bridge, names) ->
+                bridges.put(bridge, names.stream().allMatch(name -> name.startsWith("veth"))));
         TreeSet<String> inside = new TreeSet<>(List.of("-i docker0", "-i br-+"));
         List<String> outside = new ArrayList<>();
         for (String name : names()) {
-            if (name.startsWith("br-") && !name.matches(ENGINE_BRIDGE)
+            if (name.startsWith("br-") && !ENGINE_BRIDGE.matcher(name).matches()
                     && !bridges.getOrDefault(name, false)) {
                 outside.add("-i " + name);
             } else if (!name.startsWith("br-") && bridges.getOrDefault(name, false)) {

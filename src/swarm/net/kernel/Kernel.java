@@ -3,6 +3,7 @@ package swarm.net.kernel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,6 +27,11 @@ final class Kernel implements AutoCloseable {
     /// Whether the kernel may have something of ours.
     private boolean used;
 
+    /// The last tables, with the interfaces that were read for them; empty if they have failed.
+    private Optional<Applied> last = Optional.empty();
+
+    private record Applied(RouteTables tables, Interfaces interfaces) { }
+
     /// `bound` gives the published ports that the daemon has bound.
     Kernel(Supplier<Set<String>> bound, Consumer<String> log) {
         this.names = new NameService(log);
@@ -34,9 +40,10 @@ final class Kernel implements AutoCloseable {
     }
 
     /// Applies the tables, as far as the kernel takes them. Returns the first failure in one
-    /// sentence; empty if there was none.
-    String apply(RouteTables tables) {
-        boolean wanted = !tables.networks().isEmpty() || tables.forwarding().isPresent();
+    /// sentence; empty if there was none. Without `look`, no interface has changed since the last
+    /// call. A node has hundreds, and most tasks that change are on other nodes.
+    String apply(RouteTables tables, boolean look) {
+        boolean wanted = isWanted(tables);
         if (!wanted && !used && !hasDevice()) {
             return "";
         }
@@ -46,19 +53,44 @@ final class Kernel implements AutoCloseable {
             firewall.forget();
         }
         List<String> failures = new ArrayList<>();
+        Optional<Interfaces> known = last.filter(its -> !look && !check && !waits()
+                && its.tables().differsOnlyInTasks(tables)).map(Applied::interfaces);
         attempt(failures, () -> {
-            Interfaces interfaces = Interfaces.read();
-            if (tables.owner()) {
-                attempt(failures, () -> node.applyRelay(tables, interfaces, check));
-                attempt(failures, () -> node.applyPorts(tables, interfaces, bound.get(), check));
-            }
-            networks.apply(tables, interfaces, check);
-            if (tables.owner() && !wanted) {
-                node.removeRelay(interfaces);
+            Interfaces interfaces = known.isPresent() ? known.get() : Interfaces.read();
+            last = Optional.of(new Applied(tables, interfaces));
+            if (known.isPresent()) {
+                applyTasks(tables, interfaces, failures);
+            } else {
+                applyAll(tables, interfaces, check, failures);
             }
         });
+        last = last.filter(_ -> failures.isEmpty());
         used = wanted || !failures.isEmpty() || hasDevice();
         return failures.isEmpty() ? "" : failures.getFirst();
+    }
+
+    private void applyTasks(RouteTables tables, Interfaces interfaces, List<String> failures)
+            throws IOException {
+        if (tables.owner()) {
+            attempt(failures, () -> node.writeRules(tables, bound.get()));
+        }
+        networks.applyTasks(tables, interfaces);
+    }
+
+    private void applyAll(RouteTables tables, Interfaces interfaces, boolean check,
+            List<String> failures) throws IOException {
+        if (tables.owner()) {
+            attempt(failures, () -> node.applyRelay(tables, interfaces, check));
+            attempt(failures, () -> node.applyPorts(tables, interfaces, bound.get(), check));
+        }
+        networks.apply(tables, interfaces, check);
+        if (tables.owner() && !isWanted(tables)) {
+            node.removeRelay(interfaces);
+        }
+    }
+
+    private static boolean isWanted(RouteTables tables) {
+        return !tables.networks().isEmpty() || tables.forwarding().isPresent();
     }
 
     private static void attempt(List<String> failures, IoAction part) {

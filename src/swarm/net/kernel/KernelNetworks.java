@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import swarm.core.model.IpAddress;
@@ -17,6 +18,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
+import swarm.core.store.SharedMap;
 
 /// Configures the kernel for each network whose bridge the engine has created. Several daemons of a
 /// test lab may configure the same machine; they have the same tables and do the same.
@@ -37,8 +39,8 @@ final class KernelNetworks {
     private final NameService names;
 
     /// A network's tunnel, with its source address and entries, and what these depend on.
-    private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers, String from,
-            Tunnel tunnel) { }
+    private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers,
+            List<String> ownHosts, String from, Tunnel tunnel) { }
 
     KernelNetworks(Firewall firewall, NameService names) {
         this.firewall = firewall;
@@ -55,8 +57,7 @@ final class KernelNetworks {
     ///
     /// @throws IOException with a one-sentence message if the kernel refuses something
     void apply(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
-        List<NetworkTable> present = tables.networks().stream()
-                .filter(table -> interfaces.index(table.network().bridge()) > 0).toList();
+        List<NetworkTable> present = present(tables, interfaces);
         TreeMap<String, Integer> bridges = new TreeMap<>();
         present.stream().map(table -> table.network().bridge())
                 .forEach(bridge -> bridges.put(bridge, interfaces.index(bridge)));
@@ -73,7 +74,7 @@ final class KernelNetworks {
             }
         }
         // Another daemon of a test lab may have written the rules of a network that is new here.
-        if (written.size() < present.size()) {
+        if (written.size() < present.size() && tables.self().filter(Peer::tunnel).isEmpty()) {
             firewall.forget();
         }
         String failure = "";
@@ -91,6 +92,28 @@ final class KernelNetworks {
         if (!failure.isEmpty()) {
             throw new IOException(failure);
         }
+    }
+
+    /// Applies tables that differ only in their tasks from those that were applied last, with
+    /// success and on the same interfaces.
+    ///
+    /// @throws IOException with a one-sentence message if the kernel refuses something
+    void applyTasks(RouteTables tables, Interfaces interfaces) throws IOException {
+        List<NetworkTable> present = present(tables, interfaces);
+        for (NetworkTable table : present) {
+            String device = Tunnel.device(table.network());
+            if (!written.get(device).table().equals(table)) {
+                written.put(device,
+                        write(table, tables, interfaces, Optional.of(written.remove(device))));
+            }
+        }
+        names.publish(present);
+        names.writeRules(firewall, local(tables, interfaces), false);
+    }
+
+    private static List<NetworkTable> present(RouteTables tables, Interfaces interfaces) {
+        return tables.networks().stream()
+                .filter(table -> interfaces.index(table.network().bridge()) > 0).toList();
     }
 
     /// Returns the test for containers on this machine. Behind a NAT, a host elsewhere may have the
@@ -123,22 +146,28 @@ final class KernelNetworks {
         String device = Tunnel.device(network);
         long port = tables.port(network);
         Predicate<NetworkEndpoint> local = local(tables, interfaces);
-        List<String> own = table.endpoints().values().stream().filter(local)
+        List<String> own = table.places().samples().stream().filter(local)
                 .map(NetworkEndpoint::host).distinct().toList();
         String from = own.stream().filter(host -> !network.encrypted() && interfaces.isOwn(host)
                 && !IpAddress.isLoopback(host)).findFirst().orElse("");
-        Written wanted = new Written(table, tables.peers(), from, Tunnel.of(table,
-                to -> local.test(to) ? Optional.empty() : tables.way(network, to)));
         Optional<Written> before = last.filter(its -> its.from().equals(from));
         if (before.isEmpty()) {
             createTunnel(network, from, port);
         }
-        Tunnel there = before.isPresent() ? before.get().tunnel() : Tunnel.parse(
-                Command.output("ip", "-4", "neigh", "show", "dev", device, "nud", "permanent"),
-                Command.output("bridge", "fdb", "show", "dev", device));
+        Function<NetworkEndpoint, Optional<String>> way =
+                to -> local.test(to) ? Optional.empty() : tables.way(network, to);
+        // While all other tasks keep their ways, only the entries of the changed ones are compared.
+        Optional<List<NetworkEndpoint>> changed = before
+                .filter(its -> its.peers().equals(tables.peers()) && its.ownHosts().equals(own))
+                .map(its -> table.endpoints().since(its.table().endpoints()).stream()
+                        .flatMap(SharedMap.Difference::values).toList());
+        Tunnel all = before.isPresent() ? before.get().tunnel() : read(device);
+        Tunnel there = changed.map(all::take).orElse(all);
+        Tunnel wanted = changed.map(some -> Tunnel.of(table, some, way))
+                .orElseGet(() -> Tunnel.of(table, way));
         for (Command.Result done : List.of(
-                Command.batch("ip", wanted.tunnel().neighbourChanges(there, device)),
-                Command.batch("bridge", wanted.tunnel().hostChanges(there, device)))) {
+                Command.batch("ip", wanted.neighbourChanges(there, device)),
+                Command.batch("bridge", wanted.hostChanges(there, device)))) {
             if (!done.succeeded() && before.isPresent()) {
                 // Somebody else has changed the entries.
                 return write(table, tables, interfaces, Optional.empty());
@@ -146,12 +175,19 @@ final class KernelNetworks {
             done.orFail("cannot set up the tunnel of network " + network.name());
         }
         String owner = FirewallRules.chain(device);
-        boolean closed = network.encrypted() || table.endpoints().values().stream()
+        boolean closed = network.encrypted() || table.places().samples().stream()
                 .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
         firewall.write(owner, new FirewallRules(network, port, closed).of(table, local,
                 firewall.rules(owner)), false)
                 .orFail("cannot write the firewall rules for networks");
-        return wanted;
+        return new Written(table, tables.peers(), own, from,
+                changed.isPresent() ? all.add(wanted) : wanted);
+    }
+
+    private static Tunnel read(String device) throws IOException {
+        return Tunnel.parse(
+                Command.output("ip", "-4", "neigh", "show", "dev", device, "nud", "permanent"),
+                Command.output("bridge", "fdb", "show", "dev", device));
     }
 
     /// Creates the tunnel, unless it is there as it should be.

@@ -20,6 +20,9 @@ final class KernelNode {
     /// The tunnel's settings that were written last; empty if they have to be compared.
     private Optional<List<Object>> written = Optional.empty();
 
+    /// This machine as of the last `applyPorts`; empty before the first.
+    private Optional<PortRules.Host> host = Optional.empty();
+
     KernelNode(Firewall firewall) {
         this.firewall = firewall;
     }
@@ -48,9 +51,8 @@ final class KernelNode {
     /// probes. With `check` the tunnel is compared even if the tables are the same.
     void applyPorts(RouteTables tables, Interfaces interfaces, Set<String> bound, boolean check)
             throws IOException {
-        firewall.write(PortRules.OWNER, PortRules.of(tables, interfaces.host(), bound,
-                firewall.rules(PortRules.OWNER)), true)
-                .orFail("cannot write the firewall rules for published ports");
+        host = Optional.of(interfaces.host());
+        writeRules(tables, bound);
         boolean there = interfaces.index(PortTunnel.DEVICE) > 0;
         if (tables.forwarding().isPresent()) {
             PortTunnel tunnel = new PortTunnel(tables, tables.self().orElseThrow());
@@ -67,6 +69,13 @@ final class KernelNode {
             Command.batch("ip", "link del " + PortTunnel.DEVICE + "\n"
                     + PortTunnel.routingChanges(Command.output("ip", "rule"), List.of()));
         }
+    }
+
+    /// Writes only the rules, for the host as `applyPorts` has found it.
+    void writeRules(RouteTables tables, Set<String> bound) throws IOException {
+        firewall.write(PortRules.OWNER, PortRules.of(tables, host.orElseThrow(), bound,
+                firewall.rules(PortRules.OWNER)), true)
+                .orFail("cannot write the firewall rules for published ports");
     }
 
     private static void write(PortTunnel tunnel, String from, String link) throws IOException {

@@ -17,9 +17,8 @@ final class Mtu {
     /// Sets the MTU of the interfaces in a bridge. Both ends of a container's link are changed,
     /// that on the host last, because it shows that the work is done.
     static void set(Interfaces interfaces, String bridge, long mtu) throws IOException {
-        List<String> others = interfaces.onNetworks().stream().filter(name ->
-                interfaces.value(name, "master").equals(bridge)
-                && Long.parseLong(interfaces.value(name, "mtu")) != mtu).toList();
+        List<String> others = interfaces.in(bridge).stream()
+                .filter(name -> Long.parseLong(interfaces.value(name, "mtu")) != mtu).toList();
         if (others.isEmpty()) {
             return;
         }

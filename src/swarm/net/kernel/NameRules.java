@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Subnet;
@@ -84,10 +83,12 @@ final class NameRules {
     /// The query for an outside name that sets the flag is rejected by the kernel, so that the
     /// engine repeats it at once. Diverted queries have a zone of their own: a later query from the
     /// same port must not follow their connection.
-    static Ruleset diverting(List<NetworkTable> tables, Names names, List<String> upstream,
-            Predicate<NetworkEndpoint> local) {
+    static Ruleset diverting(Names names, List<String> upstream, Predicate<NetworkEndpoint> local) {
         Ruleset rules = waiting();
-        List<String> patterns = patterns(tables);
+        if (names.zones().stream().anyMatch(its -> its.dotted().groups().size() > PATTERNS_MAX)) {
+            return rules;
+        }
+        List<String> patterns = patterns(names);
         if (patterns.size() > PATTERNS_MAX) {
             return rules;
         }
@@ -98,18 +99,18 @@ final class NameRules {
         rules.enter("nat", "PREROUTING", queries, CHAIN);
         List<String> own = rules.chain("raw", CHAIN + "-OWN");
         patterns.forEach(pattern -> raw.add(pattern + " -g " + CHAIN + "-OWN"));
-        for (NetworkTable table : tables) {
-            Network network = table.network();
-            table.endpoints().values().stream().filter(its -> !its.nameservers().isEmpty())
-                    .filter(local).map(NetworkEndpoint::address).forEach(client -> {
-                        divert(rules, client, network, server(names.upstream(client, upstream),
-                                tables));
+        Optional<String> server = server(upstream, names);
+        for (Names.Zone zone : names.zones()) {
+            Network network = zone.table().network();
+            zone.withServers().select(local).stream().map(NetworkEndpoint::address)
+                    .forEach(client -> {
+                        divert(rules, client, network,
+                                server(names.upstream(client, upstream), names));
                         if (!names.inside(client).isEmpty()) {
                             own.add("-s " + client + " ! -d " + network.gateway() + " " + DROPPED
                                     + " --rcheck --seconds 10 -j DROP");
                         }
                     });
-            Optional<String> server = server(upstream, tables);
             if (server.isPresent() && !network.spec().internal()) {
                 divert(rules, network.subnet().toString(), network, server);
             }
@@ -131,26 +132,22 @@ final class NameRules {
 
     /// Returns the first of the servers that the kernel can lead a container's packet to. A packet
     /// is translated only once, so a task stands in for a virtual address.
-    private static Optional<String> server(List<String> servers, List<NetworkTable> tables) {
+    private static Optional<String> server(List<String> servers, Names names) {
         return servers.stream().filter(server -> Subnet.parse(server + "/32")
                 .filter(address -> address.reserved().isEmpty()).isPresent()).findFirst()
-                .map(server -> tables.stream().flatMap(table -> table.byVirtualIp()
-                        .getOrDefault(server, List.of()).stream()).findFirst().orElse(server));
+                .map(server -> names.zones().stream().flatMap(zone -> zone.table().behind(server))
+                        .findFirst().orElse(server));
     }
 
     /// Returns the matches of the questions that may be about the swarm: a single label, `tasks.`
     /// and one, the name of a task's container (its third label is an id of 25 characters), and the
     /// endings of all other names.
-    private static List<String> patterns(List<NetworkTable> tables) {
+    private static List<String> patterns(Names names) {
         TreeSet<String> endings = new TreeSet<>();
-        for (NetworkTable table : tables) {
-            endings.add(table.network().name());
-            endings.add(reverseZone(table.network().subnet()));
-            for (NetworkEndpoint each : table.endpoints().values()) {
-                Stream.concat(each.names().stream().skip(each.attached() ? 0 : 1),
-                        each.serviceNames().stream()).filter(name -> name.contains("."))
-                        .forEach(endings::add);
-            }
+        for (Names.Zone zone : names.zones()) {
+            endings.add(zone.table().network().name());
+            endings.add(reverseZone(zone.table().network().subnet()));
+            zone.dotted().groups().forEach((name, _) -> endings.add(name));
         }
         List<String> patterns = new ArrayList<>(List.of(AFTER_LABEL + "=0",
                 AFTER_LABEL + "@22>>24=0 -m string --algo kmp --icase --string tasks",

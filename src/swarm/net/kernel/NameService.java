@@ -49,7 +49,7 @@ final class NameService implements AutoCloseable {
         if (!tables.equals(known)) {
             upstream.refresh();
             known = tables;
-            names = new Names(tables);
+            names = names.with(tables);
             written = false;
         }
     }
@@ -93,7 +93,7 @@ final class NameService implements AutoCloseable {
         } else if (again || !written) {
             upstream.refresh();
             Command.Result done = firewall.write(NameRules.CHAIN,
-                    NameRules.diverting(known, names, upstream.forContainers(), local), false);
+                    NameRules.diverting(names, upstream.forContainers(), local), false);
             if (!done.succeeded()) {
                 firewall.write(NameRules.CHAIN, NameRules.waiting(), false);
                 if (refusal.isEmpty()) {

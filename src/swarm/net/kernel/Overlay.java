@@ -40,6 +40,9 @@ public final class Overlay implements AutoCloseable {
     /// The number of requests to apply the state, and of those that are done.
     private long requested;
     private long applied;
+    /// Whether the interfaces may have changed since the thread has last begun to apply.
+    private boolean look;
+
     /// The failure of the last attempt; empty if it succeeded.
     private String problem = "";
     private boolean closed;
@@ -95,7 +98,11 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
-    /// Has the state applied, also to interfaces that the engine has created since.
+    /// Has the interfaces read again when the state is applied next.
+    public synchronized void onEngineChange() {
+        look = true;
+    }
+
     private void apply() {
         if (tables.isPresent() && !closed) {
             if (thread.getState() == Thread.State.NEW) {
@@ -106,9 +113,15 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
+    /// Like [#awaitTables], also for interfaces that the engine has created unnoticed.
+    public synchronized boolean awaitApplied() {
+        onEngineChange();
+        return awaitTables();
+    }
+
     /// Has the state applied and waits until it is, or has failed. Returns false if the thread is
     /// interrupted first.
-    public synchronized boolean awaitApplied() {
+    public synchronized boolean awaitTables() {
         apply();
         return awaitRequests();
     }
@@ -171,12 +184,12 @@ public final class Overlay implements AutoCloseable {
         return problem;
     }
 
-    private record Work(long request, RouteTables tables, Runnable afterwards) { }
+    private record Work(long request, RouteTables tables, boolean look, Runnable afterwards) { }
 
     private void run() {
         try {
             for (Optional<Work> work = next(); work.isPresent(); work = next()) {
-                String failure = applyToKernel(work.get().tables());
+                String failure = applyToKernel(work.get().tables(), work.get().look());
                 work.get().afterwards().run();
                 finish(work.get().request(), failure);
             }
@@ -186,8 +199,8 @@ public final class Overlay implements AutoCloseable {
     }
 
     /// Returns the failure; empty if there is none.
-    private String applyToKernel(RouteTables wanted) {
-        return usable() ? kernel.apply(wanted) : wanted.networks().isEmpty() ? ""
+    private String applyToKernel(RouteTables wanted, boolean anew) {
+        return usable() ? kernel.apply(wanted, anew) : wanted.networks().isEmpty() ? ""
                 : "tasks reach only those on this node, because " + missing;
     }
 
@@ -201,8 +214,10 @@ public final class Overlay implements AutoCloseable {
                 break;
             }
         }
-        return closed ? Optional.empty()
-                : Optional.of(new Work(requested, tables.orElseThrow(), afterwards));
+        Work work = new Work(requested, tables.orElseThrow(), look || applied == requested,
+                afterwards);
+        look = false;
+        return Optional.of(work).filter(_ -> !closed);
     }
 
     private void finish(long request, String failure) {

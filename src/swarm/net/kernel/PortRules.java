@@ -1,7 +1,9 @@
 package swarm.net.kernel;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
@@ -21,14 +23,15 @@ import swarm.core.routes.RouteTables;
 ///
 /// | table | `SWARM-NODE…` | purpose |
 /// |---|---|---|
-/// | nat | | finds the chain of a published port |
+/// | nat | | finds the block of a published port |
+/// | nat | `-PORTS-tcp8064` | finds the chain of a port among 64 |
 /// | nat | `-tcp8080` | chooses a task |
 /// | nat | `-INSIDE` | marks connections of this host and its containers |
 /// | nat | `-TASKS`, `-TASK-tcp32768` | leads an engine's port to its container |
 /// | nat | `-MASQ` | replaces a client's address that means something else on the task's node |
 /// | mangle | `-NEW`, `-FROM` | marks the caller; closes the engine's ports |
 /// | mangle | `-MARK`, `-OUT` | routes replies by the mark; limits TCP's segments |
-/// | raw | | sets the zone of UDP clients, see [Balancer] |
+/// | raw | and `-PORTS-udp8064` | sets the zone of UDP clients, see [Balancer] |
 /// | mangle | `-FORGED` | keeps containers from the tunnel's port of other nodes |
 /// | filter | `-HOSTS` | admits only members to the tunnel's port |
 /// | filter | `-IN`, `-FORWARD` | lets the tunnel lead to tasks, and nowhere else |
@@ -48,6 +51,7 @@ final class PortRules {
     /// The headers of IPv4 and TCP.
     private static final int HEADER_BYTES = 40;
     private static final long DNS_PORT = 53;
+    private static final int BLOCK_PORTS = 64;
 
     private final RouteTables tables;
     private final Host host;
@@ -69,7 +73,7 @@ final class PortRules {
         this.host = host;
         this.members = Stream.concat(
                 tables.peers().values().stream().flatMap(peer -> peer.sources().stream()),
-                tables.networks().stream().flatMap(table -> table.endpoints().values().stream())
+                tables.networks().stream().flatMap(table -> table.places().samples().stream())
                         .map(NetworkEndpoint::host))
                 .distinct().filter(IpAddress::isV4).sorted().toList();
     }
@@ -195,26 +199,55 @@ final class PortRules {
         // The kernel refuses such a packet only after it has translated the address.
         all.add("-d " + LOOPBACK + " -m addrtype ! --src-type LOCAL -j RETURN");
         markInside();
-        Balancer balancer = new Balancer(before, OWNER, rules);
+        TreeMap<String, TreeMap<Long, List<RouteTables.Port>>> blocks = new TreeMap<>();
         for (RouteTables.Port port : ports) {
-            String protocol = "-p " + port.protocol() + " ";
-            String match = protocol + "--dport " + port.number();
-            String chain = OWNER + "-" + port.protocol() + port.number();
-            all.add(port.subnet().map(its -> "-d " + its + " ").orElse("") + match + " -j "
-                    + chain);
-            if (port.number() == DNS_PORT) {
-                tables.networks().forEach(table -> rules.chain("nat", chain)
-                        .add("-d " + table.network().gateway() + " -j RETURN"));
-            }
-            rules.chain("nat", chain).add("-j " + OWNER + "-INSIDE");
-            balancer.choose(chain, protocol, port.destinations().stream().map(to ->
-                    to.node().equals(self.node()) ? taskChain(port.protocol(), to.port())
-                            : "DNAT --to-destination " + tables.peers().get(to.node())
-                                    .calledBy(self.number()) + ":" + to.port()).toList());
-            if (port.protocol().equals("udp")) {
-                zones().add(match + " -j " + balancer.zone("" + port.number(), chain));
-            }
+            blocks.computeIfAbsent(port.protocol(), _ -> new TreeMap<>()).computeIfAbsent(
+                    port.number() - port.number() % BLOCK_PORTS, _ -> new ArrayList<>()).add(port);
         }
+        blocks.values().forEach(ofProtocol ->
+                ofProtocol.forEach((first, its) -> addBlock(self, first, its, before)));
+    }
+
+    /// Adds ports of one protocol whose numbers are in the block that begins with `first`.
+    private void addBlock(Peer self, long first, List<RouteTables.Port> ports, Ruleset before) {
+        String protocol = ports.getFirst().protocol();
+        String block = OWNER + "-PORTS-" + protocol + first;
+        String jump = "-p " + protocol + " --dport " + first + ":" + (first + BLOCK_PORTS - 1)
+                + " -j " + block;
+        rules.chain("nat", OWNER).add(jump);
+        if (protocol.equals("udp")) {
+            zones().add(jump);
+        }
+        List<String> gateways = first > DNS_PORT ? List.of()
+                : tables.networks().stream().map(table -> table.network().gateway()).toList();
+        rules.block(block, List.of(ports, tables.peers(), gateways), before, last -> {
+            Ruleset chains = new Ruleset();
+            Balancer balancer = new Balancer(last, OWNER, block, chains);
+            for (RouteTables.Port port : ports) {
+                String match = "-p " + protocol + " --dport " + port.number();
+                String chain = OWNER + "-" + protocol + port.number();
+                chains.chain("nat", block).add(port.subnet().map(its -> "-d " + its + " ")
+                        .orElse("") + match + " -j " + chain);
+                if (port.number() == DNS_PORT) {
+                    gateways.forEach(its -> chains.chain("nat", chain)
+                            .add("-d " + its + " -j RETURN"));
+                }
+                chains.chain("nat", chain).add("-j " + OWNER + "-INSIDE");
+                balancer.choose(chain, "-p " + protocol + " ", targets(self, port));
+                if (protocol.equals("udp")) {
+                    chains.chain("raw", block)
+                            .add(match + " -j " + balancer.zone("" + port.number(), chain));
+                }
+            }
+            return chains;
+        });
+    }
+
+    private List<String> targets(Peer self, RouteTables.Port port) {
+        return port.destinations().stream().map(to -> to.node().equals(self.node())
+                ? taskChain(port.protocol(), to.port())
+                : "DNAT --to-destination " + tables.peers().get(to.node()).calledBy(self.number())
+                        + ":" + to.port()).toList();
     }
 
     /// Returns the chain for UDP packets to this host.

@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,6 +19,9 @@ import java.util.zip.CRC32;
 /// are not written: the kernel needs half a second for the rules of 10,000 tasks. `iptables-save`
 /// prints rules otherwise than they were written, so the first rule of a chain gets a digest of all
 /// as its comment. That shows a chain that was restored from an older copy.
+///
+/// The rules of services and ports are in blocks. A block is built and compared again only if its
+/// source has changed, and a packet passes only the rules of its own block.
 final class Ruleset {
     /// In the order of writing: a packet is admitted before it is translated, and translated by the
     /// new rules before its zone changes.
@@ -32,6 +37,12 @@ final class Ruleset {
     private final TreeMap<Chain, List<String>> chains =
             new TreeMap<>(Comparator.comparing(Chain::table).thenComparing(Chain::name));
     private final List<Jump> jumps = new ArrayList<>();
+
+    /// By name.
+    private final TreeMap<String, Block> blocks = new TreeMap<>();
+
+    /// Chains that depend on nothing but `source`.
+    private record Block(Object source, Ruleset rules) { }
 
     private record Chain(String table, String name) { }
 
@@ -53,7 +64,15 @@ final class Ruleset {
         return chain(table, name);
     }
 
-    /// Returns the rules of a chain; none if there is no such chain.
+    /// Adds a block. It is that of `before` if the source is the same. Otherwise `build` makes it,
+    /// from rules that contain its earlier chains.
+    void block(String name, Object source, Ruleset before, UnaryOperator<Ruleset> build) {
+        Optional<Block> last = Optional.ofNullable(before.blocks.get(name));
+        blocks.put(name, last.filter(its -> its.source().equals(source)).orElseGet(
+                () -> new Block(source, build.apply(last.map(Block::rules).orElse(before)))));
+    }
+
+    /// Returns the rules of a chain that is not in a block; none if there is no such chain.
     List<String> rules(String table, String name) {
         return chains.getOrDefault(new Chain(table, name), List.of());
     }
@@ -88,6 +107,23 @@ final class Ruleset {
     /// these. New jumps come first in their chains, before those of the engine and of the host's
     /// firewall. Only in `filter FORWARD` they get the position `forward`.
     String changes(Ruleset before, int forward) {
+        return without(before).changesOfChains(before.without(this), forward);
+    }
+
+    /// Returns these rules without the blocks that `other` has too, and the others as plain chains.
+    private Ruleset without(Ruleset other) {
+        Ruleset plain = new Ruleset();
+        plain.chains.putAll(chains);
+        plain.jumps.addAll(jumps);
+        blocks.forEach((name, block) -> {
+            if (other.blocks.get(name) != block) {
+                plain.chains.putAll(block.rules().chains);
+            }
+        });
+        return plain;
+    }
+
+    private String changesOfChains(Ruleset before, int forward) {
         StringBuilder text = new StringBuilder();
         for (String table : TABLES) {
             List<Chain> changed = chains.keySet().stream().filter(chain ->

@@ -1,10 +1,13 @@
 package swarm.net.kernel;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.TaskNetwork;
@@ -19,19 +22,53 @@ import swarm.core.routes.NetworkTable;
 /// Virtual addresses have the hardware address of the bridge: their packets go to this host, where
 /// [FirewallRules] lead them on.
 record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> hosts) {
+    private static final Pattern DEVICE = Pattern.compile("vx[0-9]+");
+
     /// Returns the entries for a table. `way` gives the host for each container that needs one.
     static Tunnel of(NetworkTable table, Function<NetworkEndpoint, Optional<String>> way) {
+        return of(table, table.endpoints().values(), way);
+    }
+
+    /// Returns those of a table's entries that are for the addresses of some endpoints, which need
+    /// not be in the table.
+    static Tunnel of(NetworkTable table, List<NetworkEndpoint> some,
+            Function<NetworkEndpoint, Optional<String>> way) {
         Tunnel tunnel = new Tunnel(new TreeMap<>(), new TreeMap<>());
         String gateway = TaskNetwork.macAddress(table.network().gateway());
-        table.byVirtualIp().keySet().forEach(address -> tunnel.neighbours.put(address, gateway));
-        table.byAddress().forEach((address, endpoint) -> {
-            String mac = TaskNetwork.macAddress(address);
-            way.apply(endpoint).ifPresent(host -> {
-                tunnel.neighbours.put(address, mac);
-                tunnel.hosts.put(mac, host);
-            });
-        });
+        for (String address : addresses(some)) {
+            Optional<String> host = table.at(address).flatMap(way);
+            if (host.isPresent()) {
+                tunnel.neighbours.put(address, TaskNetwork.macAddress(address));
+                tunnel.hosts.put(TaskNetwork.macAddress(address), host.get());
+            } else if (table.isVirtual(address)) {
+                tunnel.neighbours.put(address, gateway);
+            }
+        }
         return tunnel;
+    }
+
+    private static List<String> addresses(List<NetworkEndpoint> endpoints) {
+        return endpoints.stream().flatMap(its -> Stream.of(its.address(), its.virtualIp()))
+                .filter(address -> !address.isEmpty()).distinct().toList();
+    }
+
+    /// Removes the entries for the addresses of some endpoints, and returns them.
+    Tunnel take(List<NetworkEndpoint> some) {
+        Tunnel taken = new Tunnel(new TreeMap<>(), new TreeMap<>());
+        for (String address : addresses(some)) {
+            String mac = TaskNetwork.macAddress(address);
+            Optional.ofNullable(neighbours.remove(address))
+                    .ifPresent(its -> taken.neighbours.put(address, its));
+            Optional.ofNullable(hosts.remove(mac)).ifPresent(its -> taken.hosts.put(mac, its));
+        }
+        return taken;
+    }
+
+    /// Adds the entries of another tunnel to this one, and returns this one.
+    Tunnel add(Tunnel more) {
+        neighbours.putAll(more.neighbours);
+        hosts.putAll(more.hosts);
+        return this;
     }
 
     /// Returns the entries that the kernel has, as `ip neigh show` and `bridge fdb show` list them:
@@ -59,7 +96,7 @@ record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> ho
 
     /// Whether an interface has such a name.
     static boolean isDevice(String name) {
-        return name.matches("vx[0-9]+");
+        return DEVICE.matcher(name).matches();
     }
 
     /// Returns the commands for `ip` that create the device. It has its bridge from the beginning,

@@ -2,19 +2,30 @@ package swarm.net.proxy;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import swarm.core.model.Backend;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Subnet;
+import swarm.core.model.TaskId;
+import swarm.core.store.SharedMap;
 
 /// The published ports of a node, as the agent has set them. A [Proxy] serves them.
 public final class Mesh implements AutoCloseable {
     private final Proxy proxy;
+
+    /// The argument of the last `set`.
+    private SharedMap<TaskId, Backend> backends = SharedMap.empty();
+
+    /// The tasks behind each port, by its name. No port is empty.
+    private final TreeMap<String, TreeMap<TaskId, Way>> ways = new TreeMap<>();
+
+    private record Way(Target target, Optional<Subnet> subnet) { }
 
     /// Binds the published ports on all interfaces. If `address` is a loopback address, several
     /// nodes share the machine, and they are bound only there. `shut` is called on the proxy's
@@ -26,22 +37,37 @@ public final class Mesh implements AutoCloseable {
                 Budget.ofProcess(), log, status -> shut.accept(status.problem()));
     }
 
-    /// Opens exactly the ports of these backends, and leads them there.
-    public void set(List<Backend> backends) {
-        TreeMap<String, List<Target>> targets = new TreeMap<>();
-        TreeMap<String, Optional<Subnet>> subnets = new TreeMap<>();
-        for (Backend backend : backends) {
-            InetAddress address = InetAddress.ofLiteral(backend.address());
-            for (PortConfig port : backend.published()) {
-                String name = port.publishedKey();
-                targets.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Target(backend.name(),
-                        new InetSocketAddress(address, Math.toIntExact(port.targetPort()))));
-                subnets.merge(name, backend.subnet(), (known, its) -> known.or(() -> its));
-            }
+    /// Opens exactly the ports of these backends, and leads them there. Called by one thread.
+    public void set(SharedMap<TaskId, Backend> now) {
+        TreeSet<String> changed = new TreeSet<>();
+        for (SharedMap.Difference<TaskId, Backend> change : now.since(backends)) {
+            change.before().ifPresent(backend -> backend.published().forEach(port ->
+                    ways.get(port.publishedKey()).remove(change.key())));
+            change.now().ifPresent(this::add);
+            change.values().forEach(backend ->
+                    backend.published().forEach(port -> changed.add(port.publishedKey())));
         }
-        proxy.set(targets.keySet().stream().map(name -> new PublishedPort(
-                Integer.parseInt(name.split("/")[0]), name.split("/")[1], subnets.get(name),
-                targets.get(name))).toList());
+        backends = now;
+        List<String> gone = changed.stream().filter(name -> ways.get(name).isEmpty()).toList();
+        gone.forEach(ways::remove);
+        proxy.change(changed.stream().filter(ways::containsKey).map(this::port).toList(), gone);
+    }
+
+    private void add(Backend backend) {
+        InetAddress address = InetAddress.ofLiteral(backend.address());
+        for (PortConfig port : backend.published()) {
+            Target target = new Target(backend.name(),
+                    new InetSocketAddress(address, Math.toIntExact(port.targetPort())));
+            ways.computeIfAbsent(port.publishedKey(), _ -> new TreeMap<>())
+                    .put(backend.task(), new Way(target, backend.subnet()));
+        }
+    }
+
+    private PublishedPort port(String name) {
+        Collection<Way> all = ways.get(name).values();
+        return new PublishedPort(Integer.parseInt(name.split("/")[0]), name.split("/")[1],
+                all.stream().flatMap(way -> way.subnet().stream()).findFirst(),
+                all.stream().map(Way::target).toList());
     }
 
     /// Returns the ports that are bound, such as `8080/tcp`, once all that were set are tried.

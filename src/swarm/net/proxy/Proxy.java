@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -90,6 +91,21 @@ public final class Proxy implements AutoCloseable {
         } else if (!next.isEmpty()) {
             start();
         }
+    }
+
+    /// Like [#set] with the ports that are served now, but for those that have changed or are gone.
+    /// If only targets have changed, the thread has nothing to do.
+    synchronized void change(List<PublishedPort> changed, List<String> gone) {
+        if (gone.isEmpty() && changed.stream().allMatch(port -> wanted.containsKey(port.name())
+                && wanted.get(port.name()).port().subnet().equals(port.subnet()))) {
+            changed.forEach(port -> wanted.get(port.name()).set(port));
+            return;
+        }
+        TreeMap<String, PublishedPort> all = new TreeMap<>();
+        wanted.forEach((name, listener) -> all.put(name, listener.port()));
+        gone.forEach(all::remove);
+        changed.forEach(port -> all.put(port.name(), port));
+        set(List.copyOf(all.values()));
     }
 
     /// Returns the status once the thread has tried to bind all ports that were set.

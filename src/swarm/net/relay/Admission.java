@@ -21,11 +21,27 @@ final class Admission {
     private record Entrance(int port, BitSet senders) { }
 
     Admission(RouteTables tables) {
+        this(tables, Optional.empty());
+    }
+
+    /// Returns the admission for later tables. It takes over the networks that have not changed.
+    Admission with(RouteTables later) {
+        return new Admission(later,
+                Optional.of(this).filter(_ -> tables.differsOnlyInTasks(later)));
+    }
+
+    private Admission(RouteTables tables, Optional<Admission> before) {
         this.tables = tables;
         admit(0, tables.port(), tables.peers().keySet().stream());
-        for (NetworkTable table : tables.networks()) {
-            admit(table.network().vxlanId(), tables.port(table.network()),
-                    table.endpoints().values().stream().map(NetworkEndpoint::node));
+        for (int i = 0; i < tables.networks().size(); i++) {
+            NetworkTable table = tables.networks().get(i);
+            long tunnel = table.network().vxlanId();
+            if (before.isPresent() && before.get().tables.networks().get(i) == table) {
+                tunnels.put(tunnel, before.get().tunnels.get(tunnel));
+            } else {
+                admit(tunnel, tables.port(table.network()),
+                        table.places().samples().stream().map(NetworkEndpoint::node));
+            }
         }
     }
 

@@ -77,7 +77,7 @@ public final class Relay implements AutoCloseable {
 
     /// Follows the tables, which the kernel has.
     public synchronized void set(RouteTables tables) {
-        admission = new Admission(tables);
+        admission = admission.with(tables);
         if (admission.sends() && reader.getState() == Thread.State.NEW) {
             reader.start();
         }

@@ -15,6 +15,7 @@ import swarm.core.routes.NetworkTable;
 /// The commands and rules by which the kernel gets a network's tasks.
 final class KernelTextTest {
     private static final String VIRTUAL = "10.0.1.2";
+    private static final String BLOCK = "SWARM-4097-0a0001";
 
     private final Network network = TestObjects.network("front", 1, false);
     private final NetworkTable table = Tables.table(network,
@@ -75,12 +76,19 @@ final class KernelTextTest {
     private static Ruleset saved(Ruleset rules) {
         return Ruleset.parse(rules.changes(new Ruleset(), 1).replace(" -\n", " - [0:0]\n")
                 .replace("-I FORWARD 1", "-A FORWARD").replace("-I ", "-A ")
-                .replaceAll("(-d [0-9.]+)", "$1/32")).get("SWARM-4097");
+                .replaceAll("(-d [0-9.]+) ", "$1/32 ")).get("SWARM-4097");
+    }
+
+    /// Returns the rules with those of their blocks as plain chains.
+    private static Ruleset written(Ruleset rules) {
+        return Ruleset.parse(rules.changes(new Ruleset(), 1)
+                .replaceAll("-m comment --comment \\w+ ", "")).get("SWARM-4097");
     }
 
     @Test void newConnectionsToAServiceGoToItsRunningTasks() {
-        Ruleset rules = rules(table);
-        assertTrue(rules.rules("nat", "SWARM-4097").contains("-d 10.0.1.2 -j SWARM-4097-0a000102"));
+        Ruleset rules = written(rules(table));
+        assertTrue(rules.rules("nat", "SWARM-4097").contains("-d 10.0.1.0/24 -j " + BLOCK));
+        assertEquals(List.of("-d 10.0.1.2 -j SWARM-4097-0a000102"), rules.rules("nat", BLOCK));
         assertEquals(List.of(
                 "-m statistic --mode random --probability 0.5 -j DNAT --to-destination 10.0.1.12",
                 "-j DNAT --to-destination 10.0.1.11"), rules.rules("nat", "SWARM-4097-0a000102"));
@@ -132,8 +140,15 @@ final class KernelTextTest {
         NetworkTable more = table.with(List.of(Tables.web(4, "10.0.1.14", 2, VIRTUAL)), List.of());
         Ruleset first = rules(table);
         Ruleset added = rules(more, saved(first));
-        assertEquals(first.rules("raw", "SWARM-4097"), added.rules("raw", "SWARM-4097"));
-        assertNotEquals(first.rules("raw", "SWARM-4097"),
-                rules(table, added).rules("raw", "SWARM-4097"));
+        assertEquals(written(first).rules("raw", BLOCK), written(added).rules("raw", BLOCK));
+        assertNotEquals(written(first).rules("raw", BLOCK),
+                written(rules(table, added)).rules("raw", BLOCK));
+    }
+
+    @Test void udpClientsKeepTheirZoneFromAReleaseWithoutBlocks() {
+        Ruleset earlier = new Ruleset();
+        earlier.chain("raw", "SWARM-4097").add("-d 10.0.1.2/32 -j CT --zone-orig 77");
+        assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 77"),
+                written(rules(table, earlier)).rules("raw", BLOCK));
     }
 }

@@ -1,0 +1,131 @@
+package swarm.core.routes;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.model.Backend;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.SharedMap;
+
+/// What a node knows of the routes: the sum of the managers' messages, and its own observations. It
+/// is immutable, and its versions share what has not changed.
+///
+/// @param forwarding whether the kernels forward the swarm's published ports
+/// @param port       the UDP port of the tunnels; 0 before the first message
+/// @param networks   by id
+/// @param local      the running containers on this node that have ports for other nodes
+/// @param answered   the nodes that its tunnel has reached
+public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
+        SharedMap<TaskId, Backend> backends, long port, SharedMap<String, NetworkTable> networks,
+        List<RouteTables.LocalTask> local, List<NodeId> answered) {
+    public static final KnownRoutes NONE = new KnownRoutes(Collections.emptySortedMap(), false,
+            SharedMap.empty(), 0, SharedMap.empty(), List.of(), List.of());
+
+    /// Whether there is nothing worth saving.
+    public boolean isEmpty() {
+        return peers.isEmpty() && backends.isEmpty() && networks.isEmpty() && local.isEmpty();
+    }
+
+    /// Like `equals`, but it does not walk what the two have in common.
+    public boolean isSameAs(KnownRoutes other) {
+        return peers.equals(other.peers) && forwarding == other.forwarding && port == other.port
+                && local.equals(other.local) && answered.equals(other.answered)
+                && backends.since(other.backends).isEmpty()
+                && networks.since(other.networks).isEmpty();
+    }
+
+    KnownRoutes with(AgentMessage.Peers message) {
+        TreeMap<NodeId, Peer> now = message.all() ? new TreeMap<>() : new TreeMap<>(peers);
+        message.gone().forEach(now::remove);
+        message.peers().forEach(peer -> now.put(peer.node(), peer));
+        return new KnownRoutes(Collections.unmodifiableSortedMap(now), message.forwarding(),
+                backends, port, networks, local, answered);
+    }
+
+    KnownRoutes with(AgentMessage.PortBackends message) {
+        SharedMap<TaskId, Backend> now = message.all() ? SharedMap.empty() : backends;
+        for (TaskId task : message.gone()) {
+            now = now.without(task);
+        }
+        for (Backend backend : message.backends()) {
+            now = now.with(backend.task(), backend);
+        }
+        return new KnownRoutes(peers, forwarding, now, port, networks, local, answered);
+    }
+
+    /// On a new link, the changes of an unknown network may arrive before the complete state.
+    KnownRoutes with(AgentMessage.Networks message) {
+        SharedMap<String, NetworkTable> now = message.all() ? SharedMap.empty() : networks;
+        for (AgentMessage.NetworkUpdate update : message.networks()) {
+            if (update.left()) {
+                now = now.without(update.id());
+            } else if (update.network().isPresent()) {
+                now = now.with(update.id(),
+                        NetworkTable.of(update.network().get(), update.endpoints()));
+            } else {
+                now = now.withOptional(update.id(), now.find(update.id())
+                        .map(table -> table.with(update.endpoints(), update.gone())));
+            }
+        }
+        return new KnownRoutes(peers, forwarding, backends, message.port(), now, local, answered);
+    }
+
+    KnownRoutes withObserved(List<RouteTables.LocalTask> containers, List<NodeId> reached) {
+        return new KnownRoutes(peers, forwarding, backends, port, networks, containers, reached);
+    }
+
+    /// Returns the routes after a result of [#saved] or [#since].
+    public KnownRoutes with(SavedRoutes saved) {
+        return with(saved.peers()).with(saved.backends()).with(saved.networks())
+                .withObserved(saved.local(), saved.answered());
+    }
+
+    /// Returns all routes, to be saved.
+    public SavedRoutes saved() {
+        return since(NONE, true);
+    }
+
+    /// Returns the changes that lead from earlier routes to these.
+    public SavedRoutes since(KnownRoutes before) {
+        return since(before, false);
+    }
+
+    private SavedRoutes since(KnownRoutes before, boolean all) {
+        var ports = backends.since(before.backends);
+        return new SavedRoutes(new AgentMessage.Peers(all, peers.values().stream()
+                        .filter(peer -> !peer.equals(before.peers.get(peer.node()))).toList(),
+                        before.peers.keySet().stream().filter(id -> !peers.containsKey(id))
+                                .toList(), forwarding),
+                new AgentMessage.PortBackends(all, changed(ports), gone(ports)),
+                new AgentMessage.Networks(all, port,
+                        networks.since(before.networks).stream().map(KnownRoutes::update).toList()),
+                local, answered);
+    }
+
+    private static AgentMessage.NetworkUpdate update(
+            SharedMap.Difference<String, NetworkTable> change) {
+        return change.now().map(now -> {
+            Optional<NetworkTable> before =
+                    change.before().filter(table -> table.network().equals(now.network()));
+            var tasks = now.endpoints()
+                    .since(before.map(NetworkTable::endpoints).orElseGet(SharedMap::empty));
+            return new AgentMessage.NetworkUpdate(change.key(),
+                    Optional.of(now.network()).filter(_ -> before.isEmpty()), changed(tasks),
+                    gone(tasks));
+        }).orElseGet(() -> AgentMessage.NetworkUpdate.left(change.key()));
+    }
+
+    private static <V> List<V> changed(List<SharedMap.Difference<TaskId, V>> changes) {
+        return changes.stream().flatMap(change -> change.now().stream()).toList();
+    }
+
+    private static <V> List<TaskId> gone(List<SharedMap.Difference<TaskId, V>> changes) {
+        return changes.stream().filter(change -> change.now().isEmpty())
+                .map(SharedMap.Difference::key).toList();
+    }
+}

@@ -1,0 +1,102 @@
+package swarm.net.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import sim.Allocation;
+import sim.SiteRoutes;
+import swarm.core.model.Backend;
+import swarm.core.model.DataPath;
+import swarm.core.routes.NetworkTable;
+import swarm.core.routes.NodeRoutes;
+import swarm.core.routes.RouteOutput;
+import swarm.core.routes.RouteTables;
+import swarm.core.routes.SavedRoutes;
+import swarm.net.dns.Names;
+
+/// The way from a node's messages to its rules and names, when one task of a site is replaced.
+class SiteRulesTest {
+    private static final PortRules.Host HOST =
+            new PortRules.Host(List.of("10.77.0.1"), List.of(), List.of(), _ -> true);
+
+    /// A node without a kernel. It keeps the rules of its ports and of the shared network.
+    private static final class Node {
+        final SiteRoutes site;
+        final NodeRoutes routes = new NodeRoutes(SiteRoutes.NODE);
+        final Set<String> bound = new HashSet<>();
+        Ruleset ports = new Ruleset();
+        Ruleset shared = new Ruleset();
+        Names names = new Names(List.of());
+        Optional<RouteOutput.SetRoutes> last = Optional.empty();
+        List<Backend> proxied = List.of();
+        String written = "";
+        int replaced;
+
+        Node(SiteRoutes site, SavedRoutes saved) {
+            this.site = site;
+            IntStream.range(20_000, 21_000).forEach(port -> bound.add(port + "/tcp"));
+            routes.tables().onDataPath(
+                    new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
+            routes.tables().restore(saved, Set.of());
+            apply();
+        }
+
+        void replaceTask() {
+            written = "";
+            for (SavedRoutes change : site.replacement(++replaced)) {
+                routes.tables().onBackends(change.backends());
+                routes.tables().onNetworks(change.networks());
+                apply();
+            }
+        }
+
+        void apply() {
+            for (RouteOutput output : routes.tick(0)) {
+                last = output instanceof RouteOutput.SetRoutes set ? Optional.of(set) : last;
+                proxied = output instanceof RouteOutput.SetPorts set ? set.backends() : proxied;
+            }
+            RouteTables tables = last.orElseThrow().tables();
+            NetworkTable table = tables.networks().getFirst();
+            Ruleset ofPorts = PortRules.of(tables, HOST, bound, ports);
+            Ruleset ofShared = new FirewallRules(table.network(), 4_789, false)
+                    .of(table, Tables::local, shared);
+            written += ofPorts.changes(ports, 1) + ofShared.changes(shared, 1);
+            ports = ofPorts;
+            shared = ofShared;
+            names = names.with(tables.networks());
+        }
+    }
+
+    private static Node node(int services) {
+        SiteRoutes site = new SiteRoutes(services);
+        return new Node(site, site.all());
+    }
+
+    @Test void replacedTaskCostsTheSameOnALargeSite() {
+        Node small = node(100);
+        Node large = node(10_000);
+        long few = Allocation.leastOf(small::replaceTask);
+        long many = Allocation.leastOf(large::replaceTask);
+        assertTrue(many < 2 * few, many + " bytes, and " + few + " on a small site");
+        assertTrue(large.written.contains("240.0.112.1"), large.written);
+        assertTrue(large.written.lines().count() < 150, large.written);
+    }
+
+    @Test void changesLeadToTheSameRulesAsTheCompleteState() {
+        Node changed = node(1_000);
+        changed.replaceTask();
+        changed.replaceTask();
+        Node fresh = new Node(changed.site, changed.last.orElseThrow().saved());
+        assertEquals(fresh.last, changed.last);
+        assertEquals(fresh.proxied, changed.proxied);
+        assertEquals("", changed.ports.changes(fresh.ports, 1));
+        assertEquals("", changed.shared.changes(fresh.shared, 1)
+                .replaceFirst("(?s)\\*raw.*", ""), "only the zones depend on the history");
+    }
+}
