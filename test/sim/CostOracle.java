@@ -8,8 +8,9 @@ import swarm.runtime.IoAction;
 /// of each kind that it [Reads]. A [Site] has more tasks and services than any of these bounds, and
 /// more networks and secrets than a request may read.
 final class CostOracle {
-    /// A step proposes a few batches of the loops, and sends the agents what was committed.
-    static final int STEP_READS_MAX = 1_000;
+    /// The sum of what one step of a new leader may do: a part of its first view for the loops, one
+    /// for the routes, and five batches of the loops.
+    static final int STEP_READS_MAX = 500 + 500 + 5 * 200;
     /// A request is about one object and what belongs to it, such as the tasks of a service.
     static final int REQUEST_READS_MAX = 50;
 

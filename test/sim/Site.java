@@ -19,7 +19,8 @@ final class Site {
     static final String WAITING_PREFIX = "waiting";
 
     private static final int STACK_SERVICES = 10;
-    private static final int STACKS = CostOracle.STEP_READS_MAX / STACK_SERVICES + 10;
+    /// The waiting services without data alone are more than a step may read.
+    private static final int STACKS = CostOracle.STEP_READS_MAX / (STACK_SERVICES - 1) + 12;
     private static final int RUNNING_STACKS = 2;
     private static final int DEPLOYED_AT_ONCE = 10;
     private static final long THINK_US = 2_000_000;
