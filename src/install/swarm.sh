@@ -10,7 +10,8 @@ flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData'
 cache=$lib/swarm.aot
 for word; do
     case $word in
-    daemon) flags='-XX:+UseSerialGC -Xms12m -XX:NewSize=6m -XX:MaxRAMPercentage=50
+    daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
+            -XX:G1PeriodicGCInterval=15000 -Xms12m -XX:MaxRAMPercentage=50
             -XX:MaxHeapFreeRatio=20 -XX:MinHeapFreeRatio=10 -XX:TrimNativeHeapInterval=30000
             -XX:-UsePerfData -Xss512k -XX:CompileThresholdScaling=5'
             cache=$lib/daemon.aot ;;

@@ -42,8 +42,13 @@ final class DaemonLauncher {
     /// Suitable for a process that is idle most of the time: a small heap that grows if
     /// needed and shrinks again, and the compilers' memory is returned to the system. The compilers
     /// wait longer than usual: they would take half of the start for code that runs only then.
-    private static final List<String> JVM_FLAGS = List.of("-XX:+UseSerialGC", "-Xms12m",
-            "-XX:NewSize=6m", "-XX:MaxRAMPercentage=50", "-XX:MaxHeapFreeRatio=20",
+    ///
+    /// G1 collects old objects while the daemon runs, also when it is quiet (JEP 346). The serial
+    /// collector would stop a large swarm's leader for as long as an election timeout. It is turned
+    /// off by name, because the environment may turn it on.
+    private static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
+            "-XX:G1HeapRegionSize=1m", "-XX:G1PeriodicGCInterval=15000", "-Xms12m",
+            "-XX:MaxRAMPercentage=50", "-XX:MaxHeapFreeRatio=20",
             "-XX:MinHeapFreeRatio=10", "-XX:TrimNativeHeapInterval=30000", "-XX:-UsePerfData",
             "-Xss512k", "-XX:CompileThresholdScaling=5");
 
