@@ -22,13 +22,23 @@ class LongListsSlow {
     private static final int MANY = 40;
 
     @Test
+    void listInPartsPassesThroughAFollower() throws IOException {
+        assertEachManagerLists(2);
+    }
+
+    @Tag("soak")
+    @Test
     void listThatFitsIntoNoFramePassesThroughAFollower() throws IOException {
+        assertEachManagerLists(MANY);
+    }
+
+    private static void assertEachManagerLists(int count) throws IOException {
         try (TestCluster cluster = TestCluster.of(2, 0)) {
             cluster.unhurried();
-            create(cluster.node(0), MANY);
+            create(cluster.node(0), count);
             for (Lab manager : cluster.nodes()) {
                 leaveDuringList(manager);
-                assertListed(manager, MANY);
+                assertListed(manager, count);
             }
         }
     }
