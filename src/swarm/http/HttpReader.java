@@ -218,7 +218,8 @@ public final class HttpReader extends InputStream {
 
     /// Removes scheme and host from a target, which may begin with them (RFC 9112 §3.2.2).
     private static String originForm(String target) {
-        String origin = target.replaceFirst("^(?i)https?://[^/?]*", "");
+        String origin = target.startsWith("/") ? target
+                : target.replaceFirst("^(?i)https?://[^/?]*", "");
         return origin.length() == target.length() || origin.startsWith("/") ? origin
                 : "/" + origin;
     }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import swarm.core.model.Node;
 import swarm.core.model.Release;
 
@@ -19,6 +20,7 @@ public final class ApiRouter {
     private static final List<String> FAMILIES =
             List.of("swarm", "nodes", "services", "tasks", "secrets", "configs");
     private static final List<String> ALONE = List.of("_ping", "version", "info");
+    private static final Pattern VERSION = Pattern.compile("/v[0-9.]+");
 
     private ApiRouter() { }
 
@@ -195,7 +197,7 @@ public final class ApiRouter {
     private static String version(String path) {
         int end = path.indexOf('/', 1);
         String first = end < 0 ? path : path.substring(0, end);
-        return first.matches("/v[0-9.]+") ? first.substring(2) : "";
+        return first.startsWith("/v") && VERSION.matcher(first).matches() ? first.substring(2) : "";
     }
 
     private static boolean older(String version, String other) {

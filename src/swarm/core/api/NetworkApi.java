@@ -1,5 +1,6 @@
 package swarm.core.api;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -18,6 +19,9 @@ import swarm.json.Json;
 final class NetworkApi {
     static final String OVERLAY = "overlay";
     static final String SWARM = "swarm";
+    private static final Json.Obj IPAM =
+            Json.obj().with("Driver", "default").with("Options", Json.NULL);
+    private static final Json NO_SOURCE = Json.obj().with("Network", "");
 
     private NetworkApi() { }
 
@@ -71,19 +75,25 @@ final class NetworkApi {
 
     /// A network as Docker's `NetworkResource`, which is not how it shows one in a task.
     static Json.Obj json(Network network) {
-        return Json.obj().with("Name", network.name()).with("Id", network.id())
-                .with("Created", network.createdAt().toString()).with("Scope", SWARM)
-                .with("Driver", OVERLAY).with("EnableIPv6", false)
-                .with("IPAM", Json.obj().with("Driver", "default").with("Options", Json.NULL)
-                        .with("Config", new Json.Arr(network.ipamOptions().configs().stream()
-                                .map(NetworkApi::json).toList())))
-                .with("Internal", network.spec().internal())
-                .with("Attachable", network.spec().attachable()).with("Ingress", false)
-                .with("ConfigFrom", Json.obj().with("Network", "")).with("ConfigOnly", false)
-                .with("Containers", Json.NULL)
-                .with("Options", Json.obj(network.driverState().options()))
-                .with("Labels", network.spec().labels().isEmpty() ? Json.NULL
-                        : Json.obj(network.spec().labels()));
+        LinkedHashMap<String, Json> members = new LinkedHashMap<>();
+        members.put("Name", new Json.Str(network.name()));
+        members.put("Id", new Json.Str(network.id()));
+        members.put("Created", new Json.Str(network.createdAt().toString()));
+        members.put("Scope", new Json.Str(SWARM));
+        members.put("Driver", new Json.Str(OVERLAY));
+        members.put("EnableIPv6", new Json.Bool(false));
+        members.put("IPAM", IPAM.with("Config", new Json.Arr(
+                network.ipamOptions().configs().stream().map(NetworkApi::json).toList())));
+        members.put("Internal", new Json.Bool(network.spec().internal()));
+        members.put("Attachable", new Json.Bool(network.spec().attachable()));
+        members.put("Ingress", new Json.Bool(false));
+        members.put("ConfigFrom", NO_SOURCE);
+        members.put("ConfigOnly", new Json.Bool(false));
+        members.put("Containers", Json.NULL);
+        members.put("Options", Json.obj(network.driverState().options()));
+        members.put("Labels", network.spec().labels().isEmpty() ? Json.NULL
+                : Json.obj(network.spec().labels()));
+        return new Json.Obj(members);
     }
 
     private static Json json(Network.AddressRange range) {

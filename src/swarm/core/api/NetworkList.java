@@ -25,7 +25,8 @@ public record NetworkList(Filters filters) implements Query {
     private Stream<Json.Obj> all(View view) {
         return Stream.concat(
                 filters.candidates(view.networkTable())
-                        .filter(network -> filters.has("dangling",
+                        .filter(network -> filters.of("dangling").isEmpty()
+                                || filters.has("dangling",
                                 Boolean.toString(NetworkApi.user(network, view).isEmpty())))
                         .map(NetworkApi::json),
                 IngressNetwork.listed(view).filter(_ -> filters.has("dangling", "false"))
