@@ -120,6 +120,11 @@ public final class Exchange {
         });
     }
 
+    /// Whether the handler's failure cuts a response short that the client is still reading.
+    public boolean cutsShort() {
+        return begun && !connection.abandoned();
+    }
+
     /// A task that reads from the connection, on a virtual thread of its own. The next request is
     /// read only after the task has ended.
     interface BackgroundTask {

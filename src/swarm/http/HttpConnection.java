@@ -32,6 +32,8 @@ final class HttpConnection implements Closeable {
     private volatile boolean expired;
     /// True if a read or write failed. Never cleared.
     private volatile boolean broken;
+    /// True once this side has closed the connection.
+    private volatile boolean closed;
     /// Time limit for each read, in ms; 0 for none. Set by the owner between reads.
     private volatile long readMs;
 
@@ -74,6 +76,7 @@ final class HttpConnection implements Closeable {
 
     @Override
     public void close() throws IOException {
+        closed = true;
         if (watched) {
             Watchdog.forget(this);
         }
@@ -120,6 +123,11 @@ final class HttpConnection implements Closeable {
     /// True if a read or write failed because the peer is gone or this side has closed.
     boolean broken() {
         return broken;
+    }
+
+    /// True if a read or write failed because the peer is gone.
+    boolean abandoned() {
+        return broken && !closed;
     }
 
     boolean expired() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
@@ -11,19 +12,29 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.core.agent.ContainerLabels;
 import swarm.http.ByteStream;
+import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
 import swarm.io.engine.docker.DockerEngine;
+import swarm.json.Json;
 import swarm.node.exec.ContainerServer;
 
 /// The docker client on two managers, one of which follows, and a task on a worker that accepts no
@@ -31,6 +42,8 @@ import swarm.node.exec.ContainerServer;
 class ExecSlow {
     private static final int WORKER = 2;
     private static final Path TERMINAL = Path.of(System.getProperty("test.dir"), "e2e/terminal.py");
+
+    private static final String ROWS = "sh -c 'echo row; sleep 1d'";
 
     private static TestCluster cluster;
     /// The id of the container of `web.1`.
@@ -43,10 +56,7 @@ class ExecSlow {
         cluster.node(0).docker("service", "create", "--detach", "--no-resolve-image", "--name",
                 "web", "--constraint", "node.role==worker", "busybox:lab", "sh", "-c",
                 "echo said; exec sleep 1000003").ok();
-        for (Lab manager : managers()) {
-            Lab.await("the manager knows that the task runs", () -> manager.docker("inspect",
-                    "--format", "{{.State.Running}}", "web.1").text().equals("true"));
-        }
+        awaitReachable();
         id = cluster.engine(WORKER).docker("ps", "--quiet", "--no-trunc").ok().text();
     }
 
@@ -102,6 +112,97 @@ class ExecSlow {
         for (Lab lab : cluster.nodes()) {
             Lab.await("no thread copies", () -> lab.threads().noneMatch(line ->
                     line.contains("\"stream-") || line.contains("\"exec-")));
+        }
+    }
+
+    @Test void execFailsIfTheTasksDaemonEnds() throws IOException {
+        List<Process> clients = List.of(begun(0, "exec web.1 " + ROWS),
+                begun(1, "exec -t web.1 " + ROWS));
+        cluster.node(WORKER).kill();
+        cluster.start(WORKER);
+        awaitReachable();
+        for (Process client : clients) {
+            assertFails(client, "the connection to the container was lost", Lab.PATIENCE_S);
+        }
+    }
+
+    /// Nothing tells the others of a host without power.
+    @Tag("soak")
+    @Test void streamsFailSoonIfAHostIsLostAndOnlyThen() throws IOException {
+        cluster.node(0).docker("exec", "web.1", "truncate", "-s", "10G", "/large").ok();
+        for (boolean ofWorker : List.of(true, false)) {
+            int asked = 1 - cluster.leader(1).orElseThrow();
+            int lost = ofWorker ? WORKER : 1 - asked;
+            List<Process> clients = List.of(begun(asked, "exec -i web.1 " + ROWS),
+                    begun(asked, "logs -f web.1"), begun(asked, "cp web.1:/large -"));
+            Lab.pause(Duration.ofSeconds(ofWorker ? 20 : 0));
+            assertTrue(clients.stream().allMatch(Process::isAlive), "silence ends no stream");
+            cluster.net().isolate(lost);
+            try {
+                // With bytes on their way TCP sends no probes, and repeats them for many minutes.
+                clients.get(0).getOutputStream().write(1);
+                clients.get(0).getOutputStream().flush();
+                InputStream copied = clients.get(2).getInputStream();
+                Thread.ofVirtual().start(new FutureTask<>(
+                        () -> copied.transferTo(OutputStream.nullOutputStream())));
+                assertFails(clients.get(0), "the connection to the container was lost", 40);
+                assertFails(clients.get(1), "unexpected EOF", 20);
+                assertFails(clients.get(2), "unexpected EOF", 20);
+            } finally {
+                clients.forEach(Process::destroyForcibly);
+                cluster.net().heal(lost);
+                awaitReachable();
+            }
+        }
+    }
+
+    /// Behind a socket of systemd, the client asks the next daemon for the exit status.
+    @Test void execThatARestartHasCutHasNoExitStatus() throws IOException {
+        try (Lab lab = Lab.ofContainers(cluster.engine(WORKER).host())) {
+            for (boolean orderly : List.of(true, false)) {
+                String exec;
+                try (ApiClient api = new ApiClient(lab.start())) {
+                    exec = Json.parseOrNull(api.ask("POST", "/containers/" + id + "/exec",
+                            "{\"AttachStdout\":true,\"Cmd\":[\"sleep\",\"1d\"]}").ok().text()
+                            .getBytes(StandardCharsets.UTF_8)).asObj().str("Id");
+                }
+                try (ClientResponse stream = new HttpClient(Endpoint.parse(lab.host()),
+                        new Timeouts(60_000, 60_000, 60_000), 0).send(new Request("POST",
+                        "/exec/" + exec + "/start", Headers.of("Content-Type", "application/json")),
+                        "{}".getBytes(StandardCharsets.UTF_8))) {
+                    assertEquals(200, stream.status());
+                    if (orderly) {
+                        lab.stop();
+                    } else {
+                        lab.kill();
+                    }
+                }
+                try (ApiClient api = new ApiClient(lab.start())) {
+                    assertEquals(502, api.read("/exec/" + exec + "/json").status());
+                }
+                lab.kill();
+            }
+        }
+    }
+
+    /// Starts a command of the docker client on a manager, and waits for its first output.
+    private static Process begun(int manager, String command) throws IOException {
+        Process client = new ProcessBuilder("sh", "-c",
+                "exec docker -H " + cluster.node(manager).host() + " " + command).start();
+        assertTrue(client.getInputStream().read() >= 0, command);
+        return client;
+    }
+
+    private static void assertFails(Process client, String error, long withinS) throws IOException {
+        Lab.await("the client ends", Duration.ofSeconds(withinS), () -> !client.isAlive());
+        String said = new String(client.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertTrue(client.exitValue() != 0 && said.contains(error), client + ": " + said);
+    }
+
+    private static void awaitReachable() throws IOException {
+        for (Lab manager : managers()) {
+            Lab.await("the manager reaches the task", () -> manager.docker("inspect",
+                    "--format", "{{.State.Running}}", "web.1").text().equals("true"));
         }
     }
 

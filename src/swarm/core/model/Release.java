@@ -82,6 +82,11 @@ public enum Release {
         return status != 404;
     }
 
+    /// Whether its nodes send heartbeats in the streams that they serve, and skip those of others.
+    public boolean beatsInStreams() {
+        return atLeast(R4);
+    }
+
     /// Whether the node finds an image by its id ([#R2]). Earlier nodes report no subnets.
     public static boolean findsImagesById(Node node) {
         return !node.description().engine().subnets().isEmpty();

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 ///     removed/   the membership files of the last swarm that removed this node
 ///     raft/      log segments and snapshots
 ///     images/    the ids of images that came from other nodes
+///     execs/     an empty file for each stream of `docker exec` that has not reached its end
 ///     tasks/     files of the process engine
 ///     swarm.log, swarm.sock   of a daemon that runs in the background
 ///     node.json … agent.json   the node's own files (`files`)
@@ -72,6 +73,7 @@ public final class StateDir implements AutoCloseable {
     /// The heap with which the daemon ran out of memory.
     public static final String MEMORY = "memory";
     private static final String RAFT = "raft";
+    private static final String EXECS = "execs";
     private static final String FORMAT = "format";
     private static final String LOCK = "lock";
     private static final String DATA_KEY = AutoLock.DATA_KEY;
@@ -221,11 +223,20 @@ public final class StateDir implements AutoCloseable {
 
     /// Returns the directory of log segments and snapshots.
     public Disk log() throws IOException {
-        if (!Files.exists(path(RAFT))) {
-            directory(path(RAFT));
+        return subdirectory(RAFT);
+    }
+
+    /// Returns the directory that records the streams of `docker exec`.
+    public Disk execs() throws IOException {
+        return subdirectory(EXECS);
+    }
+
+    private Disk subdirectory(String name) throws IOException {
+        if (!Files.exists(path(name))) {
+            directory(path(name));
             new FileDisk(root).syncDirectory();
         }
-        return new FileDisk(path(RAFT));
+        return new FileDisk(path(name));
     }
 
     /// Returns the data key. It is generated once; without it, the log and the snapshots are lost.

@@ -128,6 +128,7 @@ public final class RpcClient implements AutoCloseable {
             RpcReply reply = ask(link, request, replyMs);
             if (reply.done()) {
                 begun = true;
+                link.expectHeartbeats();
                 client.handle(link);
             }
             return Optional.of(reply);

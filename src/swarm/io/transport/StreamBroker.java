@@ -98,6 +98,7 @@ public final class StreamBroker {
             return RpcReply.error(404, "nobody waits for this output");
         }
         link.send(RpcReply.DONE.frame(link.release()));
+        link.expectHeartbeats();
         expected.get().link().complete(link);
         try {
             expected.get().done().await();
@@ -105,6 +106,12 @@ public final class StreamBroker {
             throw new IOException("interrupted", e);
         }
         return RpcReply.DONE;
+    }
+
+    /// Accepts the request for a stream that this end serves on the link.
+    public static void accept(Link link) throws IOException {
+        link.send(RpcReply.DONE.frame(link.release()));
+        link.sendHeartbeats();
     }
 
     /// Runs the task on another thread once the other end sends a message or closes the link.

@@ -46,6 +46,7 @@ public final class StreamSender implements AutoCloseable {
     public void connect(String addr, String stream, StreamBroker.Handler handler) {
         try (Link link = dialer.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
             if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), REPLY_MS).done()) {
+                link.sendHeartbeats();
                 handler.handle(link);
             }
         } catch (IOException e) {

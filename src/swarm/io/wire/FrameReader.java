@@ -13,12 +13,16 @@ import java.util.Arrays;
 /// continues from there. Memory is allocated as bytes arrive, never because of the length alone.
 final class FrameReader {
     static final int HEAD_BYTES = 4;
+    /// In place of a length: no frame, only a sign of life.
+    static final int HEARTBEAT = -1;
     /// Bytes allocated for a frame at first. Doubled whenever they are full.
     private static final int PIECE_BYTES = 64 << 10;
 
     private final InputStream in;
     /// Maximum length of a frame.
     private int bytesMax;
+    /// Whether heartbeats are skipped. Otherwise one is a frame that is too large.
+    private boolean heartbeats;
     private final byte[] head = new byte[HEAD_BYTES];
     /// Number of bytes of the head received so far.
     private int headFilled;
@@ -37,6 +41,10 @@ final class FrameReader {
         bytesMax = length;
     }
 
+    void allowHeartbeats() {
+        heartbeats = true;
+    }
+
     /// Waits for the next frame and returns it.
     ///
     /// @throws EOFException if the stream has ended, between frames or within one
@@ -45,6 +53,10 @@ final class FrameReader {
         while (headFilled < HEAD_BYTES) {
             headFilled += read(head, headFilled);
             filled = 0;
+            if (headFilled == HEAD_BYTES && heartbeats
+                    && ByteBuffer.wrap(head).getInt() == HEARTBEAT) {
+                headFilled = 0;
+            }
         }
         int length = checkedLength();
         if (filled == 0) {

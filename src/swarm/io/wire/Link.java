@@ -15,6 +15,7 @@ import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.runtime.Time;
 
 /// One TLS connection to or from a node's port that carries frames.
@@ -22,6 +23,10 @@ import swarm.runtime.Time;
 /// Maximum frame sizes: the end that dialled reads 64 MiB and the port 16 MiB. Both read 64 KiB
 /// while one end has not proved its identity. Frames that the other end would refuse are not sent.
 /// The empty frame is a goodbye: its sender closes the link on purpose.
+///
+/// A stream may be silent for days, and TCP needs minutes to notice a lost host while data is on
+/// its way. The end that serves a stream therefore sends heartbeats until its goodbye. The other
+/// end sends none: bytes that are unread at a close reset the connection, with the stream's end.
 ///
 /// Threads: any thread may send, one thread at a time may receive. Any thread may close the link;
 /// `send` and `receive` then fail with an IOException.
@@ -36,6 +41,9 @@ public final class Link implements FrameChannel {
     /// Small frames are sent as one TLS record.
     private static final int BUFFER_BYTES = 16 << 10;
     private static final byte[] GOODBYE = {};
+    /// A stream's server is lost after as long a silence as a node is by default.
+    private static final long SILENCE_MS = 15_000;
+    private static final long HEARTBEAT_MS = 1_000;
 
     private final PlainSocket plain;
     private final Protocol protocol;
@@ -46,6 +54,8 @@ public final class Link implements FrameChannel {
     private final FrameReader in;
     /// Guarded by its own lock, which is never needed to close the link.
     private final OutputStream out;
+    /// Whether this end has sent its goodbye. Guarded by `out`.
+    private boolean ended;
     /// The time at which reads end, whatever timeout the receiver uses, in monotonic ms.
     /// Set by the port before the link is used.
     private volatile long endsAt = NEVER;
@@ -109,15 +119,53 @@ public final class Link implements FrameChannel {
         synchronized (out) {
             try {
                 for (byte[] frame : frames) {
-                    out.write(ByteBuffer.allocate(FrameReader.HEAD_BYTES)
-                            .putInt(frame.length).array());
+                    out.write(head(frame.length));
                     out.write(frame);
+                    ended |= frame.length == 0;
                 }
                 out.flush();
             } catch (IOException e) {
                 close();
                 throw e;
             }
+        }
+    }
+
+    private static byte[] head(int length) {
+        return ByteBuffer.allocate(FrameReader.HEAD_BYTES).putInt(length).array();
+    }
+
+    /// Sends heartbeats from now on, until the goodbye or the end of the link.
+    public void sendHeartbeats() {
+        if (Release.of(release).beatsInStreams()) {
+            Thread.ofVirtual().name("heartbeats").start(() -> {
+                do {
+                    Time.pause(HEARTBEAT_MS);
+                } while (sendHeartbeat());
+            });
+        }
+    }
+
+    /// Returns whether more may follow. A failure is left to the threads that use the link.
+    private boolean sendHeartbeat() {
+        synchronized (out) {
+            try {
+                if (!ended) {
+                    out.write(head(FrameReader.HEARTBEAT));
+                    out.flush();
+                }
+                return !ended;
+            } catch (IOException closed) {
+                return false;
+            }
+        }
+    }
+
+    /// Makes `receive` fail from now on if the other end is silent and sends no heartbeats either.
+    public void expectHeartbeats() {
+        if (Release.of(release).beatsInStreams()) {
+            in.allowHeartbeats();
+            plain.limitSilence(SILENCE_MS);
         }
     }
 

@@ -36,6 +36,8 @@ final class PlainSocket extends Socket {
     /// The deadline of reads in monotonic ms, NEVER or ARRIVED. Set before a read by the thread
     /// that reads.
     private volatile long readUntil = NEVER;
+    /// How long a read without a deadline waits for a byte, in ms; 0 for ever. Set like it.
+    private volatile long silenceMs;
     /// Whether the reading thread is in a handshake and holds a permit of
     /// `TURNS`. Set by that thread.
     private volatile boolean handshaking;
@@ -65,6 +67,10 @@ final class PlainSocket extends Socket {
 
     void readUntil(long at) {
         readUntil = at;
+    }
+
+    void limitSilence(long ms) {
+        silenceMs = ms;
     }
 
     /// Performs the TLS handshake over this connection. The peer has `firstMs` for its first
@@ -101,7 +107,8 @@ final class PlainSocket extends Socket {
 
     private void limitRead() throws IOException {
         long at = readUntil;
-        long left = at == NEVER ? 0 : at == ARRIVED ? 1 : at - Time.now();
+        long patience = silenceMs == 0 ? 0 : silenceMs + Time.slackMs();
+        long left = at == NEVER ? patience : at == ARRIVED ? 1 : at - Time.now();
         if (at != NEVER && left <= 0) {
             throw new SocketTimeoutException("timed out");
         }

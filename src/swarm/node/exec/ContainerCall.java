@@ -15,7 +15,7 @@ import swarm.http.Request;
 /// last part of the path, and the query with its question mark.
 ///
 /// The later calls of `docker exec` name only the exec instance. For a task on another node the
-/// client therefore gets the instance's id followed by the container's, and no manager keeps state.
+/// client therefore gets the instance's id followed by the container's. Any manager routes it.
 public record ContainerCall(String version, String container, String exec, String operation,
         String query) {
     private static final String VERSION = "(/v1\\.[0-9]{1,4}|)";

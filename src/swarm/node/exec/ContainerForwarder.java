@@ -63,7 +63,7 @@ public record ContainerForwarder(StreamBroker streams, AgentLinks agents) {
     /// Returns the client for another manager, which has asked on this link.
     public static StreamBroker.Handler at(Link manager) {
         return node -> {
-            manager.send(RpcReply.DONE.frame(manager.release()));
+            StreamBroker.accept(manager);
             LinkStream one = new LinkStream(manager);
             LinkStream other = new LinkStream(node);
             try (ExecutorService back = Time.threads("exec-")) {

@@ -61,7 +61,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         } else if (ApiRouter.digestOf(head).isPresent()) {
             digest(exchange, head);
         } else {
-            new TaskContainers(lifecycle.member(), gateway).handle(exchange);
+            gateway.execs().handle(exchange, new TaskContainers(lifecycle.member(), gateway));
         }
     }
 

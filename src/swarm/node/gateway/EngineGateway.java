@@ -47,13 +47,15 @@ public final class EngineGateway implements AutoCloseable {
     /// Empty on a node without a Docker engine.
     private final Optional<DockerApi> api;
     private final Handler passThrough;
+    private final ExecStreams execs;
     private final CachedEngineReply version = new CachedEngineReply(() -> object("/version"));
     private final CachedEngineReply info = new CachedEngineReply(() -> object("/info"));
     private final CachedEngineReply abilities = new CachedEngineReply(this::ping);
 
-    private EngineGateway(Engine engine, String kind) {
+    private EngineGateway(Engine engine, String kind, StateDir dir) {
         this.engine = engine;
         this.kind = kind;
+        this.execs = new ExecStreams(dir);
         this.api = docker().map(DockerEngine::api);
         this.passThrough = api.<Handler>map(docker -> new ReverseProxy(docker.endpoint(),
                 error -> ApiRouter.replaceEngineError(error.body())
@@ -78,7 +80,7 @@ public final class EngineGateway implements AutoCloseable {
             default -> throw new IOException("unknown engine \"" + kind
                     + "\": expected docker, process or none");
         };
-        EngineGateway gateway = new EngineGateway(engine, kind);
+        EngineGateway gateway = new EngineGateway(engine, kind, dir);
         Path place = Path.of(gateway.api.map(docker -> docker.endpoint().path()).orElse(""));
         if (Files.exists(place) && Files.isSameFile(place, socket)) {
             engine.close();
@@ -104,6 +106,10 @@ public final class EngineGateway implements AutoCloseable {
     /// Returns a handler that forwards requests to the engine.
     Handler passThrough() {
         return passThrough;
+    }
+
+    ExecStreams execs() {
+        return execs;
     }
 
     /// Returns the newest API version that both the engine and its clients support. Every answer

@@ -79,7 +79,7 @@ public final class ImageForwarder {
             if (frame == ImageTransfer.END) {
                 return missing;
             }
-            link.send(RpcReply.DONE.frame(link.release()));
+            StreamBroker.accept(link);
             StreamBroker.onClose(link, frames::leave);
             for (; frame != ImageTransfer.END; frame = frames.next()) {
                 link.send(frame);

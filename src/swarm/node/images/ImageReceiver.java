@@ -41,6 +41,7 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
             }, Time.now() + LEADER_MS).ask(managers.get(),
                     new RpcRequest.PullImage(image), RpcReply.Result.class);
             Link leader = open.getLast();
+            leader.expectHeartbeats();
             String[] idAndHost = new String(leader.receive(), StandardCharsets.UTF_8).split(" ", 2);
             source.accept(idAndHost[1]);
             return Optional.of(images.load(image, idAndHost[0], () -> ImageForwarder.next(leader)));

@@ -44,7 +44,7 @@ public interface LogSubscriber {
     /// Returns a subscriber for a manager that does not lead. The link is used for nothing else.
     static LogSubscriber at(Link link) {
         return left -> {
-            link.send(RpcReply.DONE.frame(link.release()));
+            StreamBroker.accept(link);
             StreamBroker.onClose(link, left);
             return new OutputStream() {
                 @Override public void write(int b) throws IOException {
