@@ -2,7 +2,6 @@ package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -392,12 +391,11 @@ class ProcessEngineTest {
     }
 
     @Test
-    void deletedOutputIsReported() throws IOException {
+    void removedTaskHasNoOutput() throws IOException {
         String id = started("one", "sh", "-c", "echo one");
         ended(id);
         TempDirectory.remove(root.resolve(id));
-        assertTrue(assertThrows(IOException.class, () -> logs(id, "all")).getMessage()
-                .contains("No such container: " + id));
+        assertEquals("", logs(id, "all"));
     }
 
     @Test

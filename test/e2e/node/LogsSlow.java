@@ -137,16 +137,33 @@ class LogsSlow {
     }
 
     @Test
-    void missingContainerDoesNotHideTheLogsOfOthers() throws IOException {
+    void removedContainerHasNoOutputAndIsNoError() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 1)) {
             global(cluster, SAY);
             remove(cluster.node(1));
-            Lab.await("the other's output, and then the task", () -> {
-                CommandResult result = cluster.node(0).swarm("service", "logs", "--raw", "all");
-                return result.status() == 1 && result.out().contains("out-" + cluster.id(0))
-                        && result.err().contains(INCOMPLETE + "task ")
-                        && result.err().contains(": No such container: ");
-            });
+            Lab.await("the other's output", () -> cluster.node(0).swarm("service", "logs", "--raw",
+                    "all").ok().out().contains("out-" + cluster.id(0)));
+        }
+    }
+
+    @Test
+    void olderTasksComeFirst() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab lab = cluster.node(0);
+            lab.swarm("service", "create", "--detach", "--name", "far", "--restart-delay", "0s",
+                    "--constraint", "node.role==worker", "x", "sh", "-c", "echo >> $0; "
+                    + "n=$(wc -l < $0); echo begun; echo $n; [ $n -lt 5 ] || exec sleep 1000002",
+                    lab.dir().resolve("count").toString()).ok();
+            Lab.await("the fifth task runs", () -> running(cluster) == 1
+                    && lab.swarm("service", "logs", "--raw", "far").ok().lines().contains("5"));
+            assertEquals(List.of("1", "2", "3", "4", "5"),
+                    lab.swarm("service", "logs", "--raw", "--tail", "1", "far").ok().lines());
+            try (Followed followed = new Followed(lab, "far")) {
+                Lab.await("all is read", () -> followed.count("begun") == 5
+                        && followed.count("5") > 0);
+                cluster.node(1).kill();
+                Lab.await("the cut is named", () -> followed.count("is cut; run the") == 1);
+            }
         }
     }
 

@@ -22,7 +22,8 @@ public interface Engine extends AutoCloseable {
     /// must be inspected again.
     Watch watch(Consumer<EngineEvent> listener);
 
-    /// Copies a container's output to the sink, until it ends or the sink fails.
+    /// Copies a container's output to the sink, until it ends or the sink fails. A container that
+    /// was removed has no output.
     ///
     /// @throws IOException if the engine or the sink fails
     void logs(String containerId, LogOptions request, LogFrame.Sink sink) throws IOException;

@@ -11,12 +11,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Lookup;
 import swarm.core.api.Route;
 import swarm.core.manager.ManagerOutput;
+import swarm.core.model.LogOptions;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
@@ -98,10 +101,14 @@ public final class ServiceLogs implements AutoCloseable {
                 out.flush();
             }
         };
-        add(view, tasks, sink);
+        for (List<Task> group : LogOrder.ended(tasks)) {
+            await(add(view, group, target.options().withoutFollow(), sink));
+        }
+        List<Future<?>> current = add(view, tasks, target.options(), sink);
         if (target.options().follow()) {
             follow(sink);
         }
+        await(current);
         copiers.close();
         if (overWithin(0)) {
             return;
@@ -121,14 +128,17 @@ public final class ServiceLogs implements AutoCloseable {
             if (!(Lookup.logged(now.view(), target) instanceof Lookup.Found<List<Task>> found)) {
                 return;
             }
-            add(now.view(), found.object(), sink);
+            add(now.view(), found.object(), target.options(), sink);
         }
     }
 
-    /// Starts to copy the output of tasks that have a container and are not copied yet.
-    private synchronized void add(View view, List<Task> tasks, LogFrame.Sink sink) {
+    /// Starts to copy the output of tasks that have a container and are not copied yet. Returns
+    /// the copying of each node. A node that has failed is asked again only to follow its tasks.
+    private synchronized List<Future<?>> add(View view, List<Task> tasks, LogOptions options,
+            LogFrame.Sink sink) {
+        List<Future<?>> copies = new ArrayList<>();
         if (over) {
-            return;
+            return copies;
         }
         Map<NodeId, List<AgentMessage.LogSource>> wanted = new TreeMap<>();
         for (Task task : tasks) {
@@ -140,12 +150,23 @@ public final class ServiceLogs implements AutoCloseable {
             }
         }
         wanted.forEach((node, theirs) -> {
-            if (down(view, node)) {
+            if (down(view, node) || !options.follow() && missing.contains(unavailable(node))) {
                 missing.add(unavailable(node));
             } else {
-                copiers.execute(() -> copy(node, theirs, sink));
+                copies.add(copiers.submit(() -> copy(node, theirs, options, sink)));
             }
         });
+        return copies;
+    }
+
+    private static void await(List<Future<?>> copies) throws IOException {
+        try {
+            for (Future<?> copy : copies) {
+                copy.get();
+            }
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IOException("copying the output has ended early", e);
+        }
     }
 
     private static boolean down(View view, NodeId node) {
@@ -153,7 +174,8 @@ public final class ServiceLogs implements AutoCloseable {
     }
 
     /// Copies the output of tasks of one node to the end, or until this thread is interrupted.
-    private void copy(NodeId node, List<AgentMessage.LogSource> tasks, LogFrame.Sink out) {
+    private void copy(NodeId node, List<AgentMessage.LogSource> tasks, LogOptions options,
+            LogFrame.Sink out) {
         LogFrame.Sink sink = frame -> {
             if (frame.stream() == LogFrame.SYSTEM_ERROR) {
                 missing.add(new String(frame.line(), StandardCharsets.UTF_8));
@@ -163,14 +185,18 @@ public final class ServiceLogs implements AutoCloseable {
         };
         try {
             if (node.equals(own.node())) {
-                own.copy(tasks, target.options(), sink);
+                own.copy(tasks, options, sink);
             } else if (!streams.receive(List.of(node), (stream, addr) ->
-                    new AgentMessage.SubscribeLogs(stream, addr, tasks, target.options()),
+                    new AgentMessage.SubscribeLogs(stream, addr, tasks, options),
                     CONNECT_MS, link -> receive(link, sink))) {
                 missing.add(unavailable(node));
             }
         } catch (IOException e) {
             missing.add(unavailable(node));
+            if (options.follow()) {
+                TaskLogs.explain(node, tasks.getLast(), options,
+                        "the output of node " + node + " is cut; run the command again", sink);
+            }
         }
     }
 

@@ -61,14 +61,14 @@ public final class TaskLogs {
                         + "that of " + TASKS_MAX + " tasks; ask for one task");
             }
             try {
-                String details = details(task, options);
+                String details = details(node, task, options);
                 engine.logs(task.containerId(), options,
                         frame -> sink.put(frame.with(details, options.timestamps())));
             } finally {
                 tasks.release();
             }
         } catch (IOException e) {
-            explain(task, options, e, sink);
+            explain(node, task, options, "task " + task.task() + ": " + e.getMessage(), sink);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -76,21 +76,20 @@ public final class TaskLogs {
 
     /// Reports missing output. An error frame ends the client's stream, so a client that follows
     /// tasks gets the error as a line of output instead.
-    private void explain(AgentMessage.LogSource task, LogOptions options, IOException why,
+    static void explain(NodeId node, AgentMessage.LogSource task, LogOptions options, String text,
             LogFrame.Sink sink) {
-        String text = "task " + task.task() + ": " + why.getMessage();
         String time = options.timestamps() ? Time.wall() + " " : "";
         try {
             sink.put(!options.follow() ? LogFrame.error(text)
                     : LogFrame.of(LogFrame.STDERR,
-                            time + details(task, options) + text + "\n"));
+                            time + details(node, task, options) + text + "\n"));
         } catch (IOException gone) {
             // The client has disconnected, which is also why copying failed.
             Thread.currentThread().interrupt();
         }
     }
 
-    private String details(AgentMessage.LogSource task, LogOptions options) {
+    private static String details(NodeId node, AgentMessage.LogSource task, LogOptions options) {
         return !options.details() ? "" : "com.docker.swarm.node.id=" + node
                 + ",com.docker.swarm.service.id=" + task.service()
                 + ",com.docker.swarm.task.id=" + task.task() + " ";

@@ -102,6 +102,9 @@ public final class DockerEngine implements Engine {
     @Override public void logs(String containerId, LogOptions request, LogFrame.Sink sink)
             throws IOException {
         EngineResponse container = api.ask(path(containerId) + "/json");
+        if (container.status() == 404) {
+            return;
+        }
         if (container.status() != 200) {
             throw new IOException(container.message());
         }
@@ -110,8 +113,15 @@ public final class DockerEngine implements Engine {
                 + request.follow() + "&timestamps=" + request.timestamps() + "&since="
                 + Request.escaped(request.since()) + "&until="
                 + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
-        try (ClientResponse call = api.open(DockerApi.STREAM,
+        try (ClientResponse call = api.send(DockerApi.STREAM, "GET",
                 path(containerId) + "/logs" + query)) {
+            // 409: the container is being removed.
+            if (call.status() == 404 || call.status() == 409) {
+                return;
+            }
+            if (call.status() != 200) {
+                throw new IOException(EngineResponse.by(call).message());
+            }
             if (tty) {
                 LineSplitter lines = new LineSplitter(sink, LogFrame.STDOUT);
                 call.body().transferTo(lines);

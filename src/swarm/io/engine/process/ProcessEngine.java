@@ -154,9 +154,10 @@ public final class ProcessEngine implements Engine {
 
     @Override public void logs(String containerId, LogOptions request, LogFrame.Sink sink)
             throws IOException {
-        ProcessContainer task = find(containerId).filter(ProcessContainer::exists).orElseThrow(
-                () -> new IOException("No such container: " + containerId));
-        new ProcessLogs(task, request, sink).copy();
+        Optional<ProcessContainer> task = find(containerId).filter(ProcessContainer::exists);
+        if (task.isPresent()) {
+            new ProcessLogs(task.get(), request, sink).copy();
+        }
     }
 
     @Override public void close() { }
