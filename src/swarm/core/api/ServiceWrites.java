@@ -12,6 +12,7 @@ import swarm.core.model.ServiceSpec;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.PortAllocator;
+import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -99,6 +100,9 @@ final class ServiceWrites {
                 .or(() -> ServiceValidation.validate(latestView, Optional.of(service),
                         update.rollback().equals("previous")
                         ? service.previousSpec().orElseThrow() : update.spec()))
+                .or(() -> !update.rollback().equals("previous") ? Optional.empty()
+                        : Rollback.obstacle(service, latestView)
+                                .map(GrpcCode.FAILED_PRECONDITION::error))
                 .<WriteResult>map(WriteResult.Refuse::new)
                 .orElseGet(() -> published(latestView,
                         updated(service, update, moment).nextJobIteration(moment.wallClock()),

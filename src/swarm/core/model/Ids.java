@@ -13,6 +13,11 @@ public final class Ids {
 
     private Ids() { }
 
+    /// Whether a text has the form of an id.
+    public static boolean isId(String text) {
+        return text.matches("[0-9a-z]{" + DIGITS + "}");
+    }
+
     /// Returns a new id.
     public static String random(RandomGenerator random) {
         byte[] bits = new byte[BYTES];

@@ -291,6 +291,11 @@ final class RollingUpdate {
         if (!back || previous.isEmpty()) {
             return context.status(UpdateStatus.State.PAUSED, "update paused" + because);
         }
+        Optional<String> obstacle = Rollback.obstacle(context.service, context.view);
+        if (obstacle.isPresent()) {
+            return context.status(UpdateStatus.State.PAUSED,
+                    "update paused" + because + "; " + obstacle.get());
+        }
         return List.of(Transaction.update(PortAllocator.allocate(
                 context.service.rolledBack(previous.get(),
                         new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED,

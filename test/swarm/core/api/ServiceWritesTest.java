@@ -142,6 +142,17 @@ final class ServiceWritesTest {
                 .image());
     }
 
+    @Test void rollbackToARemovedNetworkIsRefused() {
+        assertEquals(201, swarm.ask("POST", "/networks/create", "",
+                "{\"Name\":\"old\",\"Driver\":\"overlay\"}").status());
+        create("", spec("alpine", 1).replace("}},", "},\"Networks\":[{\"Target\":\"old\"}]},"));
+        update("", "", spec("alpine", 1));
+        assertEquals(204, swarm.ask("DELETE", "/networks/old", "", "").status());
+        ApiResponse refused = swarm.ask("POST", "/services/web/update?rollback=previous&version="
+                + swarm.version("web"), "", spec("alpine", 1));
+        assertTrue(refused.message().contains("which was removed"), refused.toString());
+    }
+
     @Test void updateClearsTheStatusOfThePreviousOne() {
         create("", spec("alpine", 1));
         update("", "", spec("busybox", 1));

@@ -1,6 +1,7 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,31 @@ final class RollbackTest {
                 new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED, Optional.empty(),
                         Optional.empty(), ""))));
         assertEquals(TaskState.SHUTDOWN, lab.current(restart).desiredState());
+    }
+
+    @Test void updatePausesIfThePreviousSpecNeedsWhatWasRemoved() {
+        lab.node("n1");
+        String network = "0".repeat(25);
+        List<List<String>> cases = List.of(
+                List.of("'Secrets':[{'SecretID':'s','SecretName':'key'}]}", "secret key"),
+                List.of("'Configs':[{'ConfigID':'c','ConfigName':'conf'}]}", "config conf"),
+                List.of("'TTY':true},'Networks':[{'Target':'" + network + "'}]",
+                        "network " + network));
+        for (List<String> needs : cases) {
+            ServiceId web = lab.service("web", 2, "'ContainerSpec':{'Image':'i'," + needs.get(0));
+            lab.runAgents();
+            lab.update(web, LeaderFixture.replicated("web", 2, "'ContainerSpec':{'Image':'bad'}",
+                    "'UpdateConfig':{'Parallelism':1,'FailureAction':'rollback'}"));
+            for (int i = 0; i < 10; i++) {
+                lab.runAgents("bad");
+                lab.pass(100);
+            }
+            UpdateStatus status = lab.view.service(web).orElseThrow().updateStatus().orElseThrow();
+            assertEquals(UpdateStatus.State.PAUSED, status.state());
+            assertTrue(status.message().contains("needs " + needs.get(1) + ", which was removed"),
+                    status.message());
+            lab.remove(web);
+        }
     }
 
     /// Returns a service without a restart delay whose update has just failed in slot 1.
