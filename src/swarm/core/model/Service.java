@@ -11,10 +11,23 @@ import swarm.json.WriteEmpty;
 /// A service: its spec, its previous spec, and the status of the update between them. `specVersion`
 /// is the version at which the task template or the ports last changed. Tasks with the same spec
 /// version are up to date without a comparison.
+///
+/// `rolledBackImage` is the last image that a rollback has given up, or "". Only the updater sets
+/// it, because a client's write with it would be refused while a manager runs an earlier release.
 public record Service(@JsonName("ID") ServiceId id, Version version, Instant createdAt,
         Instant updatedAt, ServiceSpec spec, Optional<ServiceSpec> previousSpec,
         Endpoint endpoint, Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
-        @Internal Version specVersion) implements StoredObject {
+        @Internal Version specVersion, @Internal @Since(4) String rolledBackImage)
+        implements StoredObject {
+
+    /// Creates a service that was never rolled back.
+    public Service(ServiceId id, Version version, Instant createdAt, Instant updatedAt,
+            ServiceSpec spec, Optional<ServiceSpec> previousSpec, Endpoint endpoint,
+            Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
+            Version specVersion) {
+        this(id, version, createdAt, updatedAt, spec, previousSpec, endpoint, updateStatus,
+                jobStatus, specVersion, "");
+    }
 
     /// The published ports in force, the spec that asked for them, and an address on each of the
     /// service's networks, which leads to its running tasks.
@@ -46,7 +59,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     @Override public Service withMeta(Version version, Instant createdAt, Instant updatedAt) {
         Version made = specVersion.equals(Version.NONE) ? version : specVersion;
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                updateStatus, jobStatus, made);
+                updateStatus, jobStatus, made, rolledBackImage);
     }
 
     /// Returns the service's virtual address on a network, without the prefix length.
@@ -89,28 +102,30 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     /// Returns a copy with another update status.
     public Service withUpdateStatus(UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                Optional.of(status), jobStatus, specVersion);
+                Optional.of(status), jobStatus, specVersion, previousSpec.filter(_ -> rollingBack())
+                        .map(from -> givenUp(from, spec)).orElse(rolledBackImage));
     }
 
     /// Returns a copy that runs once more if it is a job.
     public Service nextJobIteration(Instant now) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
                 updateStatus, jobStatus.map(job -> new JobStatus(
-                        new Version(job.jobIteration().index() + 1), now)), specVersion);
+                        new Version(job.jobIteration().index() + 1), now)), specVersion,
+                rolledBackImage);
     }
 
     /// Returns a copy with these numbers for the ports that its spec asks for.
     public Service withPorts(List<PortConfig> ports) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec,
                 ports.isEmpty() ? Endpoint.NONE : new Endpoint(spec.endpoint(), ports, List.of()),
-                updateStatus, jobStatus, specVersion);
+                updateStatus, jobStatus, specVersion, rolledBackImage);
     }
 
     /// The same with these addresses on its networks.
     public Service withVirtualIps(List<VirtualIp> addresses) {
         return addresses.isEmpty() ? this : new Service(id, version, createdAt, updatedAt, spec,
                 previousSpec, new Endpoint(spec.endpoint(), endpoint.ports(), addresses),
-                updateStatus, jobStatus, specVersion);
+                updateStatus, jobStatus, specVersion, rolledBackImage);
     }
 
     /// Returns a copy with a new spec; the current spec becomes the previous one. If neither the
@@ -120,12 +135,19 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         boolean same = jobStatus.isEmpty() && spec.taskTemplate().equals(this.spec.taskTemplate())
                 && spec.endpoint().equals(this.spec.endpoint());
         return new Service(id, version, createdAt, updatedAt, spec, Optional.of(this.spec),
-                Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE);
+                Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE,
+                rolledBackImage);
     }
 
     /// Returns a copy with a former spec and no previous spec.
     public Service rolledBack(ServiceSpec former, UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),
-                Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE);
+                Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE,
+                givenUp(spec, former));
+    }
+
+    private String givenUp(ServiceSpec from, ServiceSpec to) {
+        String image = from.taskTemplate().container().image();
+        return image.equals(to.taskTemplate().container().image()) ? rolledBackImage : image;
     }
 }

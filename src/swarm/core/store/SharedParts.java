@@ -56,7 +56,8 @@ final class SharedParts {
         return new Service(before.id(), service.version(), service.createdAt(),
                 service.updatedAt(), among(service.spec(), before.spec(), older), previous,
                 service.endpoint(), service.updateStatus(), service.jobStatus(),
-                service.specVersion());
+                service.specVersion(),
+                service.rolledBackImage());
     }
 
     /// Returns the first of two known values that equals `value`; otherwise `value`.

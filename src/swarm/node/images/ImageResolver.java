@@ -9,6 +9,7 @@ import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
 import swarm.core.api.Lookup;
 import swarm.core.model.Service;
+import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
 import swarm.io.engine.docker.DockerImages;
@@ -104,10 +105,14 @@ public record ImageResolver(ImageOrigins origins, View view) {
     }
 
     /// Whether an image got its name after the service had recorded its own image. The service had
-    /// done so by its last change, and by the creation of each task with that image.
+    /// done so by its last change, and by the creation of each task with that image. Tasks prove
+    /// nothing about a build that the service has had and given up: it has returned to theirs.
     private boolean newer(ImageOrigins.Own image, Service service) {
         String recorded = service.spec().taskTemplate().container().image();
-        return image.namedAt().isAfter(service.updatedAt()) || view.tasksOf(service.id()).stream()
+        List<Task> tasks = view.tasksOf(service.id());
+        boolean had = service.rolledBackImage().endsWith(image.id()) || tasks.stream()
+                .anyMatch(task -> task.spec().container().image().endsWith(image.id()));
+        return image.namedAt().isAfter(service.updatedAt()) || !had && tasks.stream()
                 .anyMatch(task -> task.spec().container().image().equals(recorded)
                         && image.namedAt().isAfter(task.createdAt()));
     }
