@@ -15,6 +15,7 @@ import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.UpdateStatus;
@@ -258,7 +259,7 @@ final class ClusterOracle {
                 boolean live = task.desiredState().before(TaskState.COMPLETE)
                         && task.state().before(TaskState.COMPLETE);
                 if (live && (task.state() != TaskState.RUNNING || !task.specVersion()
-                        .equals(service.specVersion()) && changedSince(task, service))) {
+                        .equals(service.specVersion()) && changedSince(task, service, view))) {
                     reasons.add("a task of " + name + " is not running as wanted: " + task.id()
                             + " " + task.slot() + " on " + task.nodeId() + " " + task.status());
                 }
@@ -305,8 +306,11 @@ final class ClusterOracle {
         return reasons;
     }
 
-    private static boolean changedSince(Task task, Service service) {
-        return !task.spec().equals(service.spec().taskTemplate());
+    /// As in Docker, a task need not be replaced for constraints that its node meets.
+    private static boolean changedSince(Task task, Service service, View view) {
+        TaskSpec wanted = service.spec().taskTemplate();
+        return !task.spec().withPlacement(wanted.placement()).equals(wanted)
+                || view.nodeOf(task).filter(wanted::allows).isEmpty();
     }
 
     private static String slot(Task task) {
