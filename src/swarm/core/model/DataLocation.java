@@ -75,6 +75,13 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
                                 left.specVersion(), Optional.empty()))));
     }
 
+    /// Returns whether a task's placement excludes the node with its data, which the service allows
+    /// again and which can take a task.
+    public static boolean recalls(Node home, Task task, Service service) {
+        return home.schedulable() && !task.spec().allows(home)
+                && service.spec().taskTemplate().allows(home);
+    }
+
     /// Returns the node and its data for messages: `node2 (volume rows, path /srv)`.
     public String describe() {
         return describe(hostname, sources);

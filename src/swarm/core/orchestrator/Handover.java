@@ -34,6 +34,14 @@ final class Handover {
                 && view.nodeOf(old).filter(next.spec()::allows).isPresent();
     }
 
+    /// Returns whether a task is away from its data for a reason that the service's spec has taken
+    /// back: by a rollback, or by dropping the constraint that sent it away.
+    static boolean isRecalled(Task task, Service service, View view) {
+        return !isHome(task, service, view).orElse(true) && (service.rollingBack()
+                || view.dataLocation(DataLocation.key(task)).flatMap(its -> view.node(its.node()))
+                        .filter(home -> DataLocation.recalls(home, task, service)).isPresent());
+    }
+
     /// Returns whether a task with local data is on the node that has it; empty if none is stored.
     static Optional<Boolean> isHome(Task task, Service service, View view) {
         return view.dataLocation(DataLocation.key(task))

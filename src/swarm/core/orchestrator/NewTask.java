@@ -38,7 +38,7 @@ public final class NewTask {
     /// Returns whether the service would now create a different task. Tasks of the current spec
     /// version are up to date without a comparison. For other versions, registry credentials
     /// count only before the task is prepared or after it ended, and placement only if the
-    /// task's node violates the constraints, or if a rollback finds the task away from its data. A
+    /// task's node violates the constraints, or if the task is to return to its data. A
     /// job's task of another iteration is outdated. (swarmkit orchestrator/task.go)
     public static boolean isOutdated(Task task, Service service, View view) {
         if (task.specVersion().equals(service.specVersion())) {
@@ -49,7 +49,7 @@ public final class NewTask {
         TaskSpec own = prepared ? task.spec().withContainer(task.spec().container()
                 .withRegistryAuth(wanted.container().registryAuth())) : task.spec();
         boolean fits = view.nodeOf(task).filter(wanted::allows).isPresent()
-                && (!service.rollingBack() || Handover.isHome(task, service, view).orElse(true));
+                && !Handover.isRecalled(task, service, view);
         return !(fits ? own.withPlacement(wanted.placement()) : own).equals(wanted)
                 || !task.endpoint().equals(Optional.of(service.spec().endpoint()))
                 || !task.jobIteration().equals(

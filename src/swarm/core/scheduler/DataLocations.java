@@ -152,7 +152,8 @@ final class DataLocations {
         List<Task> older = slot.stream().dropWhile(task -> !DataSlots.serves(task)).skip(1)
                 .filter(task -> !task.shouldStop()).toList();
         boolean contested = serving.stream().limit(1).anyMatch(task ->
-                Storage.of(task, service).hasData()
+                Storage.of(task, service).hasData() && home.flatMap(view::node)
+                        .filter(node -> DataLocation.recalls(node, task, service)).isEmpty()
                 && (!older.isEmpty() || home.isPresent() && !task.nodeId().equals(home)));
         if (!contested) {
             probation.end(DataLocation.key(slot.getFirst()));

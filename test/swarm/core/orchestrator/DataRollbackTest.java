@@ -43,6 +43,19 @@ final class DataRollbackTest {
         }
     }
 
+    /// Such an update may also overtake a rollback. The second slot's turn comes after the time
+    /// that its task would need to prove itself.
+    @Test void alsoIfAnUpdateDropsTheConstraintBeforeTheTasksHaveProvedThemselves() {
+        DataFixture db = new DataFixture(spec(2, "i", "", ""));
+        db.leader.update(DB, spec(2, "j", NOT_HOME, "'UpdateConfig':{'Parallelism':0}"));
+        db.run(3_000);
+        assertEquals(List.of(db.spare, db.spare), List.copyOf(db.nodesBySlot().values()));
+        db.leader.update(DB,
+                spec(2, "j", "", "'UpdateConfig':{'Parallelism':1,'Delay':60000000000}"));
+        db.run(4 * PROVED_MS);
+        assertEquals(List.of(db.home, db.home), List.copyOf(db.nodesBySlot().values()));
+    }
+
     @Test void byItselfIfTheProgramFailsOnTheEmptyVolume() {
         String config = "'UpdateConfig':{'FailureAction':'rollback'}";
         DataFixture db = new DataFixture("", config);
