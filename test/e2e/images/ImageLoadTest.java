@@ -1,6 +1,8 @@
 package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.TestEngine;
@@ -108,6 +110,30 @@ class ImageLoadTest {
         EngineAnswer.Failed failed = (EngineAnswer.Failed) ensure(NAME);
         assertEquals(EngineAnswer.Cause.UNAVAILABLE, failed.cause());
         assertEquals(Optional.empty(), images.inspect(id));
+    }
+
+    @Test
+    void anImageOfAnotherArchitectureIsRefusedAndNotFetchedAgain(@TempDir Path dir)
+            throws IOException {
+        // Older engines ignore the architecture in `import --platform`.
+        CommandResult.run("sh", "-euc", """
+                cd "$1"; tar -cf layer.tar /etc/group
+                printf '{"architecture":"s390x","os":"linux","config":{},"rootfs":{"type":"layers",
+                    "diff_ids":["sha256:%.64s"]}}' "$(sha256sum layer.tar)" > image.json
+                printf '[{"Config":"image.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$3" \\
+                    > manifest.json
+                tar -c * | docker -H "$2" load
+                """, "sh", dir.toString(), host, NAME).ok();
+        id = images.inspect(NAME).orElseThrow().str("Id");
+        saved.clear();
+        images.save(id, saved::add);
+        docker("rmi", NAME).ok();
+        images.from((image, _) -> Optional.of(images.load(image, id, parts())));
+        EngineAnswer.Failed failed = assertInstanceOf(EngineAnswer.Failed.class, ensure(NAME));
+        assertTrue(failed.message().contains("it is for s390x, and this node"), failed.message());
+        assertEquals(Optional.empty(), images.inspect(id));
+        saved.clear();
+        assertEquals(failed, ensure(NAME));
     }
 
     @Test

@@ -47,7 +47,8 @@ public final class ImageForwarder {
     private final StreamBroker streams;
     private final RandomGenerator random;
     private final Semaphore turns = new Semaphore(TRANSFERS_MAX);
-    /// The transfers that have not sent a part yet, by image. Guarded by itself.
+    /// The transfers that have not sent a part yet, by image and the receivers' platform. Guarded
+    /// by itself.
     private final Map<String, ImageTransfer> starting = new TreeMap<>();
     /// The last image that was looked for in vain. Set by any thread.
     private volatile Absent absent = new Absent("", 0);
@@ -94,11 +95,12 @@ public final class ImageForwarder {
 
     private ImageTransfer.Receiver join(View view, NodeId asker, String image) {
         synchronized (starting) {
-            ImageTransfer transfer = starting.get(image);
+            String key = image + " " + platform(view, asker);
+            ImageTransfer transfer = starting.get(key);
             if (transfer == null || transfer.abandoned()) {
                 ImageTransfer created = new ImageTransfer(SLOW_MS);
                 Thread.ofVirtual().name("image").start(() -> send(view, asker, image, created));
-                starting.put(image, created);
+                starting.put(key, created);
                 transfer = created;
             }
             return transfer.join();
@@ -111,15 +113,17 @@ public final class ImageForwarder {
                     node.status().state() == Node.State.READY && !node.id().equals(asker))
                     .toList());
             Collections.shuffle(others, random);
-            boolean found = ask(view, managers(others), image, to)
-                    || image.contains("@") && ask(view, workers(view, others, image), image, to);
+            boolean found = false;
+            for (List<NodeId> holders : holders(view, others, asker, image)) {
+                found = found || ask(view, holders, image, to);
+            }
             if (!found) {
                 absent = new Absent(image, Time.now() + ABSENT_MS);
-                close(image, to);
+                close(to);
                 to.give(ImageTransfer.END);
             }
         } catch (IOException e) {
-            close(image, to);
+            close(to);
             to.cut();
         }
     }
@@ -128,16 +132,16 @@ public final class ImageForwarder {
             throws IOException {
         return streams.receive(holders,
                 (stream, addr) -> new AgentMessage.SendImage(stream, addr, image), CONNECT_MS,
-                from -> pass(view, from, image, to));
+                from -> pass(view, from, to));
     }
 
-    private void pass(View view, Link from, String image, ImageTransfer to) throws IOException {
+    private void pass(View view, Link from, ImageTransfer to) throws IOException {
         String id = new String(from.receive(), StandardCharsets.US_ASCII);
         String host = view.node(from.peerNode())
                 .map(node -> node.description().hostname()).orElse("another node");
         to.begin((id + " " + host).getBytes(StandardCharsets.UTF_8));
         byte[] part = next(from);
-        close(image, to);
+        close(to);
         for (; part.length > 0; part = next(from)) {
             to.give(part);
         }
@@ -145,9 +149,9 @@ public final class ImageForwarder {
     }
 
     /// Lets no more nodes join the transfer.
-    private void close(String image, ImageTransfer transfer) {
+    private void close(ImageTransfer transfer) {
         synchronized (starting) {
-            starting.remove(image, transfer);
+            starting.values().remove(transfer);
         }
     }
 
@@ -157,6 +161,24 @@ public final class ImageForwarder {
     static byte[] next(Link from) throws IOException {
         Time.pause(1);
         return from.receive();
+    }
+
+    /// Returns the groups of nodes to ask in turn. Those of the asker's platform come first. The
+    /// others may have built the image for it.
+    private static List<List<NodeId>> holders(View view, List<Node> others, NodeId asker,
+            String image) {
+        List<List<NodeId>> groups = new ArrayList<>();
+        for (boolean alike : List.of(true, false)) {
+            List<Node> nodes = others.stream().filter(node ->
+                    platform(view, node.id()).equals(platform(view, asker)) == alike).toList();
+            groups.add(managers(nodes));
+            groups.add(image.contains("@") ? workers(view, nodes, image) : List.of());
+        }
+        return groups;
+    }
+
+    private static String platform(View view, NodeId node) {
+        return view.node(node).map(its -> its.description().platform().architecture()).orElse("");
     }
 
     private static List<NodeId> managers(List<Node> nodes) {

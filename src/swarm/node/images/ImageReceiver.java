@@ -23,9 +23,9 @@ import swarm.runtime.Time;
 /// part before the next one is read.
 public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers,
         DockerImages images) implements DockerImages.Nodes {
-    private static final long LEADER_MS = 20_000;
+    private static final long LEADER_MS = 30_000;
     /// How long the leader may look for a node that has the image.
-    private static final long REPLY_MS = 15_000;
+    private static final long REPLY_MS = 25_000;
     /// The status with which the leader asks to wait.
     private static final int BUSY = 503;
 

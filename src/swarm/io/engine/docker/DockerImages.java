@@ -45,6 +45,7 @@ public final class DockerImages {
 
     private final DockerApi api;
     private final ReceivedImages received;
+    private final ImagePlatforms platforms;
     /// Held while an image arrives: a node gets one at a time.
     private final ReentrantLock turn = new ReentrantLock();
     /// Set with each membership in a swarm.
@@ -54,6 +55,7 @@ public final class DockerImages {
     DockerImages(DockerApi api, Path dir) {
         this.api = api;
         this.received = new ReceivedImages(dir);
+        this.platforms = new ImagePlatforms(api);
     }
 
     /// Returns where the engine's images come from.
@@ -140,6 +142,10 @@ public final class DockerImages {
     public EngineAnswer load(String image, String offered, HttpClient.Parts parts)
             throws IOException {
         String digest = image.contains("@") ? digest(image) : offered;
+        Optional<String> known = platforms.foreign(digest);
+        if (known.isPresent()) {
+            return refused(image, known.get());
+        }
         VerifiedArchive archive = new VerifiedArchive(digest, parts);
         StringBuilder report = new StringBuilder();
         String error;
@@ -154,6 +160,10 @@ public final class DockerImages {
         }
         Matcher loaded = LOADED.matcher(report);
         if (error.isEmpty() && loaded.find()) {
+            Optional<String> foreign = platforms.dropIfForeign(loaded.group(1), digest);
+            if (foreign.isPresent()) {
+                return refused(image, foreign.get());
+            }
             keep(name(image), new ReceivedImages.Entry(digest, loaded.group(1)), archive.chain());
             return new EngineAnswer.Done();
         }
@@ -161,9 +171,13 @@ public final class DockerImages {
             // The containerd store keeps an image that it cannot unpack, and a task would find it.
             api.call(TRANSFER, "DELETE", path(digest));
         }
-        return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "cannot load image "
-                + name(image) + " from another node: " + (error.isEmpty()
-                ? "the engine reports no id" : error.strip().replace('\n', ' ')));
+        return refused(image, error.isEmpty() ? "the engine reports no id"
+                : error.strip().replace('\n', ' '));
+    }
+
+    private static EngineAnswer refused(String image, String why) {
+        return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
+                "cannot load image " + name(image) + " from another node: " + why);
     }
 
     /// Records and names a loaded image, and drops the records of images that were removed.
