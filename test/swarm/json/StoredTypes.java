@@ -33,7 +33,7 @@ final class StoredTypes {
             Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),
             Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
             Map.entry("file-routes", "swarm.core.routes.SavedRoutes"),
-            Map.entry("file-task", "swarm.core.agent.SavedTasks$SavedTask"),
+            Map.entry("file-task", "swarm.core.agent.SavedTasks$Line"),
             Map.entry("file-container", "swarm.io.engine.process.ProcessContainer$Spec")));
 
     private final int release;

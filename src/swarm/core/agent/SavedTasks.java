@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import swarm.core.model.Task;
 import swarm.core.model.TaskStatus;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
-import swarm.json.Since;
 
 /// The tasks as the agent last saved them. The file has one line of JSON per task, with the
 /// assignment and the observed status. It is needed when a node starts while no manager can be
@@ -21,8 +23,15 @@ public record SavedTasks(List<SavedTask> tasks) {
     /// The value for a node that never had a task.
     public static final SavedTasks NONE = new SavedTasks(List.of());
 
+    /// Version 0.4 reads the file when a node returns to it, and refuses a field that it does not
+    /// know. So a line has only the fields of that release, and the boot is a label of the task.
+    private static final JsonView FORMAT = JsonView.node(3);
+    private static final String BOOT_LABEL = "swarm.boot";
+
     /// One task. `boot` is the last one in which it ran or was allowed to start, see [TaskBoot].
-    public record SavedTask(Task task, TaskStatus status, @Since(4) String boot) { }
+    public record SavedTask(Task task, TaskStatus status, String boot) { }
+
+    private record Line(Task task, TaskStatus status) { }
 
     /// Parses the output of [#toBytes].
     ///
@@ -31,16 +40,22 @@ public record SavedTasks(List<SavedTask> tasks) {
         List<SavedTask> tasks = new ArrayList<>();
         for (String line : new String(saved, StandardCharsets.UTF_8).split("\n")) {
             if (!line.isEmpty()) {
-                tasks.add(RecordCodec.fromBytes(SavedTask.class,
-                        line.getBytes(StandardCharsets.UTF_8)));
+                Line read =
+                        RecordCodec.fromBytes(Line.class, line.getBytes(StandardCharsets.UTF_8));
+                SortedMap<String, String> labels = new TreeMap<>(read.task.labels());
+                String boot = Objects.requireNonNullElse(labels.remove(BOOT_LABEL), "");
+                tasks.add(new SavedTask(read.task.withLabels(labels), read.status, boot));
             }
         }
         return new SavedTasks(tasks);
     }
 
     /// Returns the line of one task.
-    static byte[] line(SavedTask task) {
-        byte[] json = RecordCodec.toBytes(task, JsonView.LOG);
+    static byte[] line(SavedTask saved) {
+        SortedMap<String, String> labels = new TreeMap<>(saved.task.labels());
+        labels.put(BOOT_LABEL, saved.boot);
+        byte[] json =
+                RecordCodec.toBytes(new Line(saved.task.withLabels(labels), saved.status), FORMAT);
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         return line;
