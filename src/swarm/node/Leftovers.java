@@ -14,6 +14,7 @@ import swarm.io.engine.docker.DockerEngine;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Backoff;
@@ -21,8 +22,9 @@ import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
 /// What past memberships have left in the engine: the containers of tasks, users' containers on
-/// the swarm's networks, and with them the bridges. They are recorded in a file before a membership
-/// ends, and removed as soon as the engine answers, also by a later daemon.
+/// the swarm's networks, and with them the bridges and their tunnels and rules. They are recorded
+/// in a file before a membership ends, and removed as soon as the engine answers, also by a later
+/// daemon.
 ///
 /// Threads: [Lifecycle] calls it; a thread of its own repeats a removal that has failed.
 final class Leftovers implements AutoCloseable {
@@ -30,9 +32,12 @@ final class Leftovers implements AutoCloseable {
     private static final long FIRST_MS = 250;
     private static final long MAX_MS = 5_000;
 
-    /// The owner labels of tasks' containers, and the attachments of users' containers.
-    private record FileContent(List<String> owners, List<String> attachments) {
-        static final FileContent NONE = new FileContent(List.of(), List.of());
+    /// The owner labels of tasks' containers, the attachments of users' containers, and the
+    /// membership that has configured the kernel last, unless a new one has taken that over.
+    @Since(4)
+    private record FileContent(List<String> owners, List<String> attachments,
+            Optional<NodeState> kernel) {
+        static final FileContent NONE = new FileContent(List.of(), List.of(), Optional.empty());
     }
 
     private final NodeContext host;
@@ -65,19 +70,22 @@ final class Leftovers implements AutoCloseable {
     synchronized void add(NodeState ending, List<String> attachments) {
         set(new FileContent(
                 Stream.concat(left.owners().stream(), Stream.of(owner(ending))).toList(),
-                Stream.concat(left.attachments().stream(), attachments.stream()).toList()));
+                Stream.concat(left.attachments().stream(), attachments.stream()).toList(),
+                Optional.of(ending)));
     }
 
-    /// Leaves the tasks of a membership to its agent. A node that joins the same swarm again has
-    /// the same owner label as before.
+    /// Leaves the tasks of a membership, and the kernel, to its agent. A node that joins the same
+    /// swarm again has the same owner label as before.
     synchronized void spare(NodeState member) {
         set(new FileContent(left.owners().stream().filter(owner -> !owner.equals(owner(member)))
-                .toList(), left.attachments()));
+                .toList(), left.attachments(), Optional.empty()));
     }
 
-    /// Removes everything now, or else in the background.
-    void remove() {
+    /// Removes everything now, or else in the background. Published ports are closed now in any
+    /// case.
+    synchronized void remove() {
         attempt().ifPresent(why -> {
+            cleanKernel();
             host.log().info("the swarm's containers will be removed later: " + why);
             retries.execute(this::retry);
         });
@@ -100,12 +108,18 @@ final class Leftovers implements AutoCloseable {
             for (String owner : left.owners()) {
                 removeTasks(owner);
             }
+            cleanKernel();
             set(FileContent.NONE);
             return Optional.empty();
         } catch (IOException e) {
             file.retry();
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Removes the tunnels and rules, except those of networks whose bridges still exist.
+    private void cleanKernel() {
+        left.kernel().ifPresent(ended -> NodeTraffic.remove(host, ended));
     }
 
     /// Removes the containers of an owner's tasks. The engine drops the unused bridges whenever it

@@ -394,6 +394,5 @@ public final class Lifecycle implements AutoCloseable {
         dropFiles.run();
         suspended = Optional.empty();
         leftovers.remove();
-        NodeTraffic.remove(host, self);
     }
 }

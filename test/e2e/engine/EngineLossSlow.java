@@ -1,8 +1,10 @@
 package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
@@ -69,12 +71,14 @@ class EngineLossSlow {
                 EngineProxy proxy = new EngineProxy(engine.host());
                 Lab lab = Lab.ofContainers(proxy.host())) {
             lab.start().init();
+            List<String> before = chains();
             lab.docker("network", "create", "-d", "overlay", "--attachable", "inner").ok();
             lab.docker("service", "create", "-d", "--name", "web", "--network", "inner",
                     "--no-resolve-image", "busybox:lab", "sh", "-c", SCRIPT).ok();
             lab.docker("run", "-d", "--name", "mine", "--network", "inner", "busybox:lab", "sh",
                     "-c", SCRIPT).ok();
             Lab.await("it runs", () -> states(lab).equals(List.of("Running")));
+            assertFalse(before.containsAll(chains()), "the network has no rules");
             proxy.set(EngineProxy.Condition.GONE);
             lab.swarm("leave", "--force").ok();
             lab.kill();
@@ -86,7 +90,14 @@ class EngineLossSlow {
                     && engine.docker("network", "ls", "-q", "-f", "name=inner").text().isEmpty());
             Lab.await("nothing is recorded",
                     () -> !Files.exists(lab.state().resolve("leftovers.json")));
+            assertEquals(List.of(), chains().stream().filter(it -> !before.contains(it)).toList());
         }
+    }
+
+    /// The swarm's chains in the firewall.
+    private static List<String> chains() throws IOException {
+        return CommandResult.run("iptables-save").ok().lines().stream()
+                .filter(line -> line.startsWith(":SWARM")).map(line -> line.split(" ")[0]).toList();
     }
 
     private static long pid(TestEngine engine) throws IOException {

@@ -32,6 +32,7 @@ final class StoredTypes {
             Map.entry("file-node", "swarm.node.membership.NodeState"),
             Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),
             Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
+            Map.entry("file-leftovers", "swarm.node.Leftovers$FileContent"),
             Map.entry("file-routes", "swarm.core.routes.SavedRoutes"),
             Map.entry("file-task", "swarm.core.agent.SavedTasks$Line"),
             Map.entry("file-container", "swarm.io.engine.process.ProcessContainer$Spec")));
