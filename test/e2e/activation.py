@@ -1,4 +1,4 @@
-"""systemd's socket activation in small, with a Docker engine that answers /_ping, /info and /events.
+"""systemd's socket activation in small, with a Docker engine that answers what an idle agent asks.
 
 Listens on the unix socket that is named, and starts an engine at a connection if none runs, or at
 SIGUSR1. Prints the engine's process id at each start.
@@ -11,11 +11,12 @@ import sys
 import threading
 
 INFO = b'{"ServerVersion":"1","OSType":"linux","Architecture":"x86_64","NCPU":1,"MemTotal":1}'
+NETWORKS = b'[]'
 
 
 def serve(connection):
     while request := connection.recv(4096):
-        body = INFO if b"/info" in request else b"OK"
+        body = INFO if b"/info" in request else NETWORKS if b"/networks" in request else b"OK"
         if b"/events" in request:
             connection.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
         else:
