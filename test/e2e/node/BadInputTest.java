@@ -133,11 +133,7 @@ class BadInputTest {
             Lab.await("the agent has saved",
                     () -> Files.exists(lab.state().resolve("agent.json")));
             lab.kill();
-            Path log;
-            try (Stream<Path> files = Files.list(lab.state().resolve("raft"))) {
-                log = files.filter(file -> file.toString().matches(".*/log-[0-9a-f]+")).sorted()
-                        .reduce((_, last) -> last).orElseThrow();
-            }
+            Path log = lastWrittenSegment(lab);
             assertRefusedWhile(lab, log, flipped(Files.readAllBytes(log), 600));
             assertRefusedWhile(lab, log, flipped(Files.readAllBytes(log), 3));
             assertRefusedWhile(lab, log, new byte[100]);
@@ -158,6 +154,19 @@ class BadInputTest {
             lab.start();
             assertEquals(5, ask(lab, "/services").text().split("\"Name\":").length - 1);
         }
+    }
+
+    /// Returns the last segment of the log that has a header. The next one is prepared with zeros.
+    private static Path lastWrittenSegment(Lab lab) throws IOException {
+        try (Stream<Path> files = Files.list(lab.state().resolve("raft"))) {
+            for (Path file : files.sorted().toList().reversed()) {
+                if (file.toString().matches(".*/log-[0-9a-f]+")
+                        && Files.readAllBytes(file)[0] != 0) {
+                    return file;
+                }
+            }
+        }
+        throw new AssertionError("the log has no segment");
     }
 
     /// Starts the daemon while a file has these bytes. The daemon must end with a sentence that
