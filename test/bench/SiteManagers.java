@@ -77,8 +77,9 @@ final class SiteManagers implements AutoCloseable {
         }
     }
 
+    /// Asks the first manager, or the second while the first is killed.
     int leader() throws IOException {
-        try (ApiClient api = new ApiClient(labs.getFirst())) {
+        try (ApiClient api = new ApiClient(labs.get(labs.getFirst().answers() ? 0 : 1))) {
             Json.Obj leader = api.list("/nodes").stream().filter(node ->
                     node.obj("ManagerStatus").bool("Leader")).findFirst().orElseThrow();
             return Integer.parseInt(leader.obj("Description").str("Hostname").substring(1));

@@ -64,7 +64,7 @@ final class Site {
         busy++;
         Json.Obj secret = ofStack(stack, Json.obj().with("Name", name(stack)).with("Data", "a2V5"));
         create("networks", ofStack(stack, network(name(stack))), _ -> create("secrets", secret,
-                _ -> world.users.askUntilKnown("GET", API + "secrets/" + name(stack), "",
+                _ -> askAManager("GET", API + "secrets/" + name(stack), "",
                         found -> deploy(stack, 0, Users.json(found).str("ID"), done))));
     }
 
@@ -80,10 +80,22 @@ final class Site {
 
     /// Creates an object. It may exist already, also by an attempt that got no answer.
     private void create(String kind, Json.Obj spec, Consumer<ApiResponse> done) {
-        world.users.askUntilKnown("POST", API + kind + "/create", spec.text(), answer -> {
+        askAManager("POST", API + kind + "/create", spec.text(), answer -> {
             Violation.unless(answer.status() == 201 || answer.status() == 409,
                     () -> "cannot create " + spec.text() + ": " + Users.json(answer).text());
             done.accept(answer);
+        });
+    }
+
+    /// Repeats a request that has reached a demoted node, whose manager has not stopped yet.
+    private void askAManager(String method, String target, String body,
+            Consumer<ApiResponse> done) {
+        world.users.askUntilKnown(method, target, body, answer -> {
+            if (answer.status() == 403) {
+                world.time.schedule(THINK_US, () -> askAManager(method, target, body, done));
+            } else {
+                done.accept(answer);
+            }
         });
     }
 
@@ -172,7 +184,7 @@ final class Site {
         }
         String path = object < STACK_SERVICES ? "services/" + name(stack) + "_" + object
                 : (object == STACK_SERVICES ? "secrets/" : "networks/") + name(stack);
-        world.users.askUntilKnown("DELETE", API + path, "", _ -> deployAgain(stack, object + 1));
+        askAManager("DELETE", API + path, "", _ -> deployAgain(stack, object + 1));
     }
 
     private void read(String path, Consumer<Json.Obj> found) {
