@@ -26,14 +26,21 @@ public final class LastKnownView {
     /// a commit is known.
     private Optional<Position> end = Optional.empty();
 
+    /// The bytes that the manager's present step has applied.
+    private int stepBytes;
+
     /// Creates the view of a manager that starts with the snapshot `start`.
     LastKnownView(View start) {
         this.start = start;
         this.known = start;
     }
 
+    void onStep() {
+        stepBytes = 0;
+    }
+
     /// Returns the committed view if a leader or a commit is known; otherwise the view of the log.
-    /// Each call applies further entries of a long log, until the view [#isComplete].
+    /// The first call of a step applies further entries of a long log, until it [#isComplete].
     View or(View committed, Raft raft) {
         boolean needed = committed == start && raft.leader().isEmpty();
         Optional<Position> last = Optional.of(new Position(raft.lastIndex(), raft.lastTerm()))
@@ -44,8 +51,8 @@ public final class LastKnownView {
             rest.clear();
             rest.addAll(needed ? raft.after(start.index()) : List.of());
         }
-        for (int bytes = 0; bytes < STEP_BYTES && !rest.isEmpty(); ) {
-            bytes += rest.getFirst().data().length;
+        while (stepBytes < STEP_BYTES && !rest.isEmpty()) {
+            stepBytes += rest.getFirst().data().length;
             known = replayed(known, List.of(rest.removeFirst()));
         }
         return needed ? known : committed;
