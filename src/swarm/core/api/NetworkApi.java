@@ -10,6 +10,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -50,8 +51,9 @@ final class NetworkApi {
 
     /// A network whose services are gone can be removed while their tasks still stop.
     static Route remove(String id) {
-        return new Route.Write((latestView, _) -> Lookup.network(latestView, id).fold(
+        return new Route.Write((latestView, moment) -> Lookup.network(latestView, id).fold(
                 network -> user(network, latestView)
+                .or(() -> Rollback.user(network, latestView, moment.wallClock()))
                 .<WriteResult>map(user -> new WriteResult.Refuse(
                         GrpcCode.FAILED_PRECONDITION.error("network " + network.id()
                                 + " is in use by " + user)))

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import swarm.core.model.Network;
+import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -32,6 +33,7 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
         List<Network> unused = latestView.networks().stream()
                 .filter(network -> NetworkApi.user(network, latestView).isEmpty() && selects(
                         network.spec().labels(), network.createdAt(), moment.wallClock()))
+                .filter(network -> Rollback.user(network, latestView, moment.wallClock()).isEmpty())
                 .toList();
         return new WriteResult.Propose(unused.stream().<Change>map(Change.Delete::of).toList(),
                 report(unused.stream().map(Network::name).toList()));

@@ -7,6 +7,7 @@ import swarm.core.model.Dependency;
 import swarm.core.model.Ids;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Version;
+import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -107,18 +108,20 @@ enum SecretConfigApi {
     }
 
     Route remove(String id) {
-        return new Route.Write((latestView, _) -> Lookup.dependency(latestView, kind, id)
-                .fold(some -> remove(latestView, some), WriteResult.Refuse::new));
+        return new Route.Write((latestView, moment) -> Lookup.dependency(latestView, kind, id)
+                .fold(some -> remove(latestView, some, moment), WriteResult.Refuse::new));
     }
 
-    private WriteResult remove(View latestView, Dependency some) {
-        List<String> users = latestView.servicesUsing(some).stream()
+    private WriteResult remove(View latestView, Dependency some, Moment moment) {
+        List<String> names = latestView.servicesUsing(some).stream()
                 .map(service -> service.spec().name()).toList();
+        Optional<String> users = names.isEmpty()
+                ? Rollback.user(some, latestView, moment.wallClock())
+                : Optional.of("the following service" + (names.size() == 1 ? ": " : "s: ")
+                        + String.join(", ", names));
         return users.isEmpty()
                 ? new WriteResult.Propose(List.of(Change.Delete.of(some)), ApiResponse.empty(204))
-                : new WriteResult.Refuse(
-                GrpcCode.INVALID_ARGUMENT.error(Messages.lowerCase(kind) + " '"
-                        + some.spec().name() + "' is in use by the following service"
-                        + (users.size() == 1 ? ": " : "s: ") + String.join(", ", users)));
+                : new WriteResult.Refuse(GrpcCode.INVALID_ARGUMENT.error(Messages.lowerCase(kind)
+                        + " '" + some.spec().name() + "' is in use by " + users.get()));
     }
 }

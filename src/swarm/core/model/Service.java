@@ -89,6 +89,14 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 || updateIs(UpdateStatus.State.ROLLBACK_COMPLETED);
     }
 
+    /// Returns the previous spec while the update from it has paused, or would be rolled back by a
+    /// failure.
+    public Optional<ServiceSpec> rollbackTarget() {
+        return previousSpec.filter(_ -> updateIs(UpdateStatus.State.PAUSED) || jobStatus.isEmpty()
+                && spec.update().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
+                && (updateStatus.isEmpty() || updateIs(UpdateStatus.State.UPDATING)));
+    }
+
     /// Returns whether the service has an update status, and in this state.
     public boolean updateIs(UpdateStatus.State state) {
         return updateStatus.filter(its -> its.state() == state).isPresent();

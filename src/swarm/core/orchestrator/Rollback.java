@@ -1,18 +1,22 @@
 package swarm.core.orchestrator;
 
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import swarm.core.model.Ids;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
+import swarm.core.model.StoredObject;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.TaskState;
 import swarm.core.store.View;
 
 /// The rule for every rollback, automatic or requested: the previous spec must still be able to
-/// run. Only a service's present spec keeps its secrets, configs and networks from being removed.
+/// run. Its secrets, configs and networks cannot be removed while an update has yet to succeed and
+/// has paused or would be rolled back, because the old tasks may be gone already.
 ///
-/// Departs: Docker rolls back automatically in any case, and replaces running tasks by ones that
-/// cannot start.
+/// Departs: Docker removes them and rolls back automatically in any case, and replaces running
+/// tasks by ones that cannot start.
 public final class Rollback {
     private Rollback() { }
 
@@ -23,6 +27,24 @@ public final class Rollback {
                         .or(() -> removedNetwork(previous.taskTemplate(), service, view)))
                 .map(what -> "cannot roll back: the previous spec needs " + what
                         + ", which was removed; update the service instead");
+    }
+
+    /// Returns the service that keeps a secret, config or network for a rollback, with the remedy.
+    public static Optional<String> user(StoredObject needed, View view, Instant wallClock) {
+        return view.servicesThatMayReturnTo(needed).stream()
+                .filter(service -> !succeeded(service, view, wallClock)).findFirst()
+                .map(service -> "service " + service.spec().name() + ", which may be rolled back; "
+                        + "wait until its new tasks run, or update it again");
+    }
+
+    /// Returns whether all tasks are new and have run for the monitoring time. Clients wait for
+    /// this, and it can be earlier than the end of the update.
+    private static boolean succeeded(Service service, View view, Instant wallClock) {
+        Instant since = wallClock.minusNanos(service.updateConfig().monitorNs());
+        return view.tasksOf(service.id()).stream().filter(SlotOrder::wanted)
+                .allMatch(task -> task.state() == TaskState.RUNNING
+                        && !task.updatedAt().isAfter(since)
+                        && !NewTask.isOutdated(task, service, view));
     }
 
     private static Optional<String> removedFile(TaskSpec previous, View view) {

@@ -17,6 +17,7 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Subnet;
 import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskSpec;
 import swarm.core.store.IndexTree.Key;
 
 /// The secondary indexes of the store. Each is defined by a function from an object to its keys;
@@ -44,6 +45,9 @@ enum Index {
     SERVICES_BY_DEPENDENCY(of(Service.class, service -> each(service.spec().taskTemplate()
             .containerSpec().map(ContainerSpec::files).orElse(List.of()),
             file -> Key.of(file.id())))),
+    /// Services by the networks, secrets and configs of [Service#rollbackTarget].
+    SERVICES_BY_ROLLBACK_NEED(of(Service.class, service -> service.rollbackTarget()
+            .map(spec -> needs(spec.taskTemplate())).orElse(List.of()))),
     SERVICES_BY_PORT(of(Service.class, service -> each(service.endpoint().ports(),
             port -> new Key(port.protocolOrTcp(), port.publishedPort())))),
     SERVICES_THAT_ONLY_PUBLISH(of(Service.class, service -> when(service.onlyPublishes(), ""))),
@@ -119,6 +123,13 @@ enum Index {
     private static List<Key> stack(StoredObject object, SortedMap<String, String> labels) {
         String stack = labels.getOrDefault(Table.STACK_LABEL, "");
         return stack.isEmpty() ? List.of() : List.of(stack(object.kind(), stack));
+    }
+
+    private static List<Key> needs(TaskSpec spec) {
+        List<Key> keys = each(spec.networks(), its -> Key.of(its.target()));
+        spec.containerSpec().ifPresent(container ->
+                keys.addAll(each(container.files(), file -> Key.of(file.id()))));
+        return keys;
     }
 
     private static List<Network> networks(StoredObject object) {

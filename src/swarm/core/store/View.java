@@ -115,6 +115,11 @@ public final class View {
         return serviceTable().find(Index.SERVICES_BY_DEPENDENCY, Key.of(dependency.id()));
     }
 
+    /// Returns the services whose [Service#rollbackTarget] names a network, secret or config.
+    public List<Service> servicesThatMayReturnTo(StoredObject needed) {
+        return serviceTable().find(Index.SERVICES_BY_ROLLBACK_NEED, Key.of(needed.key()));
+    }
+
     /// Returns the services for which [Service#onlyPublishes] holds.
     public List<Service> servicesThatOnlyPublish() {
         return serviceTable().find(Index.SERVICES_THAT_ONLY_PUBLISH, Key.of(""));

@@ -1,6 +1,7 @@
 package swarm.core.api;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,8 @@ final class TestSwarm {
     private View view = View.empty();
     /// The index of the last entry; each command takes the next.
     private long index = 9;
+    /// The time at which writes are decided. Entries always have that of the beginning.
+    private Instant now = WALL;
 
     TestSwarm() {
         apply(new Change.Create(new Cluster("n54mlbzifdh6xmskel9rl0epg", Version.NONE, WALL,
@@ -92,6 +95,10 @@ final class TestSwarm {
 
     Service service(String name) {
         return view.serviceNamed(name).orElseThrow();
+    }
+
+    void pass(Duration time) {
+        now = now.plus(time);
     }
 
     /// Applies changes as one entry, which must succeed.
@@ -155,7 +162,7 @@ final class TestSwarm {
     }
 
     ApiResponse write(WriteOperation operation) {
-        return switch (operation.decide(view, new Moment(0, WALL, random))) {
+        return switch (operation.decide(view, new Moment(0, now, random))) {
             case WriteResult.Refuse(ApiResponse answer) -> answer;
             case WriteResult.Propose(List<Change> changes, ApiResponse answer) -> {
                 apply(changes.toArray(Change[]::new));

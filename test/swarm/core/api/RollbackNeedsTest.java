@@ -1,0 +1,92 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
+import swarm.core.store.Change;
+
+/// The secret, the config and the network that an update has taken from a service. They cannot be
+/// removed while a rollback may be the only way back to running tasks.
+final class RollbackNeedsTest {
+    private static final List<String> OLD =
+            List.of("/secrets/old", "/configs/old", "/networks/old");
+
+    private final TestSwarm swarm = new TestSwarm();
+
+    @Test void areKeptUntilTheNewTasksHaveRunForTheMonitoringTime() {
+        update("rollback");
+        assertRemovals(400);
+        setStatus(UpdateStatus.State.UPDATING);
+        swarm.pass(Duration.ofSeconds(4));
+        assertRemovals(400);
+        swarm.ask("POST", "/networks/prune", "", "");
+        assertEquals(200, swarm.ask("GET", "/networks/old", "", "").status());
+        swarm.pass(Duration.ofSeconds(1));
+        assertRemovals(204);
+    }
+
+    @Test void areKeptWhileAnUpdateIsPausedWithTasksThatDoNotRun() {
+        update("pause");
+        swarm.task("web", 2, "node1", TaskState.READY);
+        setStatus(UpdateStatus.State.PAUSED);
+        swarm.pass(Duration.ofDays(1));
+        assertRemovals(400);
+    }
+
+    @Test void areNotKeptForAnUpdateThatDoesNotRollBack() {
+        update("pause");
+        setStatus(UpdateStatus.State.UPDATING);
+        assertRemovals(204);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COMPLETED", "ROLLBACK_STARTED"})
+    void areNotKeptAfterTheUpdate(UpdateStatus.State state) {
+        update("rollback");
+        setStatus(state);
+        assertRemovals(204);
+    }
+
+    /// Takes the three objects from a service, and starts a task of the new spec.
+    private void update(String failureAction) {
+        post("/networks/create", "{'Name':'old','Driver':'overlay'}");
+        post("/secrets/create", "{'Name':'old','Data':'a2V5'}");
+        post("/configs/create", "{'Name':'old','Data':'a2V5'}");
+        String file = "Name':'old','File':{'Name':'old','UID':'0','GID':'0'}}]";
+        post("/services/create", "{'Name':'web','TaskTemplate':{'ContainerSpec':{'Image':'i',"
+                + "'Secrets':[{'SecretID':'" + swarm.file("secret:old").id() + "','Secret" + file
+                + ",'Configs':[{'ConfigID':'" + swarm.file("config:old").id() + "','Config" + file
+                + "},'Networks':[{'Target':'old'}]}}");
+        post("/services/web/update?version=" + swarm.version("web"), "{'Name':'web',"
+                + "'TaskTemplate':{'ContainerSpec':{'Image':'bad'}},"
+                + "'UpdateConfig':{'Parallelism':0,'FailureAction':'" + failureAction + "'}}");
+        swarm.task("web", 1, "node1", TaskState.RUNNING);
+    }
+
+    private void post(String target, String body) {
+        ApiResponse answer = swarm.ask("POST", target, "", body.replace('\'', '"'));
+        assertTrue(answer.status() < 300, answer::message);
+    }
+
+    private void setStatus(UpdateStatus.State state) {
+        swarm.apply(new Change.Update(swarm.service("web").withUpdateStatus(
+                new UpdateStatus(state, Optional.empty(), Optional.empty(), ""))));
+    }
+
+    private void assertRemovals(int status) {
+        for (String path : OLD) {
+            ApiResponse answer = swarm.ask("DELETE", path, "", "");
+            assertEquals(status, answer.status(), path);
+            assertTrue(status == 204 || answer.message().contains("web, which may be rolled back"),
+                    answer::message);
+        }
+    }
+}
