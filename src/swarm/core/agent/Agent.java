@@ -21,6 +21,7 @@ import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -470,8 +471,8 @@ public final class Agent {
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
     private boolean mustWait(Task task, EngineCall call) {
-        return call instanceof EngineCall.Start
-                && (!routes.isApplied(task.id()) || task.spec().hasData() && mayHaveWriter(task));
+        return call instanceof EngineCall.Start && (!routes.isApplied(task.id())
+                || Storage.of(task.spec(), task.serviceLabels()).hasData() && mayHaveWriter(task));
     }
 
     /// Returns whether an old container may still write to the data of the task's slot. The

@@ -32,11 +32,6 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
         return containerSpec.map(ContainerSpec::mounts).orElse(List.of());
     }
 
-    /// Returns whether the mounts show that the task has data; see [Storage].
-    public boolean hasData() {
-        return Storage.ofMounts(this).hasData();
-    }
-
     /// Returns the names of the volumes and the paths that decide the task's [Storage].
     public List<String> dataSources() {
         Storage storage = Storage.ofMounts(this);

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sim.AgentWorld;
 import sim.TestObjects;
 import swarm.core.model.RestartPolicy;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
@@ -38,8 +41,7 @@ class OneWriterTest {
     /// The managers have dropped the old task, so only the node knows that it still runs.
     @Test
     void evenIfTheOldTaskWasDeletedWhileTheNodeWasAway() {
-        world.killAgent(host);
-        world.change(List.of(Change.Delete.of(world.task("t1")), new Change.Create(task("t2"))));
+        replaceBy(task("t2"));
         restartAndAwaitOneWriter();
     }
 
@@ -51,6 +53,33 @@ class OneWriterTest {
         world.run(afterMs);
         world.killAgent(host);
         restartAndAwaitOneWriter();
+    }
+
+    @Test
+    void alsoIfOnlyTheLabelSaysThatItHasData() {
+        replaceBy(labelled(TestObjects.task("t2", "n1", "run"), "local"));
+        restartAndAwaitOneWriter();
+    }
+
+    @Test
+    void butNotIfTheLabelSaysThatItHasNone() {
+        replaceBy(labelled(task("t2"), "none"));
+        world.startAgent(host);
+        world.run(3_000);
+        assertEquals(2, AgentWorld.runningContainers(host).size());
+    }
+
+    private void replaceBy(Task next) {
+        world.killAgent(host);
+        world.change(List.of(Change.Delete.of(world.task("t1")), new Change.Create(next)));
+    }
+
+    private static Task labelled(Task task, String storage) {
+        return new Task(task.id(), task.version(), task.createdAt(), task.updatedAt(),
+                task.labels(), task.spec(), task.serviceId(), task.slot(), task.nodeId(),
+                task.status(), task.desiredState(), task.jobIteration(), task.serviceName(),
+                new TreeMap<>(Map.of(Storage.LABEL, storage)), task.endpoint(), task.specVersion(),
+                task.firstVersion());
     }
 
     private void restartAndAwaitOneWriter() {
