@@ -10,7 +10,8 @@ import swarm.json.JsonException;
 
 /// Finds the login for an image's registry where `docker login` has stored it. Docker's
 /// `config.json` names a credential helper for the registry (`credHelpers`) or for all of them
-/// (`credsStore`), or has the login itself (`auths`).
+/// (`credsStore`), or has the login itself (`auths`). The `auths` in the variable
+/// `DOCKER_AUTH_CONFIG`, which CI systems set, come first.
 ///
 /// Source: Docker CLI, cli/config/configfile and cli/config/credentials; the protocol of
 /// docker-credential-helpers.
@@ -31,17 +32,8 @@ final class RegistryLogin {
         String first = image.substring(0, Math.max(0, image.indexOf('/')));
         String registry = first.matches(".*[.:A-Z].*|localhost") ? host(first) : HUB;
         String server = registry.equals(HUB) ? HUB_SERVER : first;
-        String directory = environment.env("DOCKER_CONFIG");
-        String path = (directory.isEmpty() ? environment.env("HOME") + "/.docker" : directory)
-                + "/config.json";
-        Json.Obj login;
-        try {
-            String text = environment.exists(path) ? Text.file(path, environment) : "";
-            login = find(text.isBlank() ? Json.obj() : Json.parse(text).asObj(), server,
-                    environment);
-        } catch (JsonException | IllegalArgumentException broken) {
-            throw CommandException.of("cannot read " + path + ": " + broken.getMessage());
-        }
+        Json.Obj login = inVariable(server, environment);
+        login = login.isEmpty() ? inFile(server, environment) : login;
         if (login.isEmpty()) {
             environment.printError("Warning: --with-registry-auth sends nothing, because there is "
                     + "no login for " + registry + "; run `docker login " + registry + "`\n");
@@ -49,6 +41,33 @@ final class RegistryLogin {
         }
         return Headers.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(
                 login.with("serveraddress", server).text().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// A malformed variable is skipped, as by Docker. The warning quotes nothing of the secret.
+    private static Json.Obj inVariable(String server, Environment environment) {
+        String text = environment.env("DOCKER_AUTH_CONFIG");
+        try {
+            return text.isBlank() ? Json.obj()
+                    : stored(entry(Json.parse(text).asObj().obj("auths"), server).asObj());
+        } catch (JsonException | IllegalArgumentException broken) {
+            environment.printError("Warning: DOCKER_AUTH_CONFIG is malformed and is not used; "
+                    + "expected {\"auths\":{\"REGISTRY\":{\"auth\":\"BASE64\"}}}\n");
+            return Json.obj();
+        }
+    }
+
+    private static Json.Obj inFile(String server, Environment environment)
+            throws CommandException {
+        String directory = environment.env("DOCKER_CONFIG");
+        String path = (directory.isEmpty() ? environment.env("HOME") + "/.docker" : directory)
+                + "/config.json";
+        try {
+            String text = environment.exists(path) ? Text.file(path, environment) : "";
+            return find(text.isBlank() ? Json.obj() : Json.parse(text).asObj(), server,
+                    environment);
+        } catch (JsonException | IllegalArgumentException broken) {
+            throw CommandException.of("cannot read " + path + ": " + broken.getMessage());
+        }
     }
 
     private static Json.Obj find(Json.Obj config, String server, Environment environment)

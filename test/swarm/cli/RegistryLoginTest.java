@@ -71,6 +71,17 @@ class RegistryLoginTest {
         assertEquals(2, world.err.toString().split("no login for r.example;").length);
     }
 
+    @ParameterizedTest
+    @CsvSource(quoteCharacter = '`', value = {"{'auths':{'r.example':{'auth':'Y2k6cA=='}}},ci,",
+            "{'auths':{'other.example':{'auth':'Y2k6cA=='}}},file,",
+            "{'auths':secret,file,malformed"})
+    void variableComesBeforeTheFile(String variable, String user, String warning) {
+        world.variables.put("DOCKER_AUTH_CONFIG", variable.replace('\'', '"'));
+        create("{'auths':{'r.example':{'auth':'ZmlsZTpw'}}}", "r.example/a");
+        assertSent("{'username':'" + user + "','password':'p','serveraddress':'r.example'}");
+        assertEquals(warning != null, world.err.toString().contains("is malformed"));
+    }
+
     @Test
     void failureOfAHelperIsReported() {
         world.output = new Environment.Output(1, "the keyring is locked\n");

@@ -120,6 +120,7 @@ public final class EngineNetworks {
     private static Json.Obj shown(Json.Obj network) {
         String bridge = network.obj("Options").str(BRIDGE);
         return network.with("Id", id(network)).with("Scope", "swarm").with("Driver", "overlay")
+                .with("EnableIPv4", true)
                 .with("Options", Json.obj().with(Network.VXLAN_OPTION,
                         bridge.replaceFirst("^\\D+", "")))
                 .with("Labels", network.obj("Labels").without(Network.LABEL));

@@ -108,10 +108,11 @@ record Filters(SortedMap<String, List<String>> values) {
     }
 
     /// A task is indexed by its service's name, which ends at the first dot of its own. A network's
-    /// filter is a whole name, and may be written as `^name$`.
+    /// filter may be any [#part] of a name; the index helps only with one that begins with `^`.
     private static <T extends StoredObject> Stream<T> mayBeNamed(Table<T> table, String name) {
         if (table.kind() == StoredObject.Kind.NETWORK) {
-            return table.named(name.replaceAll("^\\^|\\$$", "")).stream();
+            return name.startsWith("^") ? table.withNamePrefix(unanchored(name))
+                    : table.all().stream();
         }
         return table.kind() == StoredObject.Kind.TASK && name.contains(".")
                 ? table.named(name.substring(0, name.indexOf('.'))).stream()
@@ -123,11 +124,21 @@ record Filters(SortedMap<String, List<String>> values) {
         return of(filter).isEmpty() || of(filter).stream().anyMatch(text::startsWith);
     }
 
-    /// Whether a name is one of the filter's values, which may also be written as `^name$`; true if
-    /// the filter is not used.
-    boolean named(String filter, String name) {
-        return of(filter).isEmpty() || of(filter).contains(name)
-                || of(filter).contains("^" + name + "$");
+    /// Whether a text contains one of the filter's values, at its start after `^` and at its end
+    /// before `$`; true if the filter is not used. Departs: Docker takes any regular expression.
+    /// The JDK's matcher may need hours for one.
+    boolean part(String filter, String text) {
+        return of(filter).isEmpty() || of(filter).stream().anyMatch(value -> {
+            String part = unanchored(value);
+            return value.startsWith("^") && value.endsWith("$") ? text.equals(part)
+                    : value.startsWith("^") ? text.startsWith(part)
+                    : value.endsWith("$") ? text.endsWith(part) : text.contains(part);
+        });
+    }
+
+    private static String unanchored(String value) {
+        return value.substring(value.startsWith("^") ? 1 : 0,
+                value.length() - (value.endsWith("$") ? 1 : 0));
     }
 
     /// Whether a word is one of the filter's values; true if the filter is not used.

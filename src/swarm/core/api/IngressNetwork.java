@@ -43,8 +43,12 @@ final class IngressNetwork {
 
     /// Returns the listed network if a client means it by this name or id.
     static Optional<Json.Obj> find(View view, String text) {
-        return text.startsWith(NAME) && NETWORK.id().startsWith(text) ? listed(view)
-                : Optional.empty();
+        return isMeantBy(text) ? listed(view) : Optional.empty();
+    }
+
+    /// Whether a text is the network's name or the beginning of its id.
+    static boolean isMeantBy(String text) {
+        return text.startsWith(NAME) && NETWORK.id().startsWith(text);
     }
 
     /// Returns the service, with the address of a manager that is ready if it is on the network.

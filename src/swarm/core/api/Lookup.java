@@ -63,6 +63,15 @@ public sealed interface Lookup<T> {
                         service -> new Found<>(view.tasksOf(service.id())), Failed::new);
     }
 
+    /// Whether the requested output is that of a terminal, which is sent without frames. Clients
+    /// tell that from the spec of the service or the task, so older tasks do not count.
+    static boolean hasTerminal(View view, Route.LogTarget target) {
+        return target.task()
+                ? task(view, target.id()).fold(task -> task.spec().container().tty(), _ -> false)
+                : service(view, target.id()).fold(
+                        service -> service.spec().taskTemplate().container().tty(), _ -> false);
+    }
+
     private static <T extends StoredObject> Lookup<T> among(Table<T> table, String text,
             Function<T, String> name) {
         return among(table, text, table.named(text).stream()

@@ -83,6 +83,7 @@ final class NetworkApi {
         members.put("Created", new Json.Str(network.createdAt().toString()));
         members.put("Scope", new Json.Str(SWARM));
         members.put("Driver", new Json.Str(OVERLAY));
+        members.put("EnableIPv4", new Json.Bool(true));
         members.put("EnableIPv6", new Json.Bool(false));
         members.put("IPAM", IPAM.with("Config", new Json.Arr(
                 network.ipamOptions().configs().stream().map(NetworkApi::json).toList())));

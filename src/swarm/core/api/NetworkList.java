@@ -12,32 +12,38 @@ import swarm.json.Json;
 public record NetworkList(Filters filters) implements Query {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type");
+    private static final List<String> BOOLEANS = List.of("true", "1", "false", "0");
 
     static Route route(ApiRequest request) {
         return Filters.route(request, filters -> new Route.Read(new NetworkList(filters)));
     }
 
     @Override public ApiResponse answer(View view, QuorumStatus quorum) {
-        return filters.unknown(FILTERS)
+        return filters.unknown(FILTERS).or(() -> filters.unknownValue("dangling", BOOLEANS))
                 .orElseGet(() -> ApiResponse.list(() -> selected(all(view))));
     }
 
     private Stream<Json.Obj> all(View view) {
         return Stream.concat(
                 filters.candidates(view.networkTable())
+                        .filter(network -> filters.part("name", network.name()))
                         .filter(network -> filters.of("dangling").isEmpty()
-                                || filters.has("dangling",
-                                Boolean.toString(NetworkApi.user(network, view).isEmpty())))
+                                || dangling(NetworkApi.user(network, view).isEmpty()))
                         .map(NetworkApi::json),
-                IngressNetwork.listed(view).filter(_ -> filters.has("dangling", "false"))
-                        .stream());
+                IngressNetwork.listed(view).filter(_ -> dangling(false)).stream());
+    }
+
+    /// Whether the filter `dangling` selects a network that is unused, or one that is not.
+    private boolean dangling(boolean unused) {
+        return filters.has("dangling", Boolean.toString(unused))
+                || filters.has("dangling", unused ? "1" : "0");
     }
 
     /// Returns the networks, as clients see them, that the filters select. They do not show whether
     /// they are in use.
     Stream<Json.Obj> selected(Stream<Json.Obj> networks) {
         return networks.filter(network -> filters.prefixed("id", network.str("Id"))
-                && filters.named("name", network.str("Name"))
+                && filters.part("name", network.str("Name"))
                 && filters.labelled("label", labels(network))
                 && filters.has("driver", network.str("Driver"))
                 && filters.has("scope", network.str("Scope")) && filters.has("type", "custom"));

@@ -240,7 +240,8 @@ final class ServiceValidation {
     }
 
     private static Optional<String> endpoint(ServiceSpec spec) {
-        if (attached(spec, "ingress")) {
+        if (spec.taskTemplate().networks().stream().map(NetworkAttachment::target)
+                .anyMatch(IngressNetwork::isMeantBy)) {
             return Optional.of("Service cannot be explicitly attached to the ingress network "
                     + "\"ingress\"");
         }

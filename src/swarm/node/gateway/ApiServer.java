@@ -13,6 +13,7 @@ import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
 import swarm.core.api.EventFilter;
+import swarm.core.api.Lookup;
 import swarm.core.api.Messages;
 import swarm.core.api.NodeVersions;
 import swarm.core.api.QuorumStatus;
@@ -252,13 +253,15 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     }
 
     private void logs(Exchange exchange, Route.LogTarget target) throws IOException {
+        Optional<SwarmNode> member = lifecycle.member();
         LogSubscriber client = left -> {
+            boolean raw = member.flatMap(SwarmNode::manager)
+                    .filter(manager -> Lookup.hasTerminal(manager.view(), target)).isPresent();
             OutputStream out = exchange.stream(200, common().with("Content-Type",
-                    "application/vnd.docker.multiplexed-stream"));
+                    "application/vnd.docker." + (raw ? "raw" : "multiplexed") + "-stream"));
             exchange.whenClientLeaves(left);
             return out;
         };
-        Optional<SwarmNode> member = lifecycle.member();
         ApiResponse answer = member.isEmpty() ? notInSwarm()
                 : member.get().router().logs(target, client);
         if (answer.status() != 200) {

@@ -93,7 +93,7 @@ public final class ServiceLogs implements AutoCloseable {
     }
 
     private void stream(View view, List<Task> tasks) throws IOException {
-        boolean framed = tasks.stream().noneMatch(task -> task.spec().container().tty());
+        boolean framed = !Lookup.hasTerminal(view, target);
         OutputStream out = client.begin(this::leave);
         LogFrame.Sink sink = frame -> {
             synchronized (turn) {

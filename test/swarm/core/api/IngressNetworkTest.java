@@ -44,6 +44,16 @@ class IngressNetworkTest {
                 .arr("VirtualIPs").getFirst().asObj().str("NetworkID"));
     }
 
+    /// Docker's client replaces the name by the id.
+    @Test
+    void serviceCannotBeAttachedByTheId() throws JsonException {
+        create("web", "ingress");
+        swarm.task("web", 1, swarm.view().nodes().getFirst().key(), TaskState.RUNNING);
+        assertEquals(400, swarm.ask("POST", "/services/create", "", """
+                {"TaskTemplate":{"ContainerSpec":{"Image":"i"},"Networks":[{"Target":"%s"}]}}"""
+                .formatted(list("/networks").getFirst().str("Id"))).status());
+    }
+
     @Test
     void portOfModeHostNeedsNoNetwork() throws JsonException {
         create("web", "host");
