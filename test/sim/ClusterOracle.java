@@ -12,6 +12,7 @@ import swarm.core.manager.ManagerEvent;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -53,10 +54,12 @@ final class ClusterOracle {
     private final TreeMap<Long, Integer> states = new TreeMap<>();
     private final TreeMap<String, String> answers = new TreeMap<>();
     /// The last seen state of each task, and the index of that state.
-    private final HashMap<TaskId, Task> tasks = new HashMap<>();
+    private HashMap<TaskId, Task> tasks = new HashMap<>();
     private final TreeSet<TaskId> removedTasks = new TreeSet<>();
     private long checkedIndex;
     private long leaders;
+    /// The service that was last found not at rest. It is checked before all others.
+    private Optional<ServiceId> restless = Optional.empty();
 
     ClusterOracle(ClusterWorld world) {
         this.world = world;
@@ -108,19 +111,23 @@ final class ClusterOracle {
         }
         checkedIndex = now.index();
         NetworkOracle.checkAddresses(now);
-        tasks.keySet().removeIf(id -> now.task(id).isEmpty() && removedTasks.add(id));
-        HashMap<String, Integer> slots = new HashMap<>();
+        HashMap<TaskId, Task> present = HashMap.newHashMap(tasks.size());
+        HashMap<List<?>, Integer> slots = HashMap.newHashMap(tasks.size());
         for (Task task : now.tasks()) {
-            int inSlot = slots.merge(task.serviceId().text() + slot(task), 1, Integer::sum);
+            int inSlot = slots.merge(List.of(task.serviceId(),
+                    task.slot() > 0 ? task.slot() : task.nodeId()), 1, Integer::sum);
             Violation.unless(inSlot <= SLOT_TASKS_MAX_BUSY,
                     () -> "too many tasks in " + slot(task) + " of " + task.serviceName());
-            Task before = tasks.put(task.id(), task);
+            present.put(task.id(), task);
+            Task before = tasks.remove(task.id());
             if (before == null) {
                 Violation.unless(!removedTasks.contains(task.id()), task.id() + " has come back");
             } else if (before != task) {
                 checkTransition(before, task);
             }
         }
+        removedTasks.addAll(tasks.keySet());
+        tasks = present;
     }
 
     private static void checkTransition(Task before, Task task) {
@@ -181,14 +188,14 @@ final class ClusterOracle {
         if (!reasons.isEmpty()) {
             return reasons.getFirst();
         }
-        reasons.addAll(checkServices(view));
-        view.tasks().stream().filter(task -> view.service(task.serviceId()).isEmpty()).forEach(
-                task -> reasons.add("the service of task " + task.id() + " was removed"));
-        if (reasons.isEmpty()) {
-            reasons.addAll(checkContainers(view));
-            reasons.addAll(NetworkOracle.checkHosts(world.hosts(), view));
-        }
-        return reasons.isEmpty() ? "" : reasons.getFirst();
+        return checkServices(restless.flatMap(view::service).stream().toList(), view)
+                .or(() -> checkContainers(view).stream().findFirst())
+                .or(() -> checkServices(view.services(), view))
+                .or(() -> view.tasks().stream()
+                        .filter(task -> view.service(task.serviceId()).isEmpty()).findFirst()
+                        .map(task -> "the service of task " + task.id() + " was removed"))
+                .or(() -> NetworkOracle.checkHosts(world.hosts(), view).stream().findFirst())
+                .orElse("");
     }
 
     private List<String> checkHosts(SimManager leader, View view) {
@@ -232,45 +239,47 @@ final class ClusterOracle {
         return reasons;
     }
 
-    private List<String> checkServices(View view) {
-        List<String> reasons = new ArrayList<>();
-        for (Service service : view.services()) {
+    /// Returns why the first of the services that is not at rest is not.
+    private Optional<String> checkServices(List<Service> services, View view) {
+        for (Service service : services) {
             String name = service.spec().name();
-            if (name.startsWith(CRASHING_PREFIX)) {
-                continue;
+            List<String> reasons = name.startsWith(CRASHING_PREFIX) ? List.of()
+                    : name.startsWith(Site.WAITING_PREFIX) ? checkWaiting(service, view)
+                    : service.jobStatus().isPresent() ? checkJob(service, view)
+                    : checkRunning(service, view);
+            if (!reasons.isEmpty()) {
+                restless = Optional.of(service.id());
+                return Optional.of(reasons.getFirst());
             }
-            if (name.startsWith(Site.WAITING_PREFIX)) {
-                reasons.addAll(checkWaiting(service, view));
-                continue;
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> checkRunning(Service service, View view) {
+        List<String> reasons = new ArrayList<>();
+        String name = service.spec().name();
+        service.updateStatus().map(UpdateStatus::state)
+                .filter(state -> !UPDATE_ENDED.contains(state))
+                .ifPresent(state -> reasons.add("the update of " + name + " is " + state));
+        if (!Releases.runs(service)) {
+            reasons.add(name + " has a version that does not run");
+        }
+        TreeMap<String, Integer> slots = new TreeMap<>();
+        for (Task task : view.tasksOf(service.id())) {
+            boolean live = task.desiredState().before(TaskState.COMPLETE)
+                    && task.state().before(TaskState.COMPLETE);
+            if (live && (task.state() != TaskState.RUNNING || !task.specVersion()
+                    .equals(service.specVersion()) && changedSince(task, service, view))) {
+                reasons.add("a task of " + name + " is not running as wanted: " + task.id()
+                        + " " + task.slot() + " on " + task.nodeId() + " " + task.status());
             }
-            if (service.jobStatus().isPresent()) {
-                reasons.addAll(checkJob(service, view));
-                continue;
+            if (live) {
+                slots.merge(slot(task), 1, Integer::sum);
             }
-            service.updateStatus().map(UpdateStatus::state)
-                    .filter(state -> !UPDATE_ENDED.contains(state))
-                            .ifPresent(state ->
-                            reasons.add("the update of " + name + " is " + state));
-            if (!Releases.runs(service)) {
-                reasons.add(name + " has a version that does not run");
-            }
-            TreeMap<String, Integer> slots = new TreeMap<>();
-            for (Task task : view.tasksOf(service.id())) {
-                boolean live = task.desiredState().before(TaskState.COMPLETE)
-                        && task.state().before(TaskState.COMPLETE);
-                if (live && (task.state() != TaskState.RUNNING || !task.specVersion()
-                        .equals(service.specVersion()) && changedSince(task, service, view))) {
-                    reasons.add("a task of " + name + " is not running as wanted: " + task.id()
-                            + " " + task.slot() + " on " + task.nodeId() + " " + task.status());
-                }
-                if (live) {
-                    slots.merge(slot(task), 1, Integer::sum);
-                }
-            }
-            if (slots.values().stream().anyMatch(n -> n > 1)
-                    || slots.size() != slotCount(service, view)) {
-                reasons.add(name + " has " + slots + " of " + slotCount(service, view));
-            }
+        }
+        if (slots.values().stream().anyMatch(n -> n > 1)
+                || slots.size() != slotCount(service, view)) {
+            reasons.add(name + " has " + slots + " of " + slotCount(service, view));
         }
         return reasons;
     }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import swarm.core.raft.MemberId;
 
 /// A whole swarm in one thread, made and driven by one seed. It has the real managers with the
@@ -38,7 +38,7 @@ final class ClusterWorld extends World {
     final TreeSet<Long> raftIds = new TreeSet<>();
 
     private final RandomGenerator random;
-    private final TreeMap<Integer, SimHost> hosts = new TreeMap<>();
+    private final List<SimHost> hosts;
 
     /// Creates a world without a site.
     ClusterWorld(long seed) {
@@ -56,15 +56,12 @@ final class ClusterWorld extends World {
         faults = new ClusterFaults(this, root.split());
         int managers = large ? 3 : 3 + 2 * random.nextInt(2);
         int workers = 1 + random.nextInt(3);
-        for (int number = 1; number <= managers + workers; number++) {
-            hosts.put(number, new SimHost(number, this, root.split()));
-            if (number <= managers) {
-                membership.managers.add(number);
-            }
-        }
+        hosts = IntStream.rangeClosed(1, managers + workers)
+                .mapToObj(number -> new SimHost(number, this, root.split())).toList();
+        IntStream.rangeClosed(1, managers).forEach(membership.managers::add);
         splits = new Splits(this, root.split());
         site = large ? Optional.of(new Site(this, root.split())) : Optional.empty();
-        membership.initSwarm(hosts.get(1),
+        membership.initSwarm(hosts.getFirst(),
                 (large ? SITE_SNAPSHOT_ENTRIES : 20) + random.nextInt(1_000));
     }
 
@@ -74,24 +71,24 @@ final class ClusterWorld extends World {
     }
 
     List<SimHost> hosts() {
-        return List.copyOf(hosts.values());
+        return hosts;
     }
 
     SimHost hostAt(String addr) {
-        return hosts.values().stream().filter(host -> host.addr().equals(addr))
+        return hosts.stream().filter(host -> host.addr().equals(addr))
                 .findFirst().orElseThrow(() -> new Violation("no host has the address " + addr));
     }
 
     /// Returns the newest leader, if there is one.
     Optional<SimManager> leader() {
-        return hosts.values().stream().flatMap(host -> host.manager().stream())
+        return hosts.stream().flatMap(host -> host.manager().stream())
                 .filter(manager -> manager.manager.isLeading())
                 .max((a, b) -> Long.compare(a.view().index(), b.view().index()));
     }
 
     /// Starts all hosts, and returns when they are a swarm at rest. Faults may begin then.
     void begin() {
-        hosts.values().forEach(SimHost::start);
+        hosts.forEach(SimHost::start);
         membership.start();
         awaitRest("the start");
         calm = false;
@@ -130,7 +127,7 @@ final class ClusterWorld extends World {
     private void changeLeader() {
         RunningContainers before = RunningContainers.of(this);
         SimHost led = leader().orElseThrow().host;
-        SimHost other = hosts.get(1 + random.nextInt(hosts.size()));
+        SimHost other = hosts.get(random.nextInt(hosts.size()));
         if (random.nextBoolean()) {
             led.kill("to change the leader", false);
         } else {

@@ -78,7 +78,7 @@ final class DataOracle {
     void onApplied(View view) {
         if (view.index() > last.index()) {
             view.serviceNamed(plan.name()).ifPresent(service -> {
-                List<Task> tasks = view.tasksOf(service.id());
+                List<Task> tasks = List.copyOf(view.tasksOf(service.id()));
                 writers.check(tasks, view);
                 if (plan.mount() != DataUser.Mount.NONE) {
                     check(service, tasks, view);
@@ -115,7 +115,7 @@ final class DataOracle {
         }
         for (Task task : tasks.stream().filter(its -> its.state() == TaskState.RUNNING).toList()) {
             List<Task> others = tasks.stream()
-                    .filter(other -> other.slot() == task.slot() && !other.equals(task)).toList();
+                    .filter(other -> other.slot() == task.slot() && other != task).toList();
             checkShutdown(task, others, service);
             Optional<Node> node = view.nodeOf(task).filter(DataOracle::available);
             if (node.isPresent() && wanted(task) && others.stream().noneMatch(DataOracle::wanted)

@@ -67,7 +67,11 @@ public final class Reads {
 
     /// Called when an object is read that remembers `last`. Returns the step for it to remember.
     public static int onRead(int last, int kind) {
-        if (last != step && ++counts[kind] > bound.highest) {
+        return last == step ? last : count(kind);
+    }
+
+    private static int count(int kind) {
+        if (++counts[kind] > bound.highest) {
             bound.highest = counts[kind];
             Violation.unless(bound.highest <= bound.max, () -> bound.work + " reads more than "
                     + bound.max + " objects of the class " + KINDS.get(kind));

@@ -142,7 +142,7 @@ public final class SimEngine {
                 inputs.add(new AgentInput.FromEngine(new EngineEvent.Resync()));
             }
             scheduled.runOne(at);
-            for (SimContainer container : List.copyOf(containers.values())) {
+            for (SimContainer container : containers.values()) {
                 advance(container, at);
             }
         }
@@ -294,6 +294,17 @@ public final class SimEngine {
 
     public List<Container> containers() {
         return containers.values().stream().map(SimEngine::inspected).toList();
+    }
+
+    /// Returns the names of the running containers that begin with a text.
+    List<String> running(String prefix) {
+        List<String> names = new ArrayList<>();
+        for (SimContainer container : containers.values()) {
+            if (container.alive() && container.name.startsWith(prefix)) {
+                names.add(container.name);
+            }
+        }
+        return names;
     }
 
     public Optional<Container> find(String name) {

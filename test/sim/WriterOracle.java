@@ -3,7 +3,6 @@ package sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import swarm.core.engine.Container;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
@@ -19,6 +18,7 @@ final class WriterOracle {
 
     private final ClusterWorld world;
     private final DataUser.Plan plan;
+    private final String prefix;
     /// The names of the containers whose node was lost while they may have run.
     private final TreeSet<String> unseen = new TreeSet<>();
     /// The names of those whose start was delayed.
@@ -27,6 +27,7 @@ final class WriterOracle {
     WriterOracle(ClusterWorld world, DataUser.Plan plan) {
         this.world = world;
         this.plan = plan;
+        this.prefix = plan.name() + ".";
     }
 
     void check(List<Task> tasks, View view) {
@@ -44,16 +45,14 @@ final class WriterOracle {
         }
         List<Writer> writers = new ArrayList<>();
         for (SimHost host : world.hosts()) {
-            for (Container container : host.engine.containers()) {
-                String name = container.name();
-                if (container.alive() && name.startsWith(plan.name() + ".")) {
-                    Writer writer =
-                            new Writer(host, name.substring(0, name.lastIndexOf('.')), name);
-                    writers.stream().filter(other -> other.slot.equals(writer.slot))
-                            .forEach(other -> Violation.unless(excused(writer, other, tasks),
-                                    other.name + " and " + name + " run at once"));
-                    writers.add(writer);
+            for (String name : host.engine.running(prefix)) {
+                Writer writer = new Writer(host, name.substring(0, name.lastIndexOf('.')), name);
+                for (Writer other : writers) {
+                    Violation.unless(!other.slot.equals(writer.slot)
+                            || excused(writer, other, tasks),
+                            () -> other.name + " and " + name + " run at once");
                 }
+                writers.add(writer);
             }
         }
     }

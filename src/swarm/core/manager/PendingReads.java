@@ -61,6 +61,9 @@ final class PendingReads {
     /// Returns when a read must be requested or expires. `leading` tells
     /// whether this manager leads.
     long deadline(boolean leading, long now) {
+        if (unasked.isEmpty() && asked.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
         return leading && anyUnasked() ? now : Stream.concat(unasked.values().stream(),
                 asked.values().stream()).mapToLong(PendingRead::giveUpAt).min()
                 .orElse(Long.MAX_VALUE);

@@ -95,9 +95,13 @@ final class PendingWrites {
 
     /// Returns when the next write expires, in monotonic ms.
     long deadline(boolean leading) {
-        return LongStream.concat(
-                parked.values().stream().mapToLong(pending -> pending.due(leading)),
-                waiting.stream().mapToLong(decided -> decided.writer().due(true)))
-                .min().orElse(Long.MAX_VALUE);
+        long earliest = Long.MAX_VALUE;
+        for (PendingWrite pending : parked.values()) {
+            earliest = Math.min(earliest, pending.due(leading));
+        }
+        for (DecidedWrite decided : waiting) {
+            earliest = Math.min(earliest, decided.writer().due(true));
+        }
+        return earliest;
     }
 }

@@ -109,6 +109,9 @@ final class Releases {
     /// Returns the transactions of a control loop without the fields that some manager cannot read.
     /// A transaction that would lose a whole change is left out, and has to wait.
     List<Transaction> readable(View latestView, List<Transaction> wanted) {
+        if (wanted.isEmpty()) {
+            return wanted;
+        }
         return wanted.stream().flatMap(whole -> readable(latestView, Transaction.class, whole)
                 .filter(rest -> rest.changes().size() == whole.changes().size()).stream()).toList();
     }
