@@ -3,13 +3,13 @@ package swarm.core.orchestrator;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Node;
@@ -49,10 +49,14 @@ final class RollingUpdate {
     private Optional<Task> culprit = Optional.empty();
     /// Slots with outdated tasks, as of their last check.
     private final TreeSet<Slot> outdatedSlots = new TreeSet<>();
-    /// Slots whose new task is starting, and when each is done. NEVER until the task runs.
-    private final TreeMap<Slot, Long> startingSlots = new TreeMap<>();
-    /// Slots of `startingSlots` whose task runs and that only wait for the delay, earliest first.
-    private final Deque<Slot> settlingSlots = new ArrayDeque<>();
+    /// Those of them that [#launch] has to look at: the others wait for an event of their tasks.
+    private final TreeSet<Slot> nextSlots = new TreeSet<>();
+    /// Slots whose new task is starting.
+    private final TreeSet<Slot> startingSlots = new TreeSet<>();
+    /// Slots that only wait for the delay, and when each is done, earliest first.
+    private final SequencedMap<Slot, Long> settlingSlots = new LinkedHashMap<>();
+    /// Whether a wanted task of the new spec was seen.
+    private boolean anyNew;
     /// Tasks of the new spec, whichever loop created them, and since when they
     /// run. NEVER until they do.
     private final TreeMap<TaskId, Long> newTasks = new TreeMap<>();
@@ -136,8 +140,7 @@ final class RollingUpdate {
         return failures.contains(Slot.of(task)) && !context.service.rollingBack()
                 && config.actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
                 && (failures.size() + 1.0) / all.size() > config.maxFailureRatio()
-                && (startingSlots.containsValue(NEVER)
-                        || moment.nowMs() < monitoredUntil);
+                && (!startingSlots.isEmpty() || moment.nowMs() < monitoredUntil);
     }
 
     /// Returns the service's slots. The caller marks those that the next step must check again.
@@ -153,7 +156,7 @@ final class RollingUpdate {
     /// Returns when the next step is due if nothing changes before.
     long deadline() {
         return settlingSlots.isEmpty() ? completeAt
-                : Math.min(completeAt, startingSlots.get(settlingSlots.getFirst()));
+                : Math.min(completeAt, settlingSlots.firstEntry().getValue());
     }
 
     /// Returns the next changes. Empty while the update only waits.
@@ -197,11 +200,7 @@ final class RollingUpdate {
                 && wanted.size() < ControlLoop.BATCH_CHANGES / 2; i++) {
             Slot slot = slotIndex.takeDirty();
             List<Task> present = present(slot, context);
-            outdatedSlots.remove(slot);
-            if (present.stream().anyMatch(context::isOutdated)) {
-                outdatedSlots.add(slot);
-                all.add(slot);
-            }
+            classify(slot, present, context);
             if (context.underWay()) {
                 culprit = failed(slot, context).or(() -> culprit);
                 follow(slot, present, context);
@@ -212,6 +211,23 @@ final class RollingUpdate {
             }
         }
         return wanted;
+    }
+
+    /// Notes whether a slot has outdated tasks, and whether it can be replaced. A task with data
+    /// can cease to be outdated without an event, when the slot's data moves to it.
+    private void classify(Slot slot, List<Task> present, Context context) {
+        long outdated = present.stream().filter(context::isOutdated).count();
+        anyNew |= present.stream().anyMatch(task ->
+                SlotOrder.wanted(task) && task.specVersion().equals(spec));
+        outdatedSlots.remove(slot);
+        nextSlots.remove(slot);
+        if (outdated > 0) {
+            outdatedSlots.add(slot);
+            all.add(slot);
+            if (outdated == present.size() || present.stream().anyMatch(Storage::concerns)) {
+                nextSlots.add(slot);
+            }
+        }
     }
 
     /// Starts the update. An update with nothing to replace gets no status, except for
@@ -239,10 +255,8 @@ final class RollingUpdate {
         Service service = context.service;
         boolean justChanged = service.updateStatus().isEmpty() && context.moment.wallClock()
                 .isBefore(service.updatedAt().plusMillis(context.watchMs()));
-        return justChanged && service.previousSpec().filter(before ->
-                        !before.taskTemplate().equals(service.spec().taskTemplate())).isPresent()
-                && context.view.tasksOf(service.id()).stream().anyMatch(task ->
-                        SlotOrder.wanted(task) && task.specVersion().equals(spec));
+        return justChanged && anyNew && service.previousSpec().filter(before ->
+                !before.taskTemplate().equals(service.spec().taskTemplate())).isPresent();
     }
 
     /// Returns whether the slot's tasks may be replaced. A node that currently accepts no tasks
@@ -308,11 +322,10 @@ final class RollingUpdate {
     private void follow(Slot slot, List<Task> present, Context context) {
         boolean coming = !failures.contains(slot) && present.stream().anyMatch(task ->
                 task.specVersion().equals(spec) && task.state().before(TaskState.RUNNING));
-        if (coming) {
-            startingSlots.putIfAbsent(slot, NEVER);
-        } else if (startingSlots.replace(slot, NEVER, context.moment.nowMs()
-                + context.delayMs())) {
-            settlingSlots.add(slot);
+        if (coming && !settlingSlots.containsKey(slot)) {
+            startingSlots.add(slot);
+        } else if (startingSlots.remove(slot)) {
+            settlingSlots.put(slot, context.moment.nowMs() + context.delayMs());
             if (!failures.contains(slot)) {
                 monitoredUntil = context.moment.nowMs()
                         + context.config().monitorNs() / NANOS_PER_MS;
@@ -345,23 +358,23 @@ final class RollingUpdate {
 
     private List<Transaction> launch(Context context) {
         while (!settlingSlots.isEmpty()
-                && startingSlots.get(settlingSlots.getFirst()) <= context.moment.nowMs()) {
-            startingSlots.remove(settlingSlots.removeFirst());
+                && settlingSlots.firstEntry().getValue() <= context.moment.nowMs()) {
+            settlingSlots.pollFirstEntry();
         }
         long parallelism = context.config().parallelism();
         List<Transaction> wanted = new ArrayList<>();
-        for (Iterator<Slot> slots = outdatedSlots.iterator(); slots.hasNext(); ) {
+        for (Iterator<Slot> slots = nextSlots.iterator(); slots.hasNext(); ) {
             Slot slot = slots.next();
-            if (parallelism > 0 && startingSlots.size() >= parallelism
+            if (parallelism > 0 && startingSlots.size() + settlingSlots.size() >= parallelism
                     || wanted.size() >= ControlLoop.BATCH_CHANGES / 3) {
                 break;
             }
             List<Task> present = present(slot, context);
             if (present.stream().noneMatch(context::isOutdated)) {
-                // The slot's data has moved to its task, which no event of a task shows.
+                outdatedSlots.remove(slot);
                 slots.remove();
-            } else if (!startingSlots.containsKey(slot) && present.stream()
-                    .allMatch(context::isOutdated)) {
+            } else if (!startingSlots.contains(slot) && !settlingSlots.containsKey(slot)
+                    && present.stream().allMatch(context::isOutdated)) {
                 wanted.add(replace(slot, present, context));
             }
         }
@@ -382,7 +395,8 @@ final class RollingUpdate {
             restarter.start(id, context.moment);
         }
         newTasks.put(id, NEVER);
-        startingSlots.put(slot, NEVER);
+        settlingSlots.remove(slot);
+        startingSlots.add(slot);
         return Transaction.of(changes);
     }
 
@@ -403,7 +417,7 @@ final class RollingUpdate {
     /// Ends the update once its monitoring time is over. An update that replaced
     /// nothing is not monitored.
     private List<Transaction> complete(Context context) {
-        if (!outdatedSlots.isEmpty() || !startingSlots.isEmpty()) {
+        if (!outdatedSlots.isEmpty() || !startingSlots.isEmpty() || !settlingSlots.isEmpty()) {
             completeAt = NEVER;
             return List.of();
         }

@@ -56,6 +56,11 @@ final class StepCostTest {
                     + ",'Delay':3600000000000,'Order':'start-first'}");
         }
 
+        List<Task> starting() {
+            return lab.desired(web).stream().filter(its -> its.state().before(TaskState.RUNNING))
+                    .toList();
+        }
+
         private void run() {
             lab.pass(1_000);
             lab.runAgents();
@@ -97,6 +102,28 @@ final class StepCostTest {
             Task task = all.get(i * all.size() / TRIES);
             return () -> scene.lab.report(task, TaskState.FAILED);
         });
+    }
+
+    /// The old task of each slot stays, whether its new task is starting or has failed.
+    @Test void startOfOneTaskOfAnUpdateOfAllSlotsAtOnce() {
+        for (boolean failed : List.of(false, true)) {
+            long few = bytesOfAStart(FEW, failed);
+            long many = bytesOfAStart(MANY / 2, failed);
+            assertTrue(many < few * 2, failed + ": " + many + " bytes, and " + few);
+        }
+    }
+
+    private static long bytesOfAStart(int replicas, boolean failed) {
+        Scene scene = Scene.of(replicas, 2, false);
+        scene.lab.update(scene.web, LeaderFixture.replicated("web", replicas,
+                LeaderFixtures.template("j", "'Delay':0"), "'UpdateConfig':{'Parallelism':0,"
+                + "'Order':'start-first','FailureAction':'continue'}"));
+        if (failed) {
+            scene.starting().forEach(task -> scene.lab.report(task, TaskState.FAILED));
+        }
+        List<Task> starting = scene.starting();
+        assertEquals(replicas, starting.size());
+        return bytes(scene, (_, i) -> () -> scene.lab.report(starting.get(i), TaskState.RUNNING));
     }
 
     @Test void endOfOneTaskOfAJobOrAGlobalService() {
