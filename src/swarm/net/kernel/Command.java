@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,16 +25,17 @@ final class Command {
 
     private Command() { }
 
-    /// What a program printed, errors included, and whether it succeeded.
-    record Result(boolean succeeded, String output) {
+    /// Whether a program succeeded, and what it printed on standard output and standard error.
+    record Result(boolean succeeded, String output, String errors) {
         /// The result if there was nothing to run.
-        static final Result NOTHING = new Result(true, "");
+        static final Result NOTHING = new Result(true, "", "");
 
-        /// Returns the output. If the program has failed, its first line is the cause in the
-        /// exception's message, which begins with `failure`.
+        /// Returns the output. If the program has failed, its first error is the cause in the
+        /// exception's message, which begins with `failure`. Warnings begin with `#`.
         String orFail(String failure) throws IOException {
             if (!succeeded) {
-                throw new IOException(failure + ": " + output.lines().findFirst().orElse(""));
+                throw new IOException(failure + ": " + errors.lines()
+                        .filter(line -> !line.startsWith("#")).findFirst().orElse(""));
             }
             return output;
         }
@@ -72,13 +74,14 @@ final class Command {
         List<String> words = new ArrayList<>(List.of(find(program).orElseThrow(() ->
                 new IOException("the program " + program + " is missing")).toString()));
         words.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(words).start();
         Thread.ofVirtual().name("input of " + program).start(() -> write(process, input));
+        FutureTask<String> errors = new FutureTask<>(() -> text(process.getErrorStream()));
         FutureTask<Result> end = new FutureTask<>(() -> {
-            byte[] output = process.getInputStream().readAllBytes();
-            return new Result(process.waitFor() == 0,
-                    new String(output, StandardCharsets.UTF_8).strip());
+            String output = text(process.getInputStream());
+            return new Result(process.waitFor() == 0, output, errors.get());
         });
+        Thread.ofPlatform().daemon().name("errors of " + program).start(errors);
         Thread.ofPlatform().daemon().name("output of " + program).start(end);
         try {
             return end.get(timeoutS, TimeUnit.SECONDS);
@@ -95,6 +98,12 @@ final class Command {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(program + " was interrupted", e);
+        }
+    }
+
+    private static String text(InputStream from) throws IOException {
+        try (from) {
+            return new String(from.readAllBytes(), StandardCharsets.UTF_8).strip();
         }
     }
 

@@ -10,10 +10,7 @@ final class Firewall {
     /// The interval at which the kernel's state is compared with the wanted one.
     static final long CHECK_MS = 10_000;
 
-    /// How long to wait for another program that changes the firewall, in s. Containers start only
-    /// when this one has succeeded or failed.
-    private static final String LOCK_WAIT = "--wait=30";
-
+    private final Iptables iptables = new Iptables();
     /// What the kernel has, by owner; empty if it has to be read.
     private Optional<TreeMap<String, Ruleset>> known = Optional.empty();
     /// The position in `filter FORWARD` after the user's rules in DOCKER-USER, as last read.
@@ -24,10 +21,15 @@ final class Firewall {
         known = Optional.empty();
     }
 
+    /// Returns why the rules cannot be read completely, in one sentence; empty if they can.
+    String problem() {
+        return iptables.problem();
+    }
+
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
-            String saved = Command.output("iptables-save");
+            String saved = iptables.save();
             known = Optional.of(Ruleset.parse(saved));
             forward = 2 + saved.lines().dropWhile(line -> !line.equals("*filter"))
                     .takeWhile(line -> !line.equals("COMMIT"))
@@ -49,8 +51,7 @@ final class Firewall {
         }
         TreeMap<String, Ruleset> all = known.orElseThrow();
         forget();
-        Command.Result done = changes.isEmpty() ? Command.Result.NOTHING
-                : Command.run(changes, "iptables-restore", "--noflush", LOCK_WAIT);
+        Command.Result done = iptables.restore(changes);
         all.put(owner, wanted);
         known = Optional.of(all).filter(_ -> done.succeeded());
         return done;

@@ -97,10 +97,10 @@ final class NameService implements AutoCloseable {
             if (!done.succeeded()) {
                 firewall.write(NameRules.CHAIN, NameRules.waiting(), false);
                 if (refusal.isEmpty()) {
-                    log.accept("names will not work while this daemon is away: " + done.output());
+                    log.accept("names will not work while this daemon is away: " + done.errors());
                 }
             }
-            refusal = done.succeeded() ? "" : done.output();
+            refusal = done.succeeded() ? "" : done.errors();
             written = true;
         }
     }

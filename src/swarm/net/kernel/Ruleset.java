@@ -25,9 +25,10 @@ import java.util.zip.CRC32;
 final class Ruleset {
     /// In the order of writing: a packet is admitted before it is translated, and translated by the
     /// new rules before its zone changes.
-    private static final List<String> TABLES = List.of("filter", "mangle", "nat", "raw");
-    /// The name of one of our chains. Its beginning names the owner: a network, or the node.
-    private static final String NAME = "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE))[^ ]*)";
+    static final List<String> TABLES = List.of("filter", "mangle", "nat", "raw");
+    /// The name of one of our chains. Its beginning names the owner: a network, or a part of the
+    /// node.
+    private static final String NAME = "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN))[^ ]*)";
     private static final Pattern CHAIN = Pattern.compile(":" + NAME + " .*");
     private static final Pattern RULE = Pattern.compile("-A " + NAME + " (?<rule>.*)");
     private static final Pattern JUMP =
@@ -168,8 +169,10 @@ final class Ruleset {
         }
     }
 
+    /// Returns the jumps that `other` lacks, and the copies of a jump that it has less often.
     private Stream<Jump> jumpsBeyond(Ruleset other, String table) {
-        return jumps.stream()
-                .filter(jump -> jump.to().table().equals(table) && !other.jumps.contains(jump));
+        List<Jump> beyond = new ArrayList<>(jumps);
+        other.jumps.forEach(beyond::remove);
+        return beyond.stream().filter(jump -> jump.to().table().equals(table));
     }
 }

@@ -7,8 +7,16 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// A program that hangs does not block the networks for ever.
+/// What the system's programs print, and what happens if they hang.
 class CommandTest {
+    @Test void warningsAreNeitherOutputNorTheCauseOfAFailure() throws IOException {
+        Command.Result done = Command.run("", "sh", "-c",
+                "printf -- '-A INPUT'; printf '# Warning\\nno such table\\n' >&2; echo; exit 1");
+        assertEquals("-A INPUT", done.output());
+        assertEquals("cannot read: no such table",
+                assertThrows(IOException.class, () -> done.orFail("cannot read")).getMessage());
+    }
+
     @Test void programThatHangsIsKilledAndNamed() throws Exception {
         assertEquals("cannot configure the networks: sleep did not end within 1 s and was killed; "
                 + "it is tried again", assertThrows(IOException.class,
