@@ -19,6 +19,7 @@ import swarm.runtime.Time;
 final class Kernel implements AutoCloseable {
     private final Firewall firewall = new Firewall();
     private final KernelNode node = new KernelNode(firewall);
+    private final HostRouting routing = new HostRouting(firewall);
     private final NameService names;
     private final KernelNetworks networks;
     private final Supplier<Set<String>> bound;
@@ -66,12 +67,13 @@ final class Kernel implements AutoCloseable {
         });
         last = last.filter(_ -> failures.isEmpty());
         used = wanted || !failures.isEmpty() || hasDevice();
-        return failures.isEmpty() ? "" : failures.getFirst();
+        return failures.isEmpty() ? firewall.problem() : failures.getFirst();
     }
 
     private void applyTasks(RouteTables tables, Interfaces interfaces, List<String> failures)
             throws IOException {
         if (tables.owner()) {
+            attempt(failures, () -> routing.writeRules(tables, interfaces));
             attempt(failures, () -> node.writeRules(tables, bound.get()));
         }
         networks.applyTasks(tables, interfaces);
@@ -80,8 +82,10 @@ final class Kernel implements AutoCloseable {
     private void applyAll(RouteTables tables, Interfaces interfaces, boolean check,
             List<String> failures) throws IOException {
         if (tables.owner()) {
+            attempt(failures, () -> routing.apply(tables, interfaces, check));
             attempt(failures, () -> node.applyRelay(tables, interfaces, check));
             attempt(failures, () -> node.applyPorts(tables, interfaces, bound.get(), check));
+            attempt(failures, () -> routing.checkReplies(tables));
         }
         networks.apply(tables, interfaces, check);
         if (tables.owner() && !isWanted(tables)) {
@@ -119,5 +123,6 @@ final class Kernel implements AutoCloseable {
     /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.
     @Override public void close() {
         names.close();
+        routing.close();
     }
 }

@@ -111,14 +111,14 @@ final class KernelNetworks {
         names.writeRules(firewall, local(tables, interfaces), false);
     }
 
-    private static List<NetworkTable> present(RouteTables tables, Interfaces interfaces) {
+    static List<NetworkTable> present(RouteTables tables, Interfaces interfaces) {
         return tables.networks().stream()
                 .filter(table -> interfaces.index(table.network().bridge()) > 0).toList();
     }
 
     /// Returns the test for containers on this machine. Behind a NAT, a host elsewhere may have the
     /// same address.
-    private static Predicate<NetworkEndpoint> local(RouteTables tables, Interfaces interfaces) {
+    static Predicate<NetworkEndpoint> local(RouteTables tables, Interfaces interfaces) {
         boolean relayed = tables.isRelayed();
         return its -> its.node().equals(tables.node()) || !relayed && interfaces.isOwn(its.host());
     }

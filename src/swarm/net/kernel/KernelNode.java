@@ -13,8 +13,9 @@ import swarm.core.routes.RouteTables;
 /// restart of the daemon changes nothing. Owned by one thread.
 final class KernelNode {
     private static final String RELAY = RouteTables.RELAY_DEVICE;
-    /// Without the device, packets for the relay must not take the default route.
-    private static final String BLACKHOLE = " blackhole " + Peer.RELAY + " metric 1000\n";
+    /// Without the device, packets for the relay must not take the default route. systemd-networkd
+    /// would delete this route if it had another protocol than `kernel`.
+    private static final String BLACKHOLE = " blackhole " + Peer.RELAY + " metric 1000";
 
     private final Firewall firewall;
     /// The tunnel's settings that were written last; empty if they have to be compared.
@@ -32,7 +33,7 @@ final class KernelNode {
     void applyRelay(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
         boolean there = interfaces.index(RELAY) > 0;
         if (tables.needsRelay() && (check || !there)) {
-            Command.batch("ip", "route replace" + BLACKHOLE
+            Command.batch("ip", "route replace" + BLACKHOLE + " proto kernel\n"
                     + (there ? "" : "tuntap add " + RELAY + " mode tun\n")
                     + "link set " + RELAY + " mtu 65535 txqueuelen 1000 up\n"
                     + "route replace " + Peer.RELAY + " dev " + RELAY + "\n")
@@ -43,7 +44,7 @@ final class KernelNode {
     /// Removes the relay's device, unless the tunnel of a network may still send into it.
     void removeRelay(Interfaces interfaces) throws IOException {
         if (interfaces.index(RELAY) > 0 && !KernelNetworks.anyTunnel()) {
-            Command.batch("ip", "link del " + RELAY + "\nroute del" + BLACKHOLE);
+            Command.batch("ip", "link del " + RELAY + "\nroute del" + BLACKHOLE + "\n");
         }
     }
 
@@ -66,8 +67,7 @@ final class KernelNode {
                 written = wanted;
             }
         } else if (there) {
-            Command.batch("ip", "link del " + PortTunnel.DEVICE + "\n"
-                    + PortTunnel.routingChanges(Command.output("ip", "rule"), List.of()));
+            Command.batch("ip", "link del " + PortTunnel.DEVICE + "\n");
         }
     }
 
@@ -85,7 +85,7 @@ final class KernelNode {
         String shown = Command.batch("ip",
                 (created || link.isEmpty() ? "" : "link del " + device + "\n")
                 + (created ? "" : tunnel.creation(from)) + tunnel.activation()
-                + "rule show\nroute show table all dev " + device + "\n"
+                + "route show table all dev " + device + "\n"
                 + "neigh show dev " + device + " nud permanent\n").orFail(failure);
         for (String key : List.of("src_valid_mark", "route_localnet")) {
             Files.writeString(Interfaces.setting(device, key), "1");

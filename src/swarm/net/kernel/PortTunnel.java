@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import swarm.core.model.Network;
 import swarm.core.model.Peer;
 import swarm.core.model.TaskNetwork;
@@ -19,9 +17,6 @@ record PortTunnel(RouteTables tables, Peer self) {
     static final String MARKS = "0x53001000/0xfffff000";
 
     private static final long FIRST_MARK = 0x53001000L;
-    /// The preferences of our routing rules, as `ip rule` prints them, and what shows one as ours.
-    private static final Pattern RULE =
-            Pattern.compile("(8[345]):\\s+(.*(?:0x53001|" + DEVICE + "|nop).*)");
 
     /// Returns the mark of connections from a node. It is also the number of its routing table.
     static long mark(Peer peer) {
@@ -63,31 +58,35 @@ record PortTunnel(RouteTables tables, Peer self) {
         return TaskNetwork.macAddress(peer.calledBy(0));
     }
 
-    /// Returns the routes and routing rules, each as a command of `ip` without its verb. Packets
-    /// from the tunnel and packets without our mark skip the rules.
+    /// Returns the routing rules. Packets from the tunnel and packets without our mark skip those
+    /// for the other nodes.
+    static List<RoutingRules.Rule> rules(RouteTables tables) {
+        List<RoutingRules.Rule> rules = new ArrayList<>(List.of(
+                new RoutingRules.Rule(2, "from all nop"),
+                new RoutingRules.Rule(0, "from all iif " + DEVICE + " goto 2"),
+                new RoutingRules.Rule(0, "not from all fwmark " + MARKS + " goto 2")));
+        tables.tunnelPeers().forEach(peer -> rules.add(new RoutingRules.Rule(1,
+                "from all fwmark 0x" + Long.toHexString(mark(peer)) + " lookup " + mark(peer))));
+        return rules;
+    }
+
+    /// Returns the routes, each as a command of `ip` without its verb.
     List<String> routing() {
-        List<String> routing = new ArrayList<>(List.of(
-                "route local " + self.calledBy(0) + "/20 table local dev " + DEVICE,
-                "rule pref 85 from all nop", "rule pref 83 from all iif " + DEVICE + " goto 85",
-                "rule pref 83 not from all fwmark " + MARKS + " goto 85"));
+        List<String> routing = new ArrayList<>(
+                List.of("route local " + self.calledBy(0) + "/20 table local dev " + DEVICE));
         for (Peer peer : tables.tunnelPeers()) {
             routing.add("route default via " + peer.calledBy(self.number()) + " table "
                     + mark(peer) + " dev " + DEVICE);
-            routing.add("rule pref 84 from all fwmark 0x" + Long.toHexString(mark(peer))
-                    + " lookup " + mark(peer));
         }
         return routing;
     }
 
-    /// Returns the commands for `ip` that change the routes and rules to the `wanted` ones. `shown`
-    /// is the output of `ip rule` and of `ip route` for the device.
+    /// Returns the commands for `ip` that change the routes to the `wanted` ones. `shown` is the
+    /// output of `ip route` for the device.
     static String routingChanges(String shown, List<String> wanted) {
         TreeSet<String> there = new TreeSet<>();
         for (String line : shown.lines().toList()) {
-            Matcher rule = RULE.matcher(line.replaceAll(" \\[[a-z]+]", "").strip());
-            if (rule.matches()) {
-                there.add("rule pref " + rule.group(1) + " " + rule.group(2));
-            } else if (line.matches("(default via|local [0-9.]+/20) .*")) {
+            if (line.matches("(default via|local [0-9.]+/20) .*")) {
                 there.add("route " + line.replaceFirst("( table \\w+).*", "$1") + " dev " + DEVICE);
             }
         }
