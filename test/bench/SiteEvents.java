@@ -110,7 +110,7 @@ final class SiteEvents {
     /// if the leader does not survive.
     private void event(String name, Event event) throws IOException {
         int leader = managers.leader();
-        Lab follower = managers.lab((leader + 1) % 3);
+        Lab follower = managers.follower(leader);
         long pid = (name.contains("killed") ? follower : managers.lab(leader)).pid();
         try (SiteUser user = new SiteUser(follower)) {
             ProcessorTime processor = new ProcessorTime(pid);
@@ -175,7 +175,7 @@ final class SiteEvents {
     }
 
     private void listTasks() throws IOException {
-        try (ApiClient follower = new ApiClient(managers.lab((managers.leader() + 1) % 3))) {
+        try (ApiClient follower = new ApiClient(managers.follower(managers.leader()))) {
             follower.skip("/tasks");
         }
     }

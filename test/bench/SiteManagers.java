@@ -66,6 +66,12 @@ final class SiteManagers implements AutoCloseable {
         return labs.get(manager);
     }
 
+    /// Returns a manager that runs and is not this leader.
+    Lab follower(int leader) throws IOException {
+        Lab next = labs.get((leader + 1) % MANAGERS);
+        return next.answers() ? next : labs.get((leader + 2) % MANAGERS);
+    }
+
     String address(int manager) {
         return net.address(manager) + ":2377";
     }
