@@ -87,7 +87,7 @@ public final class Scheduler implements ControlLoop {
             case StoreEvent.Deleted(Node node) -> {
                 nodes.remove(node.id());
                 obeying.remove(node.id());
-                onNode(node.id());
+                onNode(node.id(), true);
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
             case StoreEvent.Updated(Node before, Node node) -> {
@@ -108,12 +108,14 @@ public final class Scheduler implements ControlLoop {
     /// Takes the news that a node has registered, and whether it obeys settings of the host.
     public void onRegistered(NodeId node, boolean obeys) {
         if (obeys ? obeying.add(node) : obeying.remove(node)) {
-            onNode(node);
+            onNode(node, true);
         }
     }
 
+    /// A node that takes no tasks before or after its change is of no use to those that wait.
     private void changed(Node node, View view) {
         NodeInfo info = nodes.get(node.id());
+        boolean matters = info == null || info.node().schedulable() || node.schedulable();
         if (info == null) {
             NodeInfo made = new NodeInfo(node, obeying);
             view.tasksOn(node.id()).forEach(made::add);
@@ -121,12 +123,14 @@ public final class Scheduler implements ControlLoop {
         } else {
             info.update(node);
         }
-        onNode(node.id());
+        onNode(node.id(), matters);
     }
 
-    private void onNode(NodeId node) {
+    private void onNode(NodeId node, boolean mattersToAll) {
         tree = Optional.empty();
-        wake(Need.NODES);
+        if (mattersToAll) {
+            wake(Need.NODES);
+        }
         wake(Need.node(node));
     }
 

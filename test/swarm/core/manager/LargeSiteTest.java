@@ -66,6 +66,13 @@ final class LargeSiteTest {
         assertTrue(rounds < ROUNDS_MAX, rounds + " rounds");
     }
 
+    @Test void labelOfADrainedNodeRetriesNothing() {
+        site.measure(() -> site.setNodes(NODES, Node.Availability.DRAIN, "a"));
+        site.measure(() -> site.deploy(SERVICES));
+        long most = site.measure(() -> site.setNodes(1, Node.Availability.DRAIN, "b")).mostBytes();
+        assertTrue(most < 400_000, most + " bytes");
+    }
+
     @Test void newLeaderTakesWritesWhileItsLoopsStart() {
         site.create(spec("large", replicas(5_000), ""));
         site.settle();
