@@ -46,7 +46,8 @@ public final class Dispatcher implements ControlLoop {
     private static final int REGISTERING_MAX = 10_000;
 
     /// A change of routes may go to every node. So with many nodes, changes are collected for a
-    /// millisecond per this many sessions, up to a maximum, and sent together.
+    /// millisecond per this many sessions, and sent together. While more keep coming, the time
+    /// doubles up to a millisecond per session. Docker gossips every 200 ms.
     private static final int SESSIONS_PER_MS = 4;
     private static final long COLLECT_MS_MAX = 250;
 
@@ -84,6 +85,8 @@ public final class Dispatcher implements ControlLoop {
 
     /// No changes of routes are sent before this time, in monotonic ms.
     private long collectUntil = Long.MIN_VALUE;
+    /// How long before that time the last ones were sent.
+    private long collectMs;
 
     /// When to continue with routes that the last step has held back, and with all assignments,
     /// which must follow them; NEVER if it has held back none.
@@ -293,7 +296,10 @@ public final class Dispatcher implements ControlLoop {
                 : routes.hasChanges() && now < collectUntil ? collectUntil : NEVER;
         if (routesAt == NEVER && routes.hasChanges()) {
             routes.takeChanges(committed).ifPresent(changes -> {
-                collectUntil = now + Math.min(sessions.size() / SESSIONS_PER_MS, COLLECT_MS_MAX);
+                long least = sessions.size() / SESSIONS_PER_MS;
+                collectMs = Math.min(COLLECT_MS_MAX, now >= collectUntil + least ? least
+                        : Math.clamp(2 * collectMs, least, sessions.size()));
+                collectUntil = now + collectMs;
                 wakeAll(session -> session.routes.onChanges(changes));
             });
         }

@@ -109,6 +109,17 @@ class SiteCostTest extends DispatcherFixture {
                 .filter(kind -> !kind.equals("HeartbeatAck")).toList());
     }
 
+    @Test void steadyChangesAreSentFiveTimesASecond() {
+        grow(100);
+        for (int i = 0; i < 200; i++) {
+            change(new Change.Create(running("more" + i, 0, 0)));
+            now += 10;
+            run();
+        }
+        long sent = told(AgentMessage.PortBackends.class).count() / NODES;
+        assertTrue(sent >= 10 && sent <= 13, sent + " messages to a node in two seconds");
+    }
+
     private <T> Stream<T> told(Class<T> kind) {
         return told.stream().map(Dispatcher.Outgoing::message).filter(kind::isInstance)
                 .map(kind::cast);
