@@ -48,9 +48,12 @@ final class Paths {
     /// Sets the nodes to probe. A node that was not probed before is probed at once. Returns
     /// whether the state of a node has changed.
     boolean watch(List<Peer> peers, SortedSet<NodeId> busy) {
+        used = busy;
+        if (!peers.isEmpty() && peers.equals(watched)) {
+            return false;
+        }
         TreeSet<NodeId> nodes = new TreeSet<>(peers.stream().map(Peer::node).toList());
         watched = peers;
-        used = busy;
         boolean dropped = answered.retainAll(nodes);
         misses.keySet().retainAll(nodes);
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
@@ -93,8 +96,9 @@ final class Paths {
 
     /// Returns which nodes do not answer although their daemons run, and the remedy.
     String problem(Peer self, long port) {
-        List<Peer> failed = watched.stream().filter(peer -> peer.ready()
-                && misses.getOrDefault(peer.node(), 0) >= REPORTED).toList();
+        List<Peer> failed = !misses.containsValue(REPORTED) ? List.of() : watched.stream()
+                .filter(peer -> peer.ready() && misses.getOrDefault(peer.node(), 0) >= REPORTED)
+                .toList();
         if (failed.isEmpty()) {
             return "";
         }
