@@ -53,7 +53,7 @@ public final class JobLoop extends ServiceLoop {
                 : wanted;
     }
 
-    @Override List<Transaction> count(Service job, ReplicaSlots slots, int room, View view,
+    @Override List<Transaction> scale(Service job, ReplicaSlots slots, int room, View view,
             Moment moment) {
         if (!(job.spec().modeOrReplicated() instanceof ServiceMode.ReplicatedJob mode)) {
             return List.of();

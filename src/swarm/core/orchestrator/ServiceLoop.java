@@ -55,7 +55,7 @@ abstract class ServiceLoop implements ControlLoop {
 
     /// Returns changes that add or remove numbered slots, at most `room`. Called when no slot of
     /// the service needs a change.
-    List<Transaction> count(Service service, ReplicaSlots slots, int room, View view,
+    List<Transaction> scale(Service service, ReplicaSlots slots, int room, View view,
             Moment moment) {
         return List.of();
     }
@@ -222,7 +222,7 @@ abstract class ServiceLoop implements ControlLoop {
         if (slots.hasDirty()) {
             dirty.add(service.id());
         } else if (wanted.size() == before) {
-            wanted.addAll(count(service, slots, BATCH_CHANGES - changes(wanted), view, moment));
+            wanted.addAll(scale(service, slots, BATCH_CHANGES - changes(wanted), view, moment));
         }
     }
 

@@ -1,0 +1,55 @@
+package swarm.core.orchestrator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Service;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+
+/// One step in removing the slots that a replicated service does not need. A large service takes
+/// many: first to put its slots into a [ScaleDownOrder], then to remove them.
+record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View view) {
+    /// Returns at most `room` changes that remove some of the `excess` slots. A slot's wanted tasks
+    /// go first, so that it no longer counts even if the room is too small for its history.
+    List<Transaction> removeLive(long excess, int room) {
+        loop.checkAgain(service.id());
+        if (!completeOrder()) {
+            return List.of();
+        }
+        ScaleDownOrder order = slots.leaving.orElseThrow();
+        List<Transaction> changes = new ArrayList<>();
+        for (long left = Math.min(excess, room); left > 0 && changes.size() < room / 2
+                && !order.isEmpty(); left--) {
+            Slot slot = order.take();
+            if (slots.isLive(slot)) {
+                changes.addAll(ServiceLoop.remove(slots.tasks(slot, view).reversed()));
+            }
+        }
+        return changes.subList(0, Math.min(changes.size(), room));
+    }
+
+    /// Returns at most `room` changes that remove the tasks of slots that do not count.
+    List<Transaction> removeDead(int room) {
+        slots.leaving = Optional.empty();
+        return slots.dead(room).stream().flatMap(slot ->
+                ServiceLoop.remove(slots.tasks(slot, view)).stream()).limit(room).toList();
+    }
+
+    /// Adds further live slots to the order. Returns whether it has them all.
+    private boolean completeOrder() {
+        ScaleDownOrder order = slots.leaving.filter(begun -> !begun.isEmpty())
+                .orElseGet(ScaleDownOrder::new);
+        slots.leaving = Optional.of(order);
+        for (int i = 0; i < ControlLoop.CHECKS_MAX && !order.begun(); i++, loop.checks++) {
+            Optional<Slot> next = slots.liveAfter(
+                    order.isEmpty() ? Slot.numbered(service.id(), -1) : order.highest());
+            if (next.isEmpty()) {
+                return true;
+            }
+            order.add(service, slots.tasks(next.get(), view));
+        }
+        return order.begun();
+    }
+}
