@@ -241,10 +241,10 @@ public final class Lifecycle implements AutoCloseable {
             return wanted.forceNewCluster() ? force(wanted, member.get())
                     : ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
         }
-        return found(wanted, (addr, listen) -> {
+        return create(wanted, (addr, listen) -> {
             try (Wal wal = Wal.create(host.dir().log(), host.seal(), Wal.SEGMENT_BYTES)) {
                 return new SwarmInit(host.random(), Time.wall())
-                        .found(wanted, addr, listen, wal, host.files());
+                        .init(wanted, addr, listen, wal, host.files());
             }
         });
     }
@@ -255,7 +255,7 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     /// Makes this node the first manager of a swarm.
-    private ApiResponse found(Route.Init wanted, FirstManager manager) throws IOException {
+    private ApiResponse create(Route.Init wanted, FirstManager manager) throws IOException {
         HostPort addr = AdvertiseAddress.choose(wanted.advertiseAddr(), wanted.listenAddr());
         String listen = AdvertiseAddress.listen(wanted.listenAddr(), addr);
         if (host.engine().perform(new EngineCall.Describe())
@@ -274,7 +274,7 @@ public final class Lifecycle implements AutoCloseable {
         Optional<String> leader = SwarmRestore.findLeader(wanted.backup(), host.random());
         return leader.isPresent() ? ApiResponse.error(503, "cannot restore the swarm: it still has "
                 + "a leader, at " + leader.get() + "; run `leave --force` on its managers first")
-                : found(wanted.init(), (addr, listen) -> new SwarmRestore(host.random(),
+                : create(wanted.init(), (addr, listen) -> new SwarmRestore(host.random(),
                         Time.wall(), host.dir().log(), host.seal(), host.files())
                         .restore(wanted, addr, listen));
     }

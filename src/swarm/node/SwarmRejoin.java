@@ -13,8 +13,8 @@ import swarm.core.protocol.Greeting;
 import swarm.core.protocol.RpcReply;
 import swarm.io.transport.LeaderRpc;
 import swarm.json.Json;
+import swarm.node.membership.JoinClient;
 import swarm.node.membership.NodeState;
-import swarm.node.membership.SwarmJoin;
 import swarm.runtime.Time;
 
 /// A `join` on a node that is already in a swarm. It is refused, unless the node is a worker that
@@ -76,9 +76,9 @@ record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
     /// Returns the address of the leader.
     private String findLeader() throws IOException {
         try {
-            LeaderRpc.FromLeader<RpcReply.IssuedCertificate> leader = SwarmJoin.askLeader(
-                    JoinToken.parse(wanted.joinToken()), self.credentials.identity().key(),
-                    SwarmJoin.remotes(wanted), self.host.random());
+            LeaderRpc.FromLeader<RpcReply.IssuedCertificate> leader =
+                    new JoinClient(JoinToken.parse(wanted.joinToken()), self.host.random())
+                    .findNode(self.credentials.identity().key(), JoinClient.remotes(wanted));
             if (leader.reply().role().isEmpty() && self.credentials.identity().hasIdOfKey()) {
                 throw new IOException("the swarm has no record of it; run `swarm leave`, then join "
                         + "again");

@@ -136,7 +136,7 @@ class CopyOnWriteTest {
     void newRootIsTrustedOnceItIsSaved() throws IOException {
         SeededRandom random = new SeededRandom(5);
         StateFiles files = new StateFiles(refusing(Disk.class, new SimDisk(5)));
-        new SwarmInit(random, Instant.EPOCH).found(new Route.Init("", "", "", 0, false,
+        new SwarmInit(random, Instant.EPOCH).init(new Route.Init("", "", "", 0, false,
                 Optional.empty(), false, Optional.empty(), List.of(), 0),
                 new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
         Credentials credentials = new Credentials(NodeState.identity(files), NodeState.root(files),

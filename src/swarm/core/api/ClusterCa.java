@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
@@ -14,7 +15,10 @@ import swarm.ca.RootCa;
 import swarm.ca.SecureRandomAdapter;
 import swarm.ca.SigningRequest;
 import swarm.core.model.Cluster;
+import swarm.core.model.ClusterSpec;
+import swarm.core.model.Epoch;
 import swarm.core.model.TlsInfo;
+import swarm.core.model.Version;
 import swarm.core.store.Moment;
 
 /// The swarm's certificate authority, which is kept in the store, and the rotation of its root.
@@ -23,6 +27,14 @@ import swarm.core.store.Moment;
 /// afterwards for nodes that were offline. (swarmkit ca/reconciler.go)
 public final class ClusterCa {
     private ClusterCa() { }
+
+    /// Returns the record of a swarm with this root, which has no tokens yet.
+    public static Cluster newCluster(String id, ClusterSpec spec, RootCa root, Instant now) {
+        return new Cluster(id, Version.NONE, now, now, spec,
+                tlsInfo(root.certificate(), root.certificate()), false, List.of(), 0, 0,
+                new Cluster.JoinTokens("", ""), Cluster.Signer.of(root.key().pem()), "", Epoch.NONE,
+                true);
+    }
 
     /// Signs a certificate for the key in the request. Returns it with the intermediate
     /// certificates up to the trusted root (PEM).

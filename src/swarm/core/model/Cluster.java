@@ -17,6 +17,9 @@ public record Cluster(@JsonName("ID") String id, Version version, Instant create
         long dataPathPort, JoinTokens joinTokens, @Internal Signer signer,
         @Internal String unlockKey, @Internal Epoch epoch,
         @Since(3) @Internal boolean kernelForwarding) implements StoredObject {
+    /// Docker's subnet size and data port, which clients expect to see.
+    private static final long SUBNET_SIZE = 24;
+    private static final long DATA_PATH_PORT = 4789;
 
     /// The tokens with which a machine may join, by role.
     public record JoinTokens(String worker, String manager) { }
@@ -73,6 +76,14 @@ public record Cluster(@JsonName("ID") String id, Version version, Instant create
     /// Returns a copy with another unlock key.
     public Cluster withUnlockKey(String key) {
         return with(spec, joinTokens, key, epoch);
+    }
+
+    /// Returns a copy with other settings for networks. A size or port of 0 means the default.
+    public Cluster withNetworks(List<String> pool, long size, long port) {
+        return new Cluster(id, version, createdAt, updatedAt, spec, tlsInfo,
+                rootRotationInProgress, pool, size == 0 ? SUBNET_SIZE : size,
+                port == 0 ? DATA_PATH_PORT : port, joinTokens, signer, unlockKey, epoch,
+                kernelForwarding);
     }
 
     /// Returns a copy whose published ports are forwarded by the kernels, or by the daemons.

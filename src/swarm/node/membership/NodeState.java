@@ -3,13 +3,19 @@ package swarm.node.membership;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.TreeMap;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.MalformedException;
 import swarm.ca.SigningKey;
+import swarm.ca.SigningRequest;
 import swarm.core.model.HostPort;
+import swarm.core.model.Ids;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Version;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
@@ -39,6 +45,21 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     public NodeState(NodeId node, String cluster, long joinedMs, long raftId, String addr,
             long port, String listen) {
         this(node, cluster, joinedMs, raftId, addr, port, listen, "");
+    }
+
+    /// Returns the first manager of a new swarm, with the key of this request.
+    static NodeState firstManager(SigningRequest request, HostPort addr, String listen,
+            SecureRandom random) {
+        return new NodeState(new NodeId(request.nodeId()), Ids.random(random), 0,
+                random.nextLong(1, Long.MAX_VALUE), addr.host(), addr.port(), listen);
+    }
+
+    /// Returns the record in the store for this node, if it is the first manager.
+    public Node toNode(Node.Availability availability, Instant now) {
+        return new Node(node, Version.NONE, now, now,
+                new Node.Spec("", new TreeMap<>(), Node.Role.MANAGER, availability),
+                Node.Description.EMPTY, new Node.Status(Node.State.UNKNOWN, "", addr),
+                Optional.of(new Node.Manager(raftId, advertised())));
     }
 
     /// Parses the bytes of a file.

@@ -31,10 +31,9 @@ import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
+import swarm.node.membership.JoinClient;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
-import swarm.node.membership.SwarmInit;
-import swarm.node.membership.SwarmJoin;
 
 /// Continues a swarm from a backup, on a machine that is in no swarm. The machine is a node with
 /// its own key, so no manager of the old swarm is copied. It gets the log that a manager would
@@ -49,9 +48,9 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         try {
             JoinToken token =
                     JoinToken.parse(backup.cluster().orElseThrow().joinTokens().worker());
-            return Optional.of(SwarmJoin.askLeader(token, SigningKey.generate(random),
-                    RpcDecision.managers(backup).stream().map(ManagerAddress::addr).toList(),
-                    random).addr());
+            return Optional.of(new JoinClient(token, random).findNode(SigningKey.generate(random),
+                    RpcDecision.managers(backup).stream().map(ManagerAddress::addr).toList())
+                    .addr());
         } catch (MalformedException damaged) {
             throw new IOException("the backup has no valid join token", damaged);
         } catch (IOException away) {
@@ -83,7 +82,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
 
     /// Returns the change that makes this machine a node. It keeps its settings if it was one.
     private Change record(View backup, NodeState self) {
-        Node node = SwarmInit.node(self, Node.Availability.ACTIVE, now);
+        Node node = self.toNode(Node.Availability.ACTIVE, now);
         return backup.node(self.node()).<Change>map(old -> new Change.Update(node
                 .withMeta(old.version(), old.createdAt(), now).withSpec(old.spec())))
                 .orElseGet(() -> new Change.Create(node));

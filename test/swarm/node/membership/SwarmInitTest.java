@@ -34,7 +34,7 @@ class SwarmInitTest {
         StateFiles files = new StateFiles(new SimDisk(1));
         try (Wal wal = Wal.create(new SimDisk(2), new Seal(new byte[Seal.KEY_BYTES],
                 new Random(1)), SEGMENT_BYTES)) {
-            new SwarmInit(new SeededRandom(3), NOW).found(new Route.Init("", "", "", 0, false,
+            new SwarmInit(new SeededRandom(3), NOW).init(new Route.Init("", "", "", 0, false,
                     Optional.of(spec), false, Optional.empty(), List.of(), 0),
                     new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
         }

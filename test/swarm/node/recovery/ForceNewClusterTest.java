@@ -66,7 +66,7 @@ class ForceNewClusterTest {
             log = new SimDisk(seed);
             files = new StateFiles(new SimDisk(seed));
             Wal wal = Wal.create(log, seal, SEGMENT_BYTES);
-            nodeState = new SwarmInit(random, NOW).found(new Route.Init("", "", "", 0, false,
+            nodeState = new SwarmInit(random, NOW).init(new Route.Init("", "", "", 0, false,
                     Optional.empty(), false, Optional.empty(), List.of(), 0),
                     new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
             View founded = replayed(Wal.open(log, seal, SEGMENT_BYTES, SnapshotMeta.NONE));

@@ -39,7 +39,7 @@ class SwarmRestoreTest {
     private static View founded() throws IOException {
         SimDisk log = new SimDisk(1);
         try (Wal wal = Wal.create(log, SEAL, 64 << 10)) {
-            new SwarmInit(new SeededRandom(3), NOW).found(INIT, new HostPort("10.0.0.1", 2377),
+            new SwarmInit(new SeededRandom(3), NOW).init(INIT, new HostPort("10.0.0.1", 2377),
                     "10.0.0.1:2377", wal, new StateFiles(new SimDisk(2)));
         }
         Wal.Opened opened = Wal.open(log, SEAL, 64 << 10, SnapshotMeta.NONE);
