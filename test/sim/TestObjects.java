@@ -72,7 +72,7 @@ public final class TestObjects {
         Network.Spec spec = plain.spec();
         return new Network(plain.id(), plain.version(), plain.createdAt(), plain.updatedAt(),
                 new Network.Spec(spec.name(), spec.labels(), spec.driverConfiguration(),
-                        spec.internal(), true, spec.scope(), true),
+                        spec.internal(), true, spec.scope(), true, Optional.empty()),
                 plain.driverState(), plain.ipamOptions(), List.of());
     }
 

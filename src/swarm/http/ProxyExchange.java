@@ -3,13 +3,14 @@ package swarm.http;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /// Forwards one request to the engine, and the response to the client. The content of bodies is not
-/// changed, only their framing. Interim responses, trailers and the headers of an upgrade are
-/// forwarded too.
+/// changed, except by `errors` and `rewrite`. Interim responses, trailers and the headers of an
+/// upgrade are forwarded too.
 ///
 /// Threads: one forwards the data of the client, the other that of the engine. After an upgrade, or
 /// if only the end of the connection ends the response, both form a tunnel until both directions
@@ -25,12 +26,15 @@ final class ProxyExchange {
     /// Longest error that `errors` may change. An error is one sentence; longer bodies are
     /// forwarded unchanged.
     private static final int ERROR_BYTES_MAX = 4 << 10;
+    /// Longest body for `rewrite`: a list of tens of thousands of containers.
+    private static final int REWRITE_BYTES_MAX = 128 << 20;
 
     private final Exchange exchange;
     private final HttpConnection client;
     private final HttpConnection engine;
     private final Request request;
     private final UnaryOperator<ReverseProxy.ErrorResponse> errors;
+    private final Optional<UnaryOperator<byte[]>> rewrite;
     /// Opens when it is known whether the connection becomes a tunnel. `tunnel` has the result.
     private final CountDownLatch decided = new CountDownLatch(1);
     /// Set before `decided` opens, and never cleared.
@@ -39,8 +43,10 @@ final class ProxyExchange {
     private final CountDownLatch clientEnded = new CountDownLatch(1);
 
     ProxyExchange(Exchange exchange, HttpConnection engine,
-            UnaryOperator<ReverseProxy.ErrorResponse> errors) {
+            UnaryOperator<ReverseProxy.ErrorResponse> errors,
+            Optional<UnaryOperator<byte[]>> rewrite) {
         this.errors = errors;
+        this.rewrite = rewrite;
         this.exchange = exchange;
         this.client = exchange.connection;
         this.engine = engine;
@@ -118,6 +124,11 @@ final class ProxyExchange {
             throw new HttpException(502, "no answer from the container engine: " + e.getMessage());
         }
         Headers headers = framed(response.headers(), body);
+        if (response.status() == 200 && rewrite.isPresent()) {
+            exchange.respond(200, headers.without("Content-Length").without("Transfer-Encoding"),
+                    rewrite.get().apply(body.readAll(REWRITE_BYTES_MAX)));
+            return;
+        }
         if (response.status() == 101 || body.untilClose) {
             exchange.takeOver(response, headers);
             tunnel = true;

@@ -2,6 +2,7 @@ package swarm.http;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 
@@ -14,20 +15,33 @@ public final class ReverseProxy implements Handler {
 
     private final Endpoint endpoint;
     private final UnaryOperator<ErrorResponse> errors;
+    private final Optional<UnaryOperator<byte[]>> rewrite;
 
     /// The status and the body of an error response.
     public record ErrorResponse(int status, byte[] body) { }
 
     /// `errors` can replace error responses, if they are short.
     public ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> errors) {
+        this(endpoint, errors, Optional.empty());
+    }
+
+    private ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> errors,
+            Optional<UnaryOperator<byte[]>> rewrite) {
         this.endpoint = endpoint;
         this.errors = errors;
+        this.rewrite = rewrite;
+    }
+
+    /// Returns a proxy that reads each successful response to its end and changes it. It is not for
+    /// streams.
+    public ReverseProxy rewriting(UnaryOperator<byte[]> bodies) {
+        return new ReverseProxy(endpoint, errors, Optional.of(bodies));
     }
 
     @Override
     public void handle(Exchange exchange) throws IOException {
         try (HttpConnection engine = HttpConnection.connect(endpoint, CONNECT_MS)) {
-            new ProxyExchange(exchange, engine, errors).pass();
+            new ProxyExchange(exchange, engine, errors, rewrite).pass();
         } catch (ConnectException e) {
             throw new HttpException(503, unreachable(endpoint, e));
         }
@@ -36,7 +50,8 @@ public final class ReverseProxy implements Handler {
     /// Forwards a request to the server at the other end of a stream, and closes the stream.
     public static void forward(Exchange exchange, ByteStream server) throws IOException {
         try (HttpConnection connection = new HttpConnection(server)) {
-            new ProxyExchange(exchange, connection, UnaryOperator.identity()).pass();
+            new ProxyExchange(exchange, connection, UnaryOperator.identity(), Optional.empty())
+                    .pass();
         }
     }
 

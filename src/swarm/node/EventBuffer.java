@@ -25,7 +25,7 @@ public final class EventBuffer implements AutoCloseable {
     /// Set when this node is no longer a manager; guarded by this.
     private boolean closed;
 
-    EventBuffer(long startIndex) {
+    public EventBuffer(long startIndex) {
         newest = startIndex;
     }
 

@@ -103,7 +103,7 @@ final class Leftovers implements AutoCloseable {
         try {
             Optional<DockerEngine> docker = DockerEngine.of(host.engine());
             if (docker.isPresent() && !left.attachments().isEmpty()) {
-                docker.get().networks().disconnect(Container.ATTACHMENT, left.attachments());
+                docker.get().networks().disconnect(left.attachments());
             }
             for (String owner : left.owners()) {
                 removeTasks(owner);

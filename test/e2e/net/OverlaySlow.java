@@ -266,10 +266,7 @@ class OverlaySlow {
         assertTrue(worker.docker("network", "connect", "side", "both").err()
                 .contains("already exists"));
         assertEquals(0, docker("exec", "peer", "ping", "-c1", "-W2", "both").status());
-        worker.docker("create", "--name", "outside", "busybox:lab").ok();
-        assertTrue(worker.docker("network", "connect", "side", "outside").err()
-                .contains("create it with --network side"));
-        worker.docker("rm", "-f", "both", "outside").ok();
+        worker.docker("rm", "-f", "both").ok();
         docker("rm", "-f", "peer").ok();
         Lab.await("nobody uses the network", () ->
                 docker("network", "rm", "side").status() == 0);

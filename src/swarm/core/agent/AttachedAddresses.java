@@ -75,15 +75,14 @@ final class AttachedAddresses {
         }
         askedAt = now;
         checkAt = now < settledAt ? settledAt : now + CHECK_MS;
-        return Optional.of(new EngineCall.ListContainers(Container.ATTACHMENT, ""));
+        return Optional.of(new EngineCall.ListContainers(Container.ATTACHMENT, "", addressed));
     }
 
     void onAnswer(EngineAnswer answer, long now, List<AgentOutput> out) {
         long asked = askedAt;
         askedAt = NEVER;
         if (answer instanceof EngineAnswer.Listed(List<Container> containers)) {
-            List<String> present = containers.stream()
-                    .map(its -> its.labels().getOrDefault(Container.ATTACHMENT, "")).toList();
+            List<String> present = containers.stream().map(Container::attachment).toList();
             present.forEach(id -> createdBy.computeIfPresent(id, (_, at) -> Math.min(at, now)));
             List<String> removed = addressed.stream()
                     .filter(id -> !present.contains(id) && createdBy.get(id) <= asked).toList();
@@ -100,8 +99,7 @@ final class AttachedAddresses {
 
     /// A new container does not count as stopped, so that it has its names as soon as it runs.
     private static Network.AttachmentStatus status(Container container) {
-        return new Network.AttachmentStatus(
-                container.labels().getOrDefault(Container.ATTACHMENT, ""), container.name(),
+        return new Network.AttachmentStatus(container.attachment(), container.name(),
                 TaskStatus.ContainerStatus.shortId(container.id()),
                 !container.alive() && container.state() != Container.State.CREATED);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineCall.ContainerRequest;
@@ -11,6 +12,7 @@ import swarm.core.model.ContainerSpec;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.GenericResource;
 import swarm.core.model.HostSettings;
+import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Placement;
 import swarm.core.model.ResolverSettings;
@@ -21,6 +23,9 @@ import swarm.core.model.TemplateExpansion;
 /// The description of the container to create for a task: its name, its spec with expanded
 /// templates, Docker's labels and our own. (Docker's executor, as seen in the containers it makes)
 final class ContainerPlan {
+    /// The engine's default network, and its driver.
+    private static final String BRIDGE = "bridge";
+
     private ContainerPlan() { }
 
     /// Returns the plan for one run of a task on this node. `held` must be complete for the task.
@@ -39,10 +44,11 @@ final class ContainerPlan {
         if (self.dns() && !task.networks().isEmpty()) {
             spec = withResolver(task, spec);
         }
+        List<EngineCall.Endpoint> endpoints = endpoints(task, self.dns());
         return new ContainerRequest(task.containerName(), spec, labels(task, run, self),
                 task.spec().resources(), task.spec().logDriver(),
                 task.endpoint().orElse(EndpointSpec.DEFAULTS).bound(), self.bindAddress(),
-                ownNetwork(task), endpoints(task, self.dns()), held.of(task,
+                ownNetwork(task, endpoints), endpoints, held.of(task,
                         TemplateExpansion.data(task, self.node(), self.hostname(), platform)),
                 task.spec().host().orElse(HostSettings.NONE));
     }
@@ -56,40 +62,48 @@ final class ContainerPlan {
         return spec.withDns(settings.config()).withEnv(settings.environment(spec.env()));
     }
 
-    /// Returns the task's places on the swarm's networks. Without the node's DNS server the engine
-    /// answers the service's names, plain and as `tasks.NAME`, with the tasks of this node.
+    /// Returns the task's places on the swarm's networks, those on overlay networks first. The
+    /// engine's names would hide those of the node's DNS server, so it gets them only without that.
     private static List<EngineCall.Endpoint> endpoints(Task task, boolean dns) {
-        List<EngineCall.Endpoint> endpoints = new ArrayList<>();
-        for (TaskNetwork attached : task.networks()) {
-            List<NetworkAttachment> wanted = task.spec().networks().stream()
-                    .filter(its -> its.target().equals(attached.network().id())).toList();
-            TreeMap<String, String> options = new TreeMap<>();
-            wanted.forEach(its -> options.putAll(its.driverOpts()));
-            if (dns) {
-                endpoints.add(new EngineCall.Endpoint(attached.network(), attached.address(),
-                        List.of(), options));
-                continue;
-            }
-            List<String> aliases = new ArrayList<>(List.of(task.serviceName()));
-            wanted.forEach(its -> aliases.addAll(its.aliases()));
-            List.copyOf(aliases).forEach(name -> aliases.add("tasks." + name));
-            endpoints.add(new EngineCall.Endpoint(attached.network(), attached.address(),
-                    aliases.stream().distinct().toList(), options));
-        }
-        return endpoints;
+        boolean named = !dns || task.networks().isEmpty();
+        Stream<EngineCall.Endpoint> local = task.spec().networks().stream().flatMap(its ->
+                its.nodeLocal().stream().map(spec ->
+                        endpoint(task, Network.nodeLocal(its.target(), spec), "", named)));
+        return Stream.concat(task.networks().stream()
+                .map(its -> endpoint(task, its.network(), its.address(), named)), local).toList();
     }
 
-    /// The network of the node's own that the task is to be on. Ports cannot be published on
-    /// internal networks, so a task that has no others is also on the engine's `bridge`. (Docker
-    /// puts it on `ingress`.)
-    private static String ownNetwork(Task task) {
-        boolean inside = !task.networks().isEmpty()
-                && task.networks().stream().allMatch(its -> its.network().spec().internal())
+    /// If the endpoint is `named`, the engine answers the service's names, plain and as
+    /// `tasks.NAME`, with the tasks of this node.
+    private static EngineCall.Endpoint endpoint(Task task, Network network, String address,
+            boolean named) {
+        List<NetworkAttachment> wanted = task.spec().networks().stream()
+                .filter(its -> its.target().equals(network.id())).toList();
+        TreeMap<String, String> options = new TreeMap<>();
+        wanted.forEach(its -> options.putAll(its.driverOpts()));
+        List<String> aliases = new ArrayList<>(List.of(task.serviceName()));
+        wanted.forEach(its -> aliases.addAll(its.aliases()));
+        List.copyOf(aliases).forEach(name -> aliases.add("tasks." + name));
+        return new EngineCall.Endpoint(network, address,
+                named ? aliases.stream().distinct().toList() : List.of(), options);
+    }
+
+    /// The network of the node's own that the task is to be on. The engine publishes ports only
+    /// through a bridge that is not internal, so a task that has none is also on the engine's
+    /// `bridge`. (Docker puts it on `ingress`.)
+    private static String ownNetwork(Task task, List<EngineCall.Endpoint> shared) {
+        boolean inside = !shared.isEmpty()
+                && shared.stream().noneMatch(its -> publishes(its.network()))
                 && !task.endpoint().orElse(EndpointSpec.DEFAULTS).bound().isEmpty();
         return task.spec().networks().stream().map(NetworkAttachment::target)
-                .filter(target -> task.networks().stream()
-                        .noneMatch(shared -> shared.network().id().equals(target)))
-                .findFirst().orElse(inside ? "bridge" : ContainerRequest.DEFAULT_NETWORK);
+                .filter(target -> shared.stream()
+                        .noneMatch(its -> its.network().id().equals(target)))
+                .findFirst().orElse(inside ? BRIDGE : ContainerRequest.DEFAULT_NETWORK);
+    }
+
+    private static boolean publishes(Network network) {
+        return !network.spec().internal()
+                && (network.isOverlay() || network.driverState().name().equals(BRIDGE));
     }
 
     private static SortedMap<String, String> labels(Task task, long run, AgentConfig self) {

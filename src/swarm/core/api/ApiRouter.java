@@ -49,9 +49,11 @@ public final class ApiRouter {
                 && List.of("connect", "disconnect").contains(parts.getLast()));
     }
 
-    /// Whether a request lists containers by whether they are tasks.
-    public static boolean filtersTasks(ApiRequest request) {
-        return request.method().equals("GET") && request.value("filters").contains("\"is-task\"")
+    /// Whether a request lists containers by whether they are tasks, or by their networks.
+    public static boolean filtersContainers(ApiRequest request) {
+        String filters = request.value("filters");
+        return request.method().equals("GET")
+                && (filters.contains("\"is-task\"") || filters.contains("\"network\""))
                 && parts(request.path()).equals(List.of("containers", "json"));
     }
 

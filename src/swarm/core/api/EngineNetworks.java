@@ -13,7 +13,6 @@ import swarm.json.Json;
 /// engine has. The engine also has a bridge for each of the swarm's networks that the node takes
 /// part in, with a label; it is shown as that network, never beside it.
 public final class EngineNetworks {
-    private static final String BRIDGE = "com.docker.network.bridge.name";
     /// As many digits of an id as Docker's client shows.
     private static final int SHORT_ID = 12;
 
@@ -107,6 +106,11 @@ public final class EngineNetworks {
                         && network.str("Id").startsWith(name));
     }
 
+    /// Whether a text may be the id of a network of the swarm, whole or shortened.
+    public static boolean mayBeId(String text) {
+        return text.length() >= SHORT_ID && text.matches("[0-9a-z]+");
+    }
+
     /// The id of the swarm's network whose bridge the engine has found; empty if it is none.
     public static Optional<String> bridgeOf(ApiResponse ofEngine) {
         return Optional.of(id(json(ofEngine))).filter(id -> !id.isEmpty());
@@ -118,12 +122,13 @@ public final class EngineNetworks {
     }
 
     private static Json.Obj shown(Json.Obj network) {
-        String bridge = network.obj("Options").str(BRIDGE);
-        return network.with("Id", id(network)).with("Scope", "swarm").with("Driver", "overlay")
+        String bridge = network.obj("Options").str(Network.BRIDGE_OPTION);
+        Json.Obj shown = network.with("Id", id(network)).with("Scope", "swarm")
                 .with("EnableIPv4", true)
-                .with("Options", Json.obj().with(Network.VXLAN_OPTION,
-                        bridge.replaceFirst("^\\D+", "")))
                 .with("Labels", network.obj("Labels").without(Network.LABEL));
+        return !bridge.startsWith(Network.BRIDGE) ? shown : shown.with("Driver", "overlay")
+                .with("Options", Json.obj().with(Network.VXLAN_OPTION,
+                        bridge.substring(Network.BRIDGE.length())));
     }
 
     private static Json json(ApiResponse answer) {

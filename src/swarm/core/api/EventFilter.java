@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import swarm.json.Json;
 
 /// The filter of a `GET /events` request. It selects the swarm's events by Docker's rules. The
-/// node's engine applies the same filters to its own events.
+/// node's engine applies the same filters to its own events, except `network`: it does not know the
+/// ids of the swarm's networks.
 ///
 /// Source: moby daemon/events/filter.go.
 public final class EventFilter {
@@ -29,8 +31,11 @@ public final class EventFilter {
         this.filters = filters;
         this.since = time(request.value("since"));
         this.until = time(request.value("until"));
-        this.target = request.path() + "?filters="
-                + URLEncoder.encode(request.value("filters"), StandardCharsets.UTF_8);
+        String all = request.value("filters");
+        this.target = request.path() + "?filters=" + URLEncoder.encode(
+                filters.of("network").isEmpty() ? all
+                : Json.parseOrNull(all.getBytes(StandardCharsets.UTF_8)).asObj().without("network")
+                        .text(), StandardCharsets.UTF_8);
     }
 
     static Route route(ApiRequest request) {
@@ -69,6 +74,13 @@ public final class EventFilter {
                 && filters.labelled("label", event.attributes())
                 && NAMES.stream().allMatch(filter -> filters.prefixed(filter, event.id())
                         || filters.prefixed(filter, name));
+    }
+
+    /// Whether an event that the engine has selected is sent to the client.
+    public boolean admits(Json.Obj event) {
+        Json.Obj actor = event.obj("Actor");
+        return filters.prefixed("network", actor.str("ID"))
+                || filters.prefixed("network", actor.obj("Attributes").str("name"));
     }
 
     /// Whether the client asks for past events.

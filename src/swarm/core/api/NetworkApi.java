@@ -22,7 +22,7 @@ final class NetworkApi {
     static final String SWARM = "swarm";
     private static final Json.Obj IPAM =
             Json.obj().with("Driver", "default").with("Options", Json.NULL);
-    private static final Json NO_SOURCE = Json.obj().with("Network", "");
+    private static final Json.Obj NO_SOURCE = Json.obj().with("Network", "");
 
     private NetworkApi() { }
 
@@ -82,7 +82,7 @@ final class NetworkApi {
         members.put("Id", new Json.Str(network.id()));
         members.put("Created", new Json.Str(network.createdAt().toString()));
         members.put("Scope", new Json.Str(SWARM));
-        members.put("Driver", new Json.Str(OVERLAY));
+        members.put("Driver", new Json.Str(network.driverState().name()));
         members.put("EnableIPv4", new Json.Bool(true));
         members.put("EnableIPv6", new Json.Bool(false));
         members.put("IPAM", IPAM.with("Config", new Json.Arr(
@@ -90,7 +90,8 @@ final class NetworkApi {
         members.put("Internal", new Json.Bool(network.spec().internal()));
         members.put("Attachable", new Json.Bool(network.spec().attachable()));
         members.put("Ingress", new Json.Bool(false));
-        members.put("ConfigFrom", NO_SOURCE);
+        members.put("ConfigFrom", network.spec().nodeLocal()
+                .map(local -> NO_SOURCE.with("Network", local.configFrom())).orElse(NO_SOURCE));
         members.put("ConfigOnly", new Json.Bool(false));
         members.put("Containers", Json.NULL);
         members.put("Options", Json.obj(network.driverState().options()));

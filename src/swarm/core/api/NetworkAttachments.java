@@ -22,13 +22,17 @@ public final class NetworkAttachments {
 
     /// Assigns a container an address on a network, given by name or id: the one that its user has
     /// chosen, or any. The answer is a [TaskNetwork]. If the request is repeated, the container
-    /// keeps its address.
+    /// keeps its address. On a [Network.NodeLocal] network it gets none, and nothing is stored.
     public static WriteOperation attach(String name, Network.Attachment container) {
         return (latestView, _) -> Lookup.network(latestView, name).fold(network -> {
             if (!network.spec().attachable()) {
                 return new WriteResult.Refuse(ApiResponse.error(403, "Could not attach to network "
                         + name + ": rpc error: code = PermissionDenied desc = network " + name
                         + " not manually attachable"));
+            }
+            if (!network.isOverlay()) {
+                return new WriteResult.Propose(List.of(),
+                        answer(new TaskNetwork(network, List.of())));
             }
             if (network.encrypted()
                     && latestView.node(container.node()).filter(Release::encrypts).isEmpty()) {
@@ -58,10 +62,13 @@ public final class NetworkAttachments {
             now.add(new Network.Attachment(container.id(), container.node(), attached.address(),
                     container.names(), container.nameservers()));
             return new WriteResult.Propose(
-                    List.of(new Change.Update(network.withAttachments(now))),
-                    new ApiResponse(200, "application/json",
-                            RecordCodec.toBytes(attached, JsonView.LOG), ""));
+                    List.of(new Change.Update(network.withAttachments(now))), answer(attached));
         }, WriteResult.Refuse::new);
+    }
+
+    private static ApiResponse answer(TaskNetwork attached) {
+        return new ApiResponse(200, "application/json", RecordCodec.toBytes(attached, JsonView.LOG),
+                "");
     }
 
     private static WriteResult refused(int status, String network, String cause) {

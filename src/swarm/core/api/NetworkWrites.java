@@ -45,17 +45,39 @@ final class NetworkWrites {
     }
 
     /// The body of `POST /networks/create`. (Docker's `NetworkCreateRequest`)
-    @Unsupported({"ConfigFrom", "ConfigOnly"})
+    @Unsupported("ConfigOnly")
     record Wanted(String name, String driver, String scope,
             Optional<Boolean> enableIPv4, boolean enableIPv6, Optional<AddressManagement> ipam,
-            boolean internal, boolean attachable, boolean ingress,
+            boolean internal, boolean attachable, boolean ingress, Optional<Source> configFrom,
             SortedMap<String, String> options, SortedMap<String, String> labels) {
         /// The subnet that the client asks for; no text if the managers are to choose.
         Range range() {
             return ipam.flatMap(given -> given.config().stream().findFirst())
                     .orElse(new Range("", "", ""));
         }
+
+        String source() {
+            return configFrom.map(Source::network).orElse("");
+        }
+
+        /// Without a driver the engine would choose `bridge`.
+        Network.Driver driverWithOptions() {
+            return new Network.Driver(driver.isEmpty() ? "bridge" : driver, options);
+        }
+
+        boolean isOverlay() {
+            return driver.equals(NetworkApi.OVERLAY);
+        }
+
+        Network.Spec spec() {
+            return new Network.Spec(name, labels, driverWithOptions(), internal, attachable,
+                    NetworkApi.SWARM, isOverlay() && options.containsKey(Network.ENCRYPTED_OPTION),
+                    Optional.of(new Network.NodeLocal(source())).filter(_ -> !isOverlay()));
+        }
     }
+
+    /// The network of each engine that has the settings. (Docker's `ConfigReference`)
+    record Source(String network) { }
 
     /// How addresses are assigned. The driver `default` has no options, and Docker ignores any.
     /// (Docker's `IPAM`)
@@ -79,15 +101,18 @@ final class NetworkWrites {
     private static Route create(Wanted wanted) {
         return new Route.Write((latestView, moment) -> broken(wanted)
                 .or(() -> conflict(wanted, latestView)).<WriteResult>map(WriteResult.Refuse::new)
-                .orElseGet(() -> create(wanted, latestView, moment)));
+                .orElseGet(() -> wanted.isOverlay() ? createOverlay(wanted, latestView, moment)
+                        : created(wanted, wanted.options(), List.of(), moment)));
     }
 
     /// The error for the first rule that a request breaks by itself.
     private static Optional<ApiResponse> broken(Wanted wanted) {
         Range range = wanted.range();
         String ipam = wanted.ipam().map(AddressManagement::driver).orElse("");
-        String unsupported = !wanted.driver().equals(NetworkApi.OVERLAY)
+        String unsupported = List.of("host", "null").contains(wanted.driver())
                 ? "a network of the swarm with the driver \"" + wanted.driver() + "\""
+                : wanted.isOverlay() && !wanted.source().isEmpty()
+                        ? "an overlay network with --config-from"
                 : wanted.ingress() ? "an ingress network (--ingress)"
                 : wanted.enableIPv6() ? "IPv6 on a network of the swarm (--ipv6)"
                 : wanted.ipam().filter(given -> given.config().size() > 1).isPresent()
@@ -102,6 +127,10 @@ final class NetworkWrites {
                         "IPv4 cannot be disabled in a Swarm scoped network")))
                 .or(() -> when(PREDEFINED.contains(wanted.name()), ApiResponse.error(403,
                         wanted.name() + " is a pre-defined network")))
+                .or(() -> when(!wanted.isOverlay() && !range.subnet().isEmpty(),
+                        ApiResponse.error(400, "cannot create network " + wanted.name() + ": all "
+                        + "nodes would assign the same addresses; give each node its --subnet and "
+                        + "--ip-range in a network with --config-only, and use --config-from")))
                 .or(() -> OPTIONS.stream().filter(wanted.options()::containsKey).flatMap(option ->
                         broken(option, wanted.options().get(option)).stream()).findFirst())
                 .or(() -> (range.subnet() + range.ipRange() + range.gateway()).isEmpty()
@@ -166,7 +195,7 @@ final class NetworkWrites {
                         + "; choose another --subnet"));
     }
 
-    private static WriteResult create(Wanted wanted, View latestView, Moment moment) {
+    private static WriteResult createOverlay(Wanted wanted, View latestView, Moment moment) {
         AddressAllocator allocator = new AddressAllocator(latestView);
         Optional<Subnet> subnet = Subnet.parse(wanted.range().subnet()).or(allocator::subnet);
         if (subnet.isEmpty()) {
@@ -183,15 +212,16 @@ final class NetworkWrites {
                 .flatMap(node -> node.description().dataPath().stream()).map(DataPath::mtu)
                 .filter(mtu -> mtu > 0 && mtu < Network.ETHERNET_MTU).min(Long::compare)
                 .ifPresent(mtu -> options.putIfAbsent(Network.MTU_OPTION, mtu.toString()));
+        return created(wanted, options, List.of(range), moment);
+    }
+
+    private static WriteResult created(Wanted wanted, SortedMap<String, String> options,
+            List<Network.AddressRange> ranges, Moment moment) {
         String id = Ids.random(moment.random());
         return new WriteResult.Propose(List.of(new Change.Create(new Network(id, Version.NONE,
-                moment.wallClock(), moment.wallClock(),
-                new Network.Spec(wanted.name(), wanted.labels(),
-                        new Network.Driver(NetworkApi.OVERLAY, wanted.options()), wanted.internal(),
-                        wanted.attachable(), NetworkApi.SWARM,
-                        wanted.options().containsKey(Network.ENCRYPTED_OPTION)),
-                new Network.Driver(NetworkApi.OVERLAY, options), new Network.AddressRanges(
-                        new Network.Driver(DEFAULT, new TreeMap<>()), List.of(range)),
+                moment.wallClock(), moment.wallClock(), wanted.spec(),
+                new Network.Driver(wanted.driverWithOptions().name(), options),
+                new Network.AddressRanges(new Network.Driver(DEFAULT, new TreeMap<>()), ranges),
                 List.of()))), ApiResponse.json(201, Json.obj().with("Id", id).with("Warning", "")));
     }
 }

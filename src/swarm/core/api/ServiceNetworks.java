@@ -16,9 +16,7 @@ final class ServiceNetworks {
     /// The spec with the ids of the swarm's networks in place of their names.
     static ServiceSpec identified(View latestView, ServiceSpec spec) {
         List<NetworkAttachment> networks = spec.taskTemplate().networks().stream()
-                .map(its -> ofTheSwarm(latestView, its).map(network -> its.to(network.id()))
-                .orElse(its))
-                .toList();
+                .map(its -> its.to(ofTheSwarm(latestView, its))).toList();
         return spec.withNetworks(networks);
     }
 

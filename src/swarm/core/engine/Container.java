@@ -26,7 +26,7 @@ public record Container(String id, String name, SortedMap<String, String> labels
     /// Docker's labels with the id of the task, and with the name of its container.
     public static final String TASK = "com.docker.swarm.task.id";
     public static final String TASK_NAME = "com.docker.swarm.task.name";
-    /// The label of a user's container on a network of the swarm, with the id that managers know.
+    /// The label of a user's container that was created on an overlay network: [#attachment].
     public static final String ATTACHMENT = "com.docker.swarm.attachment";
 
     /// The container's status, as named by Docker.
@@ -39,6 +39,12 @@ public record Container(String id, String name, SortedMap<String, String> labels
     /// not copied by hand or by a tool, and [IdLabels] that they are not those of its image.
     public boolean isTask() {
         return labels.containsKey(TASK) && name.equals(labels.get(TASK_NAME));
+    }
+
+    /// Returns the id by which managers know a user's container on an overlay network. Labels
+    /// cannot be added, so one that was connected after its creation is known by the engine's id.
+    public String attachment() {
+        return labels.getOrDefault(ATTACHMENT, id);
     }
 
     /// Returns whether the container's process exists, even if it is paused.

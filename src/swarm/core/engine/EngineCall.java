@@ -17,8 +17,12 @@ public sealed interface EngineCall {
     record Describe() implements EngineCall { }
 
     /// Lists all containers, running or not, that have this label with this
-    /// value. Returns `Listed`.
-    record ListContainers(String label, String value) implements EngineCall { }
+    /// value, and those that have one of the `ids`. Returns `Listed`.
+    record ListContainers(String label, String value, List<String> ids) implements EngineCall {
+        public ListContainers(String label, String value) {
+            this(label, value, List.of());
+        }
+    }
 
     /// Finds out which of these containers do not run, without asking the engine. Returns `Ended`.
     record FindEnded(List<String> containerIds) implements EngineCall { }
@@ -58,8 +62,9 @@ public sealed interface EngineCall {
         public static final String DEFAULT_NETWORK = "default";
     }
 
-    /// A container's place on a network of the swarm: its address, the further names by which the
-    /// other containers find it, and the engine's options for its interface.
+    /// A container's place on a network of the swarm: its address ("" if the engine chooses it),
+    /// the further names by which the other containers find it, and the engine's options for its
+    /// interface.
     record Endpoint(Network network, String address, List<String> aliases,
             SortedMap<String, String> driverOpts) { }
 

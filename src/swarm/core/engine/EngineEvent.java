@@ -6,10 +6,10 @@ public sealed interface EngineEvent {
     /// The container was started, stopped, removed, paused or changed its health.
     record ContainerChanged(String containerId, String containerName) implements EngineEvent { }
 
-    /// A container with this value of the label [Container#ATTACHMENT] was removed.
+    /// A user's container with this [Container#attachment] was removed.
     record AttachedRemoved(String id) implements EngineEvent { }
 
-    /// A container with that label was started, stopped or renamed.
+    /// A user's container was started, stopped or renamed.
     record AttachedChanged() implements EngineEvent { }
 
     /// The engine is connected again. Events may have been missed.

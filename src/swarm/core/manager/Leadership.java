@@ -96,8 +96,7 @@ final class Leadership {
     void onAgent(ManagerInput.FromAgent said, long now) {
         releases.onAgent(said);
         if (said.message() instanceof AgentMessage.Register register) {
-            scheduler.onRegistered(said.agent().node(),
-                    Release.ofAgent(register.version()).obeysHostSettings());
+            scheduler.onRegistered(said.agent().node(), Release.ofAgent(register.version()));
         }
         releases.readable(latestView, said.message()).ifPresent(message ->
                 dispatcher.onMessage(said.agent(), said.addr(), message, now));

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import swarm.json.Internal;
 import swarm.json.JsonName;
 import swarm.json.Since;
@@ -13,7 +14,8 @@ import swarm.json.WriteEmpty;
 /// A network that all nodes have in common, on which the tasks of services find each other by name.
 /// Beside the user's spec stands what the managers chose: `driverState` has the options in force
 /// and the number of the tunnel between the nodes, `ipamOptions` the subnet and its gateway.
-/// `attachments` are containers that users have started there themselves.
+/// `attachments` are containers that users have started there themselves. A network with another
+/// driver than `overlay` is [NodeLocal], and has neither tunnel nor subnet.
 /// (Docker's `Network`)
 @Since(2)
 public record Network(@JsonName("ID") String id, Version version, Instant createdAt,
@@ -23,6 +25,9 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
         implements StoredObject {
     /// The label of a node's bridge that says of which network it is, by id.
     public static final String LABEL = "com.docker.swarm.network";
+    /// The engine's option for the name of a bridge, and the beginning of our names.
+    public static final String BRIDGE_OPTION = "com.docker.network.bridge.name";
+    public static final String BRIDGE = "br-vx";
     /// The option that shows the tunnel's number.
     public static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
     /// The option for the size of the largest packet between the hosts.
@@ -40,13 +45,21 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
     /// What the user asked for. The scope is always `swarm`.
     public record Spec(String name, @WriteEmpty SortedMap<String, String> labels,
             Driver driverConfiguration, boolean internal, boolean attachable, String scope,
-            @Since(3) @Internal boolean encrypted) {
-        /// A network that is not encrypted.
+            @Since(3) @Internal boolean encrypted,
+            @Since(4) @Internal Optional<NodeLocal> nodeLocal) {
+        /// An overlay network that is not encrypted.
         public Spec(String name, SortedMap<String, String> labels, Driver driverConfiguration,
                 boolean internal, boolean attachable, String scope) {
-            this(name, labels, driverConfiguration, internal, attachable, scope, false);
+            this(name, labels, driverConfiguration, internal, attachable, scope, false,
+                    Optional.empty());
         }
     }
+
+    /// Marks a network that the engine of each node makes by itself, such as one with the driver
+    /// `macvlan`. The engine chooses the addresses. It takes its settings from its own network
+    /// `configFrom`, unless that is empty. (swarmkit's `isNodeLocal`)
+    @Since(4)
+    public record NodeLocal(String configFrom) { }
 
     /// A driver's name, and options as the user or the driver set them.
     public record Driver(String name, SortedMap<String, String> options) { }
@@ -88,6 +101,13 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
     @Since(3)
     public record AttachmentStatus(String id, String name, String shortId, boolean stopped) { }
 
+    /// Returns a [NodeLocal] network as the nodes know it, from its id and spec.
+    public static Network nodeLocal(String id, Spec spec) {
+        return new Network(id, Version.NONE, Instant.EPOCH, Instant.EPOCH, spec,
+                spec.driverConfiguration(),
+                new AddressRanges(new Driver("default", new TreeMap<>()), List.of()), List.of());
+    }
+
     @Override public String key() {
         return id;
     }
@@ -110,6 +130,12 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
     /// The network's name.
     public String name() {
         return spec.name();
+    }
+
+    /// Whether the swarm assigns the network's addresses and carries its packets. The methods below
+    /// are only for such networks.
+    public boolean isOverlay() {
+        return spec.nodeLocal().isEmpty();
     }
 
     /// The network's only subnet.
@@ -140,7 +166,7 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
 
     /// The name of the network's bridge on each node.
     public String bridge() {
-        return "br-vx" + vxlanId();
+        return BRIDGE + vxlanId();
     }
 
     /// The part of the subnet from which managers choose addresses.

@@ -87,6 +87,11 @@ public enum Release {
         return atLeast(R4);
     }
 
+    /// Whether its agents make [Network.NodeLocal] networks.
+    public boolean makesLocalNetworks() {
+        return atLeast(R4);
+    }
+
     /// Whether the node finds an image by its id ([#R2]). Earlier nodes report no subnets.
     public static boolean findsImagesById(Node node) {
         return !node.description().engine().subnets().isEmpty();

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 /// The settings of the engine's resolver for a container on the swarm's `networks`, whose user has
 /// asked for the settings `own`. The resolver asks the node, at a gateway's address.
 public record ResolverSettings(List<Network> networks, ContainerSpec.DnsConfig own) {
+    /// The engine's resolver in a container. As a container's own name server it means that the
+    /// container asks the node first, and the engine for the names that the node refuses.
+    public static final String ENGINE = "127.0.0.11";
     /// With these a look-up outlasts a restart of the daemon. Any option also keeps the engine from
     /// copying those of the host, which may have `ndots`.
     private static final List<String> PATIENCE = List.of("timeout:10", "attempts:10");

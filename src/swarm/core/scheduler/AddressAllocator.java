@@ -146,10 +146,11 @@ public final class AddressAllocator {
         return Optional.of(attached);
     }
 
-    /// The swarm's networks among those that a spec names.
+    /// The overlay networks among those that a spec names.
     private List<Network> networks(TaskSpec spec) {
         return spec.networks().stream().map(NetworkAttachment::target).distinct()
-                .flatMap(target -> latestView.network(target).stream()).toList();
+                .flatMap(target -> latestView.network(target).stream()).filter(Network::isOverlay)
+                .toList();
     }
 
     /// The next free address of the range, with the prefix length; it is in use from now on.

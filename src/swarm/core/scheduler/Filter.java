@@ -30,8 +30,13 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     /// An earlier release would ignore the task's settings of the host.
     private static final Filter RELEASE = new Filter(
             "older version on NODES would ignore the swarm.* labels or OomScoreAdj",
-            (node, task) -> node.obeysHostSettings() || task.spec().host().isEmpty()
+            (node, task) -> node.release().obeysHostSettings() || task.spec().host().isEmpty()
                     && task.spec().containerSpec().filter(its -> its.oomScoreAdj() != 0).isEmpty());
+
+    private static final Filter LOCAL_NETWORKS = new Filter(
+            "older version on NODES knows only overlay networks",
+            (node, task) -> node.release().makesLocalNetworks()
+                    || task.spec().networks().stream().allMatch(its -> its.nodeLocal().isEmpty()));
 
     private static final Filter MAX_TASKS = new Filter(
             "limit of " + NodeInfo.TASKS_MAX + " tasks per node reached on NODES",
@@ -56,8 +61,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
 
     /// The same without the limit of replicas per node.
     static List<Filter> exceptMaxReplicas(Task task, View view) {
-        return List.of(READY, ENGINE, RELEASE, encryption(task, view), MAX_TASKS, RESOURCES,
-                plugins(task), constraints(task), platforms(task), HOST_PORTS);
+        return List.of(READY, ENGINE, RELEASE, LOCAL_NETWORKS, encryption(task, view), MAX_TASKS,
+                RESOURCES, plugins(task), constraints(task), platforms(task), HOST_PORTS);
     }
 
     /// Returns whether the task may run on the node.

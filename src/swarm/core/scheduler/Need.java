@@ -46,7 +46,7 @@ record Need(Kind kind, String of) implements Comparable<Need> {
     /// The same for each network of a spec.
     static List<Need> addresses(TaskSpec spec, View view) {
         return spec.networks().stream().flatMap(its -> view.network(its.target()).stream())
-                .map(Need::address).toList();
+                .filter(Network::isOverlay).map(Need::address).toList();
     }
 
     @Override public int compareTo(Need other) {

@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Release;
 import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -40,16 +41,17 @@ final class NodeInfo {
     private final TreeMap<ServiceId, Integer> activeOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
     private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
-    /// The nodes that are known to obey settings of the host; kept by the scheduler.
-    private final SortedSet<NodeId> obeying;
+    /// The releases of the nodes, as far as they are known; kept by the scheduler.
+    private final SortedMap<NodeId, Release> releases;
 
-    NodeInfo(Node node, SortedSet<NodeId> obeying) {
+    NodeInfo(Node node, SortedMap<NodeId, Release> releases) {
         this.node = node;
-        this.obeying = obeying;
+        this.releases = releases;
     }
 
-    boolean obeysHostSettings() {
-        return obeying.contains(node.id());
+    /// Returns the node's release; the first until it has registered.
+    Release release() {
+        return releases.getOrDefault(node.id(), Release.R1);
     }
 
     Node node() {

@@ -12,6 +12,7 @@ import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
+import swarm.core.model.Release;
 import swarm.core.model.Service;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -36,9 +37,9 @@ public final class Scheduler implements ControlLoop {
     private static final String CONFIRMED = "scheduler confirmed task can run on preassigned node";
 
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
-    /// The nodes that have registered with this leader in a release that obeys settings of the
-    /// host. Not stored, because the log may only have what the oldest manager can read.
-    private final TreeSet<NodeId> obeying = new TreeSet<>();
+    /// The release of each node that has registered with this leader. Not stored, because the log
+    /// may only have what the oldest manager can read.
+    private final TreeMap<NodeId, Release> releases = new TreeMap<>();
     private final DataLocations locations = new DataLocations();
     private final DataWaits waits = new DataWaits();
     private final DataAffinity affinity = new DataAffinity(locations, waits, nodes);
@@ -64,7 +65,7 @@ public final class Scheduler implements ControlLoop {
 
     @Override public void onStart(View view, Moment moment) {
         lastNow = moment.nowMs();
-        view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node, obeying)));
+        view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node, releases)));
         locations.onStart();
     }
 
@@ -86,7 +87,7 @@ public final class Scheduler implements ControlLoop {
             }
             case StoreEvent.Deleted(Node node) -> {
                 nodes.remove(node.id());
-                obeying.remove(node.id());
+                releases.remove(node.id());
                 onNode(node.id(), true);
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
@@ -105,9 +106,9 @@ public final class Scheduler implements ControlLoop {
         }
     }
 
-    /// Takes the news that a node has registered, and whether it obeys settings of the host.
-    public void onRegistered(NodeId node, boolean obeys) {
-        if (obeys ? obeying.add(node) : obeying.remove(node)) {
+    /// Takes the news that a node has registered, and its release.
+    public void onRegistered(NodeId node, Release release) {
+        if (releases.put(node, release) != release) {
             onNode(node, true);
         }
     }
@@ -117,7 +118,7 @@ public final class Scheduler implements ControlLoop {
         NodeInfo info = nodes.get(node.id());
         boolean matters = info == null || info.node().schedulable() || node.schedulable();
         if (info == null) {
-            NodeInfo made = new NodeInfo(node, obeying);
+            NodeInfo made = new NodeInfo(node, releases);
             view.tasksOn(node.id()).forEach(made::add);
             nodes.put(node.id(), made);
         } else {

@@ -54,7 +54,8 @@ enum Index {
     /// Networks by the nodes of their containers that are not tasks.
     NETWORKS_BY_NODE(of(Network.class, network ->
             each(network.attachments(), its -> Key.of(its.node().text())))),
-    NETWORKS_BY_SUBNET(of(Network.class, network -> List.of(subnet(network.subnet())))),
+    NETWORKS_BY_SUBNET(of(Network.class, network ->
+            each(networks(network), its -> subnet(its.subnet())))),
     /// The subnets of networks, and of tasks that hold addresses.
     SUBNETS(object -> each(networks(object), network -> subnet(network.subnet()))),
     /// The tunnel numbers of the same objects.
@@ -134,7 +135,7 @@ enum Index {
 
     private static List<Network> networks(StoredObject object) {
         return switch (object) {
-            case Network network -> List.of(network);
+            case Network network -> network.isOverlay() ? List.of(network) : List.of();
             case Task task when task.holdsAddresses() ->
                     each(task.networks(), TaskNetwork::network);
             case Cluster _, Node _, Service _, Task _, Dependency _, DataLocation _ -> List.of();

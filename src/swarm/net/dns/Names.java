@@ -237,9 +237,11 @@ public final class Names {
     }
 
     /// Returns whether this node cannot ask the container's servers. Only containers on the same
-    /// node can reply to the gateway's address, which every node has.
+    /// node can reply to the gateway's address, which every node has. The engine's resolver is
+    /// inside the container.
     boolean asksItself(String client) {
-        return inside(client).stream().anyMatch(server -> !container(server)
+        return nameservers(client).contains(ResolverSettings.ENGINE)
+                || inside(client).stream().anyMatch(server -> !container(server)
                 .map(NetworkEndpoint::node).equals(container(client).map(NetworkEndpoint::node)));
     }
 

@@ -51,7 +51,9 @@ public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container
         if (call.operation().equals("exec")) {
             createExec(exchange, engine.api(), container);
         } else {
-            new ReverseProxy(engine.api().endpoint(), error -> error).handle(exchange);
+            engine.networks().ids()
+                    .translating(new ReverseProxy(engine.api().endpoint(), error -> error))
+                    .handle(exchange);
         }
     }
 

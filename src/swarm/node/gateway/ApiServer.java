@@ -31,6 +31,7 @@ import swarm.http.HttpException;
 import swarm.http.Request;
 import swarm.io.transport.BodyParts;
 import swarm.json.Json;
+import swarm.node.EventBuffer;
 import swarm.node.Lifecycle;
 import swarm.node.LocalManager;
 import swarm.node.SwarmNode;
@@ -56,7 +57,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         } else if (ApiRouter.attachesContainer(head) && lifecycle.member().isPresent()) {
             respond(exchange, new AttachedContainers(lifecycle, gateway)
                     .answer(head.with(exchange.body(BODY_BYTES_MAX)), exchange.request()));
-        } else if (ApiRouter.filtersTasks(head)) {
+        } else if (ApiRouter.filtersContainers(head)) {
             respond(exchange, new ContainerList(gateway)
                     .answer(head, exchange.request()));
         } else if (ApiRouter.digestOf(head).isPresent()) {
@@ -218,13 +219,13 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     /// Sends the events of swarm and engine; on a node that is not a manager, only the engine's.
     private void events(Exchange exchange, EventFilter query) throws IOException {
         Optional<LocalManager> manager = lifecycle.member().flatMap(SwarmNode::manager);
-        if (manager.isEmpty()) {
+        if (manager.isEmpty() && (lifecycle.member().isEmpty() || gateway.docker().isEmpty())) {
             gateway.passThrough().handle(exchange);
             return;
         }
         OutputStream out = exchange.stream(200, common().with("Content-Type", "application/json"));
-        new EventStream(query, manager.get().events(), gateway, out)
-                .serve(exchange::whenClientLeaves);
+        EventBuffer swarm = manager.map(LocalManager::events).orElseGet(() -> new EventBuffer(0));
+        new EventStream(query, swarm, gateway, out).serve(exchange::whenClientLeaves);
     }
 
     /// Sends this manager's state, which has every write that was acknowledged before the request.

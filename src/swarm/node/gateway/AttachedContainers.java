@@ -13,6 +13,7 @@ import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Network;
 import swarm.core.model.ResolverSettings;
@@ -29,8 +30,9 @@ import swarm.node.Lifecycle;
 import swarm.node.SwarmNode;
 import swarm.runtime.Time;
 
-/// Containers that users create on attachable networks of the swarm, with `docker run --network` on
-/// any node. The managers assign the address. The agent releases it when the container is removed.
+/// Containers that users put on attachable networks of the swarm, with `docker run --network` or
+/// `docker network connect` on any node. On an overlay network the managers assign the address. The
+/// agent releases it when the container is removed.
 record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     private static final String LABEL = Container.ATTACHMENT;
     /// How long a request may wait until this node knows a network, or no longer changes one.
@@ -54,11 +56,25 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         String name = network.str("Name").isEmpty() ? named : network.str("Name");
         Json.Obj body = Json.parseOrNull(request.body()).asObj();
         Json.Obj container = inspect(body.str("Container"));
+        String verb = parts[parts.length - 1];
         boolean there = container.obj("NetworkSettings").obj("Networks").find(name).isPresent();
-        return parts[parts.length - 1].equals("disconnect")
-                ? disconnect(container, network, name, body)
-                : there || container.str("Id").isEmpty() ? change(name, "connect", body)
-                : connect(container, name, body);
+        // For a container that does not run, the engine takes a repeated request as a change.
+        if (container.str("Id").isEmpty() || verb.equals("connect") && there
+                && container.obj("State").bool("Running")) {
+            return change(name, verb, body);
+        }
+        DockerEngine docker = engine.docker().orElseThrow();
+        Container known = docker.idLabels().inspected(container);
+        ApiResponse done = verb.equals("connect") ? connect(known, container, name, body, there)
+                : change(name, verb, body);
+        if (done.status() == 200) {
+            if (verb.equals("disconnect") && !network.str("Id").isEmpty()) {
+                release(lifecycle.member().orElseThrow(), List.of(known.attachment()),
+                        network.str("Id"));
+            }
+            docker.networks().adjust(known, inspect(known.id()));
+        }
+        return done;
     }
 
     private Json.Obj inspect(String container) throws IOException {
@@ -66,65 +82,41 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
                 "/containers/" + Request.escaped(container) + "/json").body()).asObj();
     }
 
-    private ApiResponse disconnect(Json.Obj container, Json.Obj network, String name,
-            Json.Obj body) throws IOException {
-        String id = id(container);
-        ApiResponse done = change(name, "disconnect", body);
-        if (done.status() == 200 && !id.isEmpty() && !network.str("Id").isEmpty()) {
-            release(lifecycle.member().orElseThrow(), List.of(id), network.str("Id"));
-        }
-        return done;
-    }
-
-    /// Connects a container that was created on another network of the swarm. It has the swarm's
-    /// name server, which no other container can get any more. A worker does not know which
-    /// networks there are, so the managers are asked for an address first.
-    private ApiResponse connect(Json.Obj container, String name, Json.Obj body)
-            throws IOException {
+    /// A worker does not know which networks there are, so the managers are asked first. A
+    /// container that is `there` already keeps its address after a failure.
+    private ApiResponse connect(Container container, Json.Obj inspected, String name,
+            Json.Obj body, boolean there) throws IOException {
         SwarmNode node = lifecycle.member().orElseThrow();
-        boolean served = !id(container).isEmpty();
-        String id = served ? id(container) : lifecycle.newId();
         Json.Obj endpoint = body.obj("EndpointConfig");
-        List<String> names = names(container.str("Name").replaceFirst("/", ""),
-                container.obj("Config"), endpoint);
-        ApiResponse answer = attach(node, name, new Network.Attachment(id, node.state().node(),
-                endpoint.obj("IPAMConfig").str("IPv4Address"), names, List.of()));
+        ApiResponse answer = attach(node, name, new Network.Attachment(container.attachment(),
+                node.state().node(), endpoint.obj("IPAMConfig").str("IPv4Address"),
+                names(container.name(), inspected.obj("Config"), endpoint),
+                container.labels().containsKey(LABEL) ? List.of()
+                        : List.of(ResolverSettings.ENGINE)));
         if (answer.status() != 200) {
             return answer;
         }
         TaskNetwork attached = read(answer);
-        ApiResponse done = served ? connect(node, attached, body)
-                : ApiResponse.error(501, "cannot connect container " + body.str("Container")
-                        + " to network " + name + ": a container gets the name server of the swarm "
-                        + "when it is created; create it with --network " + name
-                        + ", or in a Compose file give the network priority 1");
-        if (done.status() != 200) {
-            release(node, List.of(id), attached.network().id());
+        DockerNetworks bridges = engine.docker().orElseThrow().networks();
+        ApiResponse done = bridges.create(() -> {
+            Optional<ApiResponse> refused = prepare(node, attached.network(), bridges);
+            return refused.isPresent() ? refused.get() : change(attached.network().name(),
+                    "connect", body.with("EndpointConfig", addressed(endpoint, attached)));
+        });
+        if (done.status() != 200 && !there) {
+            release(node, List.of(container.attachment()), attached.network().id());
         }
         return done;
     }
 
-    private ApiResponse connect(SwarmNode node, TaskNetwork attached, Json.Obj body)
-            throws IOException {
-        DockerNetworks bridges = engine.docker().orElseThrow().networks();
-        return bridges.create(() -> {
-            Optional<EngineAnswer.Failed> failed = bridges.ensure(attached.network());
-            if (failed.isPresent()) {
-                return ApiResponse.error(500, failed.get().message());
-            }
-            node.awaitNetwork(attached.network().id(), Time.now() + NETWORK_MS);
-            ApiResponse done = change(attached.network().name(), "connect",
-                    body.with("EndpointConfig", addressed(body.obj("EndpointConfig"), attached)));
-            bridges.correctHardwareAddresses(inspect(body.str("Container")));
-            return done;
-        });
-    }
-
-    /// The id by which the managers know a container; empty if it was created on no network of the
-    /// swarm.
-    private String id(Json.Obj container) throws IOException {
-        return container.isEmpty() ? "" : engine.docker().orElseThrow().idLabels()
-                .inspected(container).labels().getOrDefault(LABEL, "");
+    /// Makes a network in the engine and waits until it works; returns the error if it cannot.
+    private static Optional<ApiResponse> prepare(SwarmNode node, Network network,
+            DockerNetworks bridges) throws IOException {
+        Optional<EngineAnswer.Failed> failed = bridges.ensure(network);
+        if (failed.isEmpty() && network.isOverlay()) {
+            node.awaitNetwork(network.id(), Time.now() + NETWORK_MS);
+        }
+        return failed.map(its -> ApiResponse.error(500, its.message()));
     }
 
     private ApiResponse change(String network, String verb, Json.Obj body) throws IOException {
@@ -142,7 +134,8 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     private ApiResponse create(ApiRequest request, Request original, DockerNetworks bridges)
             throws IOException {
         Optional<SwarmNode> member = lifecycle.member();
-        Json.Obj body = Json.parseOrNull(request.body()).asObj();
+        Json.Obj sent = Json.parseOrNull(request.body()).asObj();
+        Json.Obj body = sent;
         String id = lifecycle.newId();
         String name = request.value("name").isEmpty() ? id : request.value("name");
         List<Network> attached = new ArrayList<>();
@@ -154,22 +147,21 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
             ApiResponse answer = attach(member.get(), network, new Network.Attachment(id,
                     member.get().state().node(), endpoint.obj("IPAMConfig").str("IPv4Address"),
                     names(name, body, endpoint), texts(body.obj("HostConfig").arr("Dns"))));
-            if (answer.status() == 200) {
+            if (answer.status() == 200 && read(answer).network().isOverlay()) {
                 attached.add(read(answer).network());
             }
             Optional<ApiResponse> refused = answer.status() != 200 ? Optional.of(answer)
-                    : bridges.ensure(read(answer).network())
-                            .map(failed -> ApiResponse.error(500, failed.message()));
+                    : prepare(member.get(), read(answer).network(), bridges);
             if (refused.isPresent()) {
                 release(member.get(), attached.isEmpty() ? List.of() : List.of(id), "");
                 return refused.get();
             }
-            member.get().awaitNetwork(attached.getLast().id(), Time.now() + NETWORK_MS);
-            body = configured(body, network, read(answer), original)
-                    .with("Labels", body.obj("Labels").with(LABEL, id));
+            body = configured(body, network, read(answer), original);
         }
-        ApiResponse created = engine.ask(original,
-                attached.isEmpty() ? request.body() : bytes(withResolver(body, attached)));
+        if (!attached.isEmpty()) {
+            body = withResolver(body, attached).with("Labels", body.obj("Labels").with(LABEL, id));
+        }
+        ApiResponse created = engine.ask(original, body == sent ? request.body() : bytes(body));
         if (created.status() != 201 && !attached.isEmpty()) {
             release(member.orElseThrow(), List.of(id), "");
         }
@@ -216,12 +208,12 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         }
     }
 
-    /// Returns the settings of a container on a network with its address there.
+    /// Returns the settings of a container on a network with its address there. Tools that copy a
+    /// container also copy `NetworkID`, which the engine would prefer to the name.
     private Json.Obj addressed(Json.Obj endpoint, TaskNetwork attached) {
-        Json.Obj at = endpoint.with("IPAMConfig",
-                Json.obj().with("IPv4Address", attached.address()));
-        return !DockerNetworks.severalAtOnce(engine.apiVersion()) ? at
-                : at.with("MacAddress", TaskNetwork.macAddress(attached.address()));
+        return DockerNetworks.addressed(endpoint.without("NetworkID"),
+                attached.network().isOverlay() ? attached.address() : "",
+                DockerNetworks.severalAtOnce(engine.apiVersion()));
     }
 
     /// Returns the body of the request with the container's addresses on a network. In older
@@ -238,7 +230,8 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         }
         Matcher version = VERSION.matcher(original.path());
         Json.Obj first = placed.with("HostConfig", host.with("NetworkMode", network));
-        return !version.lookingAt() || DockerNetworks.severalAtOnce(version.group(1)) ? first
+        return !attached.network().isOverlay() || !version.lookingAt()
+                || DockerNetworks.severalAtOnce(version.group(1)) ? first
                 : first.with("MacAddress", TaskNetwork.macAddress(attached.address()));
     }
 
@@ -269,39 +262,24 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         if (!node.attachments().isEmpty()) {
             engine.docker().orElseThrow().networks().clean(NETWORK_MS, () -> {
                 removed.addAll(node.attachments());
-                removed.removeAll(present());
+                removed.removeAll(present(List.copyOf(removed)));
             });
         }
         release(node, removed, "");
     }
 
-    /// Returns the ids of the containers that the engine has.
-    private TreeSet<String> present() throws IOException {
-        if (engine.engine().stopped()) {
-            throw new IOException("the engine was stopped");
+    /// Returns the ids of the attached containers that the engine has.
+    private List<String> present(List<String> ids) throws IOException {
+        EngineAnswer listed =
+                engine.engine().perform(new EngineCall.ListContainers(LABEL, "", ids));
+        if (listed instanceof EngineAnswer.Failed failed) {
+            throw new IOException(failed.message());
         }
-        ApiResponse listed = engine.ask("GET", "/containers/json?all=1&filters="
-                + Request.escaped(Json.obj().with("label", Json.arr(List.of(LABEL))).text()));
-        if (listed.status() != 200) {
-            throw new IOException(listed.message());
-        }
-        TreeSet<String> present = new TreeSet<>();
-        for (Json container : parsedList(listed.body())) {
-            present.add(engine.docker().orElseThrow().idLabels().listed(container.asObj())
-                    .labels().getOrDefault(LABEL, ""));
-        }
-        return present;
+        return ((EngineAnswer.Listed) listed).containers().stream().map(Container::attachment)
+                .toList();
     }
 
     private static byte[] bytes(Json.Obj body) {
         return body.text().getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static List<Json> parsedList(byte[] body) throws IOException {
-        try {
-            return Json.parse(body).asArr();
-        } catch (JsonException e) {
-            throw new IOException("the engine's answer is not JSON", e);
-        }
     }
 }

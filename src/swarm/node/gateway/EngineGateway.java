@@ -25,6 +25,7 @@ import swarm.io.engine.docker.DockerApi;
 import swarm.io.engine.docker.DockerContext;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.JsonLines;
+import swarm.io.engine.docker.NetworkIds;
 import swarm.io.engine.process.ProcessEngine;
 import swarm.json.Json;
 
@@ -40,7 +41,7 @@ public final class EngineGateway implements AutoCloseable {
             "Docker-Experimental");
     /// Creating a hundred containers at once keeps an engine busy for this long.
     private static final Timeouts PATIENT = new Timeouts(2_000, 120_000, 30_000);
-    private static final int ANSWER_BYTES_MAX = 4 << 20;
+    private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private final Engine engine;
     private final String kind;
@@ -57,10 +58,10 @@ public final class EngineGateway implements AutoCloseable {
         this.kind = kind;
         this.execs = new ExecStreams(dir);
         this.api = docker().map(DockerEngine::api);
-        this.passThrough = api.<Handler>map(docker -> new ReverseProxy(docker.endpoint(),
-                error -> ApiRouter.replaceEngineError(error.body())
+        this.passThrough = api.map(docker -> networkIds().translating(new ReverseProxy(
+                docker.endpoint(), error -> ApiRouter.replaceEngineError(error.body())
                 .map(ours -> new ReverseProxy.ErrorResponse(ours.status(), ours.body()))
-                .orElse(error))).orElse(this::noEngine);
+                .orElse(error)))).orElse(this::noEngine);
     }
 
     /// Opens the engine of this kind: `docker`, at the endpoint in Docker's environment variables,
@@ -97,6 +98,11 @@ public final class EngineGateway implements AutoCloseable {
 
     Optional<DockerEngine> docker() {
         return DockerEngine.of(engine);
+    }
+
+    /// Only for a node with a Docker engine.
+    NetworkIds networkIds() {
+        return docker().orElseThrow().networks().ids();
     }
 
     @Override public void close() {
@@ -175,7 +181,7 @@ public final class EngineGateway implements AutoCloseable {
             }
             JsonLines lines = new JsonLines(call.body());
             for (Optional<Json.Obj> event = lines.next(); event.isPresent(); event = lines.next()) {
-                sink.put(event.get());
+                sink.put(networkIds().translated(event.get()));
             }
         }
     }

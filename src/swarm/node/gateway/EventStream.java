@@ -21,7 +21,7 @@ import swarm.json.Json;
 import swarm.node.EventBuffer;
 import swarm.runtime.Time;
 
-/// A client's stream of events on a manager: those of the swarm, mixed with those of the node's
+/// A client's stream of events on a node: those of the swarm, mixed with those of the node's
 /// engine. Past events come first, in the order of their time. If the engine is unavailable, hangs
 /// or ends its stream, it is asked again from where it stopped; the swarm's events do not wait for
 /// it. If events of the engine are still missing at the end, the stream is cut short.
@@ -145,7 +145,9 @@ final class EventStream {
             EngineGateway.EventSink sink) {
         try {
             engine.events(query.target(engineSince, until), patience, event -> {
-                sink.put(event);
+                if (query.admits(event)) {
+                    sink.put(event);
+                }
                 engineSince = Optional.of(Instant.ofEpochSecond(0, event.num("timeNano") + 1));
             });
             engineDone = true;

@@ -98,7 +98,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
-        ApiResponse ofEngine = engine.ask("GET", original.path());
+        ApiResponse ofEngine = ofEngine(name, original);
         boolean own = !forService && EngineNetworks.isOwn(name, ofEngine);
         ApiResponse ofSwarm = own ? Messages.notFound("network", name)
                 : swarm(manager, request, route);
@@ -116,6 +116,15 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                     : engine.ask(original, new byte[0]);
         }
         return EngineNetworks.inspect(name, forService, ofSwarm, ofEngine);
+    }
+
+    /// Returns the engine's network of this name or id, or its copy of the swarm's with this id.
+    private ApiResponse ofEngine(String name, Request original) throws IOException {
+        ApiResponse found = engine.ask("GET", original.path());
+        List<String> copies = found.status() == 404 && EngineNetworks.mayBeId(name)
+                ? engine.networkIds().names(name) : List.of();
+        return copies.size() != 1 ? found
+                : engine.ask("GET", "/networks/" + Request.escaped(copies.getFirst()));
     }
 
     /// The answer for a network that the client names by the id that this node's engine gave to its

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
@@ -36,6 +37,19 @@ final class AttachedAddressesTest {
     @Test void containerThatAnEarlierDaemonHasListedNeedsNoEvent() {
         addresses.onAddressed(List.of(endpoint("one", true, true)), 0);
         assertEquals(List.of("one"), released(0));
+    }
+
+    @Test void containerWithoutTheLabelIsListedByItsId() {
+        addresses.onAddressed(List.of(endpoint("one", true, true)), 0);
+        assertEquals(Optional.of(
+                new EngineCall.ListContainers(Container.ATTACHMENT, "", List.of("one"))),
+                addresses.startCall(0));
+        Container connected = container("one", Container.State.RUNNING);
+        connected.labels().clear();
+        List<AgentOutput> out = new ArrayList<>();
+        addresses.onAnswer(new EngineAnswer.Listed(List.of(connected)), 0, out);
+        assertEquals(List.of(), out);
+        assertEquals(List.of("one"), released(MINUTE_MS));
     }
 
     @Test void eventOfACopyReleasesNothing() {

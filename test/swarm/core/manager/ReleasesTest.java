@@ -21,6 +21,7 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -185,6 +186,36 @@ class ReleasesTest {
         leader.run(100);
         assertEquals(Optional.of(SingleManager.NODE),
                 leader.manager.committed().tasks().getFirst().nodeId());
+    }
+
+    /// Earlier managers would stop at a network without a subnet.
+    @ParameterizedTest
+    @CsvSource({"bridge, ''", "macvlan, home"})
+    void localNetworkNeedsManagersAndANodeOfThisRelease(String driver, String source) {
+        SingleManager leader = new SingleManager(1000);
+        Node.Description node = leader.manager.committed().nodes().getFirst().description();
+        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "",
+                new AgentMessage.Register(node, Release.R3.version())));
+        post(leader, 1, "/networks/create", """
+                {"Name":"lan","Driver":"%s","Scope":"swarm","ConfigFrom":{"Network":"%s"}}"""
+                .formatted(driver, source));
+        assertEquals(4, leader.manager.committed().release());
+        post(leader, 2, "/services/create", """
+                {"TaskTemplate":{"ContainerSpec":{"Image":"i"},
+                 "Networks":[{"Target":"lan","Aliases":["a"]}]}}""");
+        assertEquals("no suitable node (older version on 1 node knows only overlay networks)",
+                leader.manager.committed().tasks().getFirst().status().err());
+        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "",
+                new AgentMessage.Register(node)));
+        leader.run(100);
+        assertEquals(Optional.of(SingleManager.NODE),
+                leader.manager.committed().tasks().getFirst().nodeId());
+    }
+
+    private static void post(SingleManager leader, int token, String path, String body) {
+        leader.write(token, "r" + token, ((Route.Write) ApiRouter.route(ApiRequest.of("POST", path,
+                new TreeMap<>()).with(body.getBytes(StandardCharsets.UTF_8)))).operation());
+        leader.run(100);
     }
 
     @Test

@@ -166,6 +166,7 @@ public final class DockerEngine implements Engine {
 
     @Override public void close() {
         pulls.close();
+        networks.close();
     }
 
     private EngineAnswer describe() throws IOException {
@@ -185,25 +186,33 @@ public final class DockerEngine implements Engine {
                 HostBoot.id() + " " + networks.defaultBridgeId());
     }
 
+    /// The engine would demand a label and an id at once, so each has a query. It takes an id for a
+    /// regular expression, so only whole ones are sent.
     private EngineAnswer list(EngineCall.ListContainers list) throws IOException {
-        Json.Obj filters = Json.obj().with("label", Json.arr(List.of(
-                list.value().isEmpty() ? list.label() : list.label() + "=" + list.value())));
-        EngineResponse found = api.ask("/containers/json?all=1&filters="
-                + Request.escaped(filters.text()));
-        if (found.status() != 200) {
-            return found.asQueryFailure();
+        List<Json.Obj> queries = new ArrayList<>(List.of(Json.obj().with("label", Json.arr(List.of(
+                list.value().isEmpty() ? list.label() : list.label() + "=" + list.value())))));
+        List<String> whole = list.ids().stream().filter(id -> id.matches("[0-9a-f]{64}")).toList();
+        if (!whole.isEmpty()) {
+            queries.add(Json.obj().with("id", Json.arr(whole)));
         }
-        if (found.json() instanceof Json.Arr containers) {
-            List<Container> all = new ArrayList<>();
+        List<Container> all = new ArrayList<>();
+        for (Json.Obj filters : queries) {
+            EngineResponse found = api.ask("/containers/json?all=1&filters="
+                    + Request.escaped(filters.text()));
+            if (found.status() != 200) {
+                return found.asQueryFailure();
+            }
+            if (!(found.json() instanceof Json.Arr containers)) {
+                throw new IOException("its answer is no list");
+            }
             for (Json container : containers.items()) {
                 all.add(ids.listed(container.asObj()));
-                if (all.getLast().labels().containsKey(Container.ATTACHMENT)) {
-                    networks.correctHardwareAddresses(container.asObj());
+                if (list.ids().contains(all.getLast().attachment())) {
+                    networks.adjust(all.getLast(), container.asObj());
                 }
             }
-            return new EngineAnswer.Listed(all);
         }
-        throw new IOException("its answer is no list");
+        return new EngineAnswer.Listed(all);
     }
 
     /// Removes the files of containers that have ended, and cancels pulls that nobody waits for.

@@ -5,10 +5,11 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Network;
@@ -18,12 +19,13 @@ import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 
-/// The networks of the swarm in a Docker engine: each is an ordinary bridge network of the same
-/// name, made with the first container that needs it and removed after the last.
+/// The networks of the swarm in a Docker engine: each is an ordinary network of the same name,
+/// made with the first container that needs it and removed after the last. That of an overlay
+/// network is a bridge.
 ///
 /// An engine lets go of a network that only created containers have, which then cannot start. So
 /// containers are made by [#create], and no network is removed meanwhile.
-public final class DockerNetworks {
+public final class DockerNetworks implements AutoCloseable {
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
 
     /// The API version since which a create can name several networks, 1.44.
@@ -35,19 +37,39 @@ public final class DockerNetworks {
 
     private final DockerApi api;
     private final IdLabels ids;
+    private final NetworkIds networkIds;
     private final HardwareAddresses hardwareAddresses;
+    private final ResolverFiles resolvers;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     DockerNetworks(DockerApi api, IdLabels ids) {
         this.api = api;
         this.ids = ids;
-        this.hardwareAddresses = new HardwareAddresses(api);
+        this.networkIds = new NetworkIds(api);
+        this.hardwareAddresses = new HardwareAddresses(api, networkIds);
+        this.resolvers = new ResolverFiles(api);
     }
 
-    /// Gives a user's container, as listed or inspected, the hardware addresses by which the other
-    /// nodes reach it.
-    public void correctHardwareAddresses(Json.Obj container) throws IOException {
-        hardwareAddresses.correct(container);
+    public NetworkIds ids() {
+        return networkIds;
+    }
+
+    /// Gives a user's container what the engine does not give it for its overlay networks: the
+    /// hardware addresses by which other nodes reach it, and the swarm's name server if it was
+    /// created without that. `json` is the container as listed or inspected.
+    public void adjust(Container container, Json.Obj json) throws IOException {
+        hardwareAddresses.correct(json);
+        if (api.endpoint.unix() && !container.labels().containsKey(Container.ATTACHMENT)) {
+            TreeSet<String> gateways = new TreeSet<>(List.of(""));
+            for (var endpoint : json.obj("NetworkSettings").obj("Networks").members().entrySet()) {
+                gateways.add(networkIds.of(endpoint).gateway());
+            }
+            resolvers.set(container.id(), gateways.last());
+        }
+    }
+
+    @Override public void close() {
+        resolvers.close();
     }
 
     /// Creates a container.
@@ -68,8 +90,13 @@ public final class DockerNetworks {
     /// Makes a network that is not there yet; returns the failure if it cannot be made. One of the
     /// same name that was removed from the swarm goes as soon as its containers have.
     public Optional<EngineAnswer.Failed> ensure(Network network) throws IOException {
+        return isCopy(find(network.name()), network) ? Optional.empty() : make(network);
+    }
+
+    /// One at a time, because an engine may make two networks of one name at the same moment.
+    private synchronized Optional<EngineAnswer.Failed> make(Network network) throws IOException {
         Json.Obj there = find(network.name());
-        if (isBridge(there, network)) {
+        if (isCopy(there, network)) {
             return Optional.empty();
         }
         if (!there.str("Name").isEmpty()) {
@@ -78,6 +105,10 @@ public final class DockerNetworks {
             }
             delete(there.str("Id"));
         }
+        return network.isOverlay() ? makeBridge(network) : makeLocal(network);
+    }
+
+    private Optional<EngineAnswer.Failed> makeBridge(Network network) throws IOException {
         for (Map.Entry<String, String> host : HostSubnets.all().entrySet()) {
             if (Subnet.parse(host.getKey()).filter(network.subnet()::overlaps)
                     .filter(its -> its.bits() > WHOLE_POOL_BITS).isPresent()) {
@@ -85,11 +116,31 @@ public final class DockerNetworks {
                         + host.getKey() + " of this node's " + host.getValue());
             }
         }
-        EngineResponse made = api.post(CALL, "/networks/create", json(network));
-        // Another container may have needed it at the same moment.
-        return made.status() == 201 || isBridge(find(network.name()), network) ? Optional.empty()
+        EngineResponse made = api.post(CALL, "/networks/create", bridge(network));
+        // Another daemon of a test lab may have needed it at the same moment.
+        return made.status() == 201 || isCopy(find(network.name()), network) ? Optional.empty()
                 : Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
                         "network " + network.name() + ": " + made.message()));
+    }
+
+    /// An engine refuses labels beside `ConfigFrom`, so the settings of that network are copied.
+    private Optional<EngineAnswer.Failed> makeLocal(Network network) throws IOException {
+        String source = network.spec().nodeLocal().orElseThrow().configFrom();
+        Json.Obj config = source.isEmpty() ? Json.obj() : find(source);
+        if (!source.isEmpty() && !config.bool("ConfigOnly")) {
+            return refused(network, "this node has no configuration network " + source
+                    + "; create it there with `docker network create --config-only`");
+        }
+        Json.Obj options = config.obj("Options");
+        for (Map.Entry<String, String> option : network.driverState().options().entrySet()) {
+            options = options.with(option.getKey(), option.getValue());
+        }
+        EngineResponse made = api.post(CALL, "/networks/create",
+                json(network, network.driverState().name()).with("Options", options)
+                .with("EnableIPv6", config.bool("EnableIPv6"))
+                .with("IPAM", config.find("IPAM").orElse(Json.NULL)));
+        return made.status() == 201 || isCopy(find(network.name()), network) ? Optional.empty()
+                : refused(network, made.message());
     }
 
     /// Returns the engine's network of this name; an empty object if there is none.
@@ -98,7 +149,7 @@ public final class DockerNetworks {
         return found.str("Name").equals(name) ? found : Json.obj();
     }
 
-    private static boolean isBridge(Json.Obj there, Network network) {
+    private static boolean isCopy(Json.Obj there, Network network) {
         return there.obj("Labels").str(Network.LABEL).equals(network.id());
     }
 
@@ -108,27 +159,22 @@ public final class DockerNetworks {
     }
 
     /// Returns the body of `POST /networks/create` for the bridge of a network.
-    private static Json.Obj json(Network network) {
+    private static Json.Obj bridge(Network network) {
         Json.Obj range = Json.obj().with("Subnet", network.subnet().toString())
                 .with("Gateway", network.gateway());
         Optional<Subnet> own = network.engineRange();
-        Json.Obj labels = json(network.spec().labels());
-        return Json.obj().with("Name", network.name()).with("Driver", "bridge")
-                .with("CheckDuplicate", true).with("Internal", network.spec().internal())
+        return json(network, "bridge")
                 .with("IPAM", Json.obj().with("Config", new Json.Arr(List.of(own.isEmpty() ? range
                         : range.with("IPRange", own.get().toString())))))
-                .with("Labels", labels.with(Network.LABEL, network.id()))
-                .with("Options", Json.obj()
-                        .with("com.docker.network.bridge.name", network.bridge())
+                .with("Options", Json.obj().with(Network.BRIDGE_OPTION, network.bridge())
                         .with(Network.MTU_OPTION, Long.toString(network.mtu())));
     }
 
-    private static Json.Obj json(SortedMap<String, String> values) {
-        Json.Obj json = Json.obj();
-        for (String key : values.keySet()) {
-            json = json.with(key, values.get(key));
-        }
-        return json;
+    private static Json.Obj json(Network network, String driver) {
+        return Json.obj().with("Name", network.name()).with("Driver", driver)
+                .with("CheckDuplicate", true).with("Internal", network.spec().internal())
+                .with("Labels",
+                        Json.obj(network.spec().labels()).with(Network.LABEL, network.id()));
     }
 
     /// The body of a container's create with its networks.
@@ -179,15 +225,19 @@ public final class DockerNetworks {
     private Json.Obj endpoints(EngineCall.ContainerRequest request) throws IOException {
         Json.Obj endpoints = Json.obj();
         for (EngineCall.Endpoint each : request.networks()) {
-            Json.Obj endpoint = Json.obj()
-                    .with("IPAMConfig", Json.obj().with("IPv4Address", each.address()))
-                    .with("Aliases", Json.arr(each.aliases()))
-                    .with("DriverOpts", json(each.driverOpts()));
-            endpoints = endpoints.with(each.network().name(), !atOnce() ? endpoint
-                    : endpoint.with("MacAddress", TaskNetwork.macAddress(each.address())));
+            endpoints = endpoints.with(each.network().name(), addressed(
+                    Json.obj().with("Aliases", Json.arr(each.aliases()))
+                    .with("DriverOpts", Json.obj(each.driverOpts())), each.address(), atOnce()));
         }
         return request.network().equals(EngineCall.ContainerRequest.DEFAULT_NETWORK) ? endpoints
                 : endpoints.with(request.network(), Json.obj());
+    }
+
+    /// Returns the settings of a container on a network with its address there, unless that is "".
+    public static Json.Obj addressed(Json.Obj endpoint, String address, boolean withMac) {
+        Json.Obj at = endpoint.with("IPAMConfig", Json.obj().with("IPv4Address", address));
+        return address.isEmpty() ? endpoint
+                : withMac ? at.with("MacAddress", TaskNetwork.macAddress(address)) : at;
     }
 
     /// What may not happen while a container is created.
@@ -214,9 +264,9 @@ public final class DockerNetworks {
     /// Removes the networks that no container has, also none that was never started.
     void sweep() throws IOException {
         clean(0, () -> {
-            for (Json.Obj network : networks(Json.obj()
+            for (Json.Obj network : networkIds.copies(Json.obj()
                     .with("dangling", Json.arr(List.of("true"))))) {
-                EngineResponse users = users(network, Json.obj());
+                EngineResponse users = users(network);
                 if (users.status() == 200 && users.json().asArr().isEmpty()) {
                     delete(network.str("Id"));
                 }
@@ -224,14 +274,15 @@ public final class DockerNetworks {
         });
     }
 
-    /// Takes the containers whose label has one of these values off the networks.
-    public void disconnect(String label, List<String> values) throws IOException {
-        for (Json.Obj network : networks(Json.obj())) {
-            for (Json user : users(network, Json.obj().with("label", Json.arr(List.of(label))))
-                    .json().asArr()) {
-                if (values.contains(ids.listed(user.asObj()).labels().getOrDefault(label, ""))) {
-                    api.post(CALL, "/networks/" + network.str("Id") + "/disconnect", Json.obj()
-                            .with("Container", user.asObj().str("Id")).with("Force", true));
+    /// Takes the containers with these [Container#attachment] ids off the networks.
+    public void disconnect(List<String> attachments) throws IOException {
+        for (Json.Obj network : networkIds.copies(Json.obj())) {
+            for (Json user : users(network).json().asArr()) {
+                Container container = ids.listed(user.asObj());
+                if (attachments.contains(container.attachment())) {
+                    api.post(CALL, "/networks/" + network.str("Id") + "/disconnect",
+                            Json.obj().with("Container", container.id()).with("Force", true));
+                    adjust(container, Json.obj());
                 }
             }
         }
@@ -248,14 +299,9 @@ public final class DockerNetworks {
                 .map(network -> network.str("Id")).findFirst().orElse("");
     }
 
-    private List<Json.Obj> networks(Json.Obj filters) throws IOException {
-        return list("/networks?filters=", filters.with("label", Json.arr(List.of(Network.LABEL))))
-                .found().asArr().stream().map(Json::asObj).toList();
-    }
-
-    private EngineResponse users(Json.Obj network, Json.Obj filters) throws IOException {
+    private EngineResponse users(Json.Obj network) throws IOException {
         return list("/containers/json?all=1&filters=",
-                filters.with("network", Json.arr(List.of(network.str("Name")))));
+                Json.obj().with("network", Json.arr(List.of(network.str("Name")))));
     }
 
     private EngineResponse list(String target, Json.Obj filters) throws IOException {

@@ -108,10 +108,13 @@ final class EngineEvents implements Engine.Watch {
                 listener.accept(
                         new EngineEvent.ContainerChanged(actor.str("ID"), labels.str("name")));
             }
+            if (labels.find(label).isPresent() && labels.find(Container.ATTACHMENT).isEmpty()) {
+                continue;
+            }
             if (line.get().str("Action").equals("destroy")) {
-                labels.find(Container.ATTACHMENT).ifPresent(
-                        id -> listener.accept(new EngineEvent.AttachedRemoved(id.asStr())));
-            } else if (labels.find(Container.ATTACHMENT).isPresent()) {
+                listener.accept(new EngineEvent.AttachedRemoved(labels.find(Container.ATTACHMENT)
+                        .map(Json::asStr).orElse(actor.str("ID"))));
+            } else {
                 listener.accept(new EngineEvent.AttachedChanged());
             }
         }

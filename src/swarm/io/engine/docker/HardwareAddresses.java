@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import swarm.core.model.Network;
 import swarm.core.model.TaskNetwork;
-import swarm.http.Request;
 import swarm.json.Json;
 
 /// Gives running containers the hardware addresses that the other nodes derive from their IP
@@ -30,15 +28,17 @@ final class HardwareAddresses {
     private static final int SETTLED_MAX = 10_000;
 
     private final DockerApi api;
+    private final NetworkIds networks;
     /// The engine's ids of the endpoints that need no change, although it shows another address.
     /// Emptied when it is full.
     private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
-    HardwareAddresses(DockerApi api) {
+    HardwareAddresses(DockerApi api, NetworkIds networks) {
         this.api = api;
+        this.networks = networks;
     }
 
-    /// Corrects the interfaces of a container, as listed or inspected, on the swarm's networks. The
+    /// Corrects the interfaces of a container, as listed or inspected, on overlay networks. The
     /// next call repeats a change that has failed.
     void correct(Json.Obj container) throws IOException {
         for (Map.Entry<String, Json> network : container.obj("NetworkSettings").obj("Networks")
@@ -48,18 +48,14 @@ final class HardwareAddresses {
             if (api.endpoint.unix() && !address.isEmpty()
                     && !endpoint.str("MacAddress").equals(TaskNetwork.macAddress(address))
                     && !settled.contains(endpoint.str("EndpointID"))
-                    && (isEngines(network.getKey()) || change(container.str("Id"), endpoint))) {
+                    && (networks.of(network).gateway().isEmpty()
+                            || change(container.str("Id"), endpoint))) {
                 if (settled.size() >= SETTLED_MAX) {
                     settled.clear();
                 }
                 settled.add(endpoint.str("EndpointID"));
             }
         }
-    }
-
-    private boolean isEngines(String network) throws IOException {
-        Json.Obj found = api.ask("/networks/" + Request.escaped(network)).found().asObj();
-        return found.obj("Labels").str(Network.LABEL).isEmpty();
     }
 
     private boolean change(String container, Json.Obj endpoint) throws IOException {

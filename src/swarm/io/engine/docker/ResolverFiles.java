@@ -1,0 +1,132 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.ClosedWatchServiceException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import swarm.core.model.ResolverSettings;
+
+/// Gives the swarm's name server to containers that were created without it. The engine's API
+/// cannot change a container's servers, so the gateway becomes the first line of its `resolv.conf`.
+/// The swarm's server refuses all names but its own; the container then asks the engine, as before.
+///
+/// The engine writes the file again at each start, some milliseconds before the container's first
+/// process runs. A thread watches for that. It waits until the file names the engine's resolver,
+/// because engines do not complete a file that somebody else has changed.
+final class ResolverFiles implements AutoCloseable {
+    private static final Path FILE = Path.of("resolv.conf");
+    private static final String HEAD = "# The name server of the swarm's networks:\nnameserver ";
+    /// A container can write to its file; a larger one is not the engine's.
+    private static final int BYTES_MAX = 64 << 10;
+
+    private final DockerApi api;
+    /// The engine's data directory, as last reported. Set by any thread.
+    private volatile Path root = Path.of("/var/lib/docker");
+    /// The gateway for each watched directory of a container. Guarded by this, as all below.
+    private final Map<WatchKey, String> gateways = new HashMap<>();
+    /// Empty until the first container needs it.
+    private Optional<WatchService> watcher = Optional.empty();
+
+    ResolverFiles(DockerApi api) {
+        this.api = api;
+    }
+
+    /// Has a container ask this gateway first from now on, or none for "". Does nothing if this
+    /// process cannot change the engine's files.
+    void set(String container, String gateway) throws IOException {
+        if (!Files.isDirectory(directory(container))) {
+            root = Path.of(api.ask("/info").found().asObj().str("DockerRootDir"));
+        }
+        watch(directory(container), gateway);
+        write(directory(container), gateway);
+    }
+
+    private Path directory(String container) {
+        return root.resolve("containers").resolve(container);
+    }
+
+    private synchronized void watch(Path directory, String gateway) {
+        try {
+            if (watcher.isEmpty()) {
+                WatchService made = directory.getFileSystem().newWatchService();
+                watcher = Optional.of(made);
+                Thread.ofVirtual().name("resolver-files").start(() -> follow(made));
+            }
+            WatchKey key = directory.register(watcher.get(), StandardWatchEventKinds.ENTRY_MODIFY);
+            gateways.put(key, gateway);
+            if (gateway.isEmpty()) {
+                gateways.remove(key);
+                key.cancel();
+            }
+        } catch (IOException | ClosedWatchServiceException unwatched) {
+            // Each list of the agent still corrects the file.
+            return;
+        }
+    }
+
+    private void follow(WatchService changes) {
+        try {
+            while (true) {
+                onChange(changes.take());
+            }
+        } catch (InterruptedException | ClosedWatchServiceException closed) {
+            return;
+        }
+    }
+
+    private synchronized void onChange(WatchKey key) {
+        // The container's log is in the same directory. An overflow has no context.
+        boolean changed = key.pollEvents().stream().map(WatchEvent::context)
+                .anyMatch(name -> name == null || FILE.equals(name));
+        if (!key.reset()) {
+            gateways.remove(key);
+        } else if (changed) {
+            write((Path) key.watchable(), gateways.getOrDefault(key, ""));
+        }
+    }
+
+    /// Changes the file in place, because the container has it mounted.
+    private synchronized void write(Path directory, String gateway) {
+        try (FileChannel file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
+            file.read(bytes);
+            String text =
+                    new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
+            String wanted = withGateway(text, gateway);
+            if (bytes.hasRemaining() && !wanted.equals(text)) {
+                file.write(ByteBuffer.wrap(wanted.getBytes(StandardCharsets.ISO_8859_1)), 0);
+                file.truncate(wanted.length());
+            }
+        } catch (IOException missingOrForbidden) {
+            return;
+        }
+    }
+
+    private static String withGateway(String text, String gateway) {
+        String engines = text.replaceFirst("^" + HEAD + ".*\n", "");
+        return gateway.isEmpty() || !engines.contains("nameserver " + ResolverSettings.ENGINE)
+                ? engines : HEAD + gateway + "\n" + engines;
+    }
+
+    @Override public synchronized void close() {
+        try {
+            if (watcher.isPresent()) {
+                watcher.get().close();
+            }
+        } catch (IOException e) {
+            gateways.clear();
+        }
+    }
+}
