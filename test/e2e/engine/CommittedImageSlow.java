@@ -1,7 +1,6 @@
 package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
@@ -54,7 +53,8 @@ class CommittedImageSlow {
         }
         lab.docker("commit", "original", "attached").ok();
         lab.docker("create", "--name", "copy", "attached").ok();
-        assertNotEquals(0, lab.docker("network", "connect", "front", "copy").status());
+        lab.docker("network", "connect", "front", "copy").ok();
+        Lab.await("each has its own name", () -> resolves("copy") && resolves("original"));
         lab.docker("rm", "copy").ok();
         lab.docker("rm", "-f", "last").ok();
         // Events are handled in order, so that of the copy is over when this address is free.

@@ -10,6 +10,7 @@ import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
+import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import swarm.http.Headers;
 import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
+import swarm.io.engine.docker.DockerEngine;
 
 /// What Docker's clients and the tools around them do with networks, on a manager and a worker. The
 /// service `web` runs on the manager, on the attachable network `front`.
@@ -36,12 +38,17 @@ class ClientsSlow {
     private static final String STACK = """
             version: "3.8"
             services:
-              dns:
+              dns: &server
                 image: busybox:lab
                 command: sh -c 'mkdir /www; echo lan >/www/index.html; exec httpd -f -h /www'
                 networks: [lan, front]
                 stop_grace_period: 1s
                 deploy: {mode: global, restart_policy: {delay: 1s}}
+              only:
+                <<: *server
+                networks: [lan]
+                ports: ["8098:80"]
+                deploy: {placement: {constraints: [node.role==worker]}, restart_policy: {delay: 1s}}
             networks: {lan: {external: true}, front: {external: true}}
             """;
     private static final String COMPOSE = """
@@ -143,11 +150,21 @@ class ClientsSlow {
         docker(worker, "rm -f later neighbour");
     }
 
+    @Test void containerFindsNamesAfterItHasLeftItsFirstNetwork() throws IOException {
+        docker(manager, "network create -d overlay --attachable first");
+        docker(worker, "run -d --name moved --network first" + IDLE);
+        docker(worker, "network disconnect first moved");
+        docker(manager, "network rm first");
+        docker(worker, "network connect front moved");
+        Lab.await("it finds the service", () -> finds(worker, "moved", "tasks.web"));
+        docker(worker, "rm -f moved");
+    }
+
     /// Terraform's provider creates, connects and starts.
-    @Test void createdContainerFindsServicesFromItsStartAndFreesItsAddress() throws IOException {
+    @Test void createdContainerFindsServicesInEachRunAndFreesItsAddress() throws IOException {
         docker(manager, "network create -d overlay --attachable side");
         docker(worker, "create --name early busybox:lab sh -c 'until grep -q swarm "
-                + "/etc/resolv.conf; do echo late; sleep 1; done; wget -qO- http://web/'");
+                + "/etc/resolv.conf; do sleep 0.1; done; wget -qO- http://web/'");
         for (String network : List.of("front", "front", "side")) {
             docker(worker, "network connect " + network + " early");
         }
@@ -160,11 +177,31 @@ class ClientsSlow {
                 attempt(manager, "network rm side").status() == 0);
     }
 
+    /// The agent's next list would come too late for a program that looks up a name at its start.
+    /// No agent knows this container.
+    @Test void nameServerIsAddedWhenTheEngineWritesTheFile(@TempDir Path files) throws IOException {
+        TestEngine own = cluster.engine(0);
+        own.docker("create", "--name", "watched", "--init", "busybox:lab", "sleep", "100000").ok();
+        own.docker("network", "connect", "front", "watched").ok();
+        try (DockerEngine engine = new DockerEngine(socket(own.host()), "none", files, files);
+                ApiClient api = new ApiClient(own.host())) {
+            engine.networks().adjust(api.read("/containers/watched/json").json().asObj());
+            own.docker("start", "watched").ok();
+            Lab.await("it finds the service", () -> finds(manager, "watched", "tasks.web"));
+        }
+        own.docker("rm", "-f", "watched").ok();
+    }
+
+    private static Endpoint socket(String host) {
+        return Endpoint.unix(host.replace("unix://", ""));
+    }
+
     @Test void stackUsesAMacvlanNetworkWithTheSettingsOfEachNode(@TempDir Path files)
             throws IOException {
         String config = "network create --config-only -o parent=eth0 --subnet 192.0.2.0/24 "
                 + "--gateway 192.0.2.1 --ip-range 192.0.2.%s settings";
         docker(manager, config.formatted("10/32"));
+        assertFalse(docker(manager, "network prune -f").contains("settings"));
         String lan = manager.swarm("network", "create", "-d", "macvlan", "--scope", "swarm",
                 "--attachable", "--config-from", "settings", "lan").ok().text();
         docker(manager, "stack deploy -d --resolve-image never -c "
@@ -172,7 +209,10 @@ class ClientsSlow {
         Lab.await("the worker says what it lacks", () -> docker(manager,
                 "stack ps --no-trunc home").contains("has no configuration network settings"));
         docker(worker, config.formatted("20/30"));
-        Lab.await("both tasks run", () -> docker(manager, "stack services home").contains("2/2"));
+        Lab.await("all tasks run", () -> docker(manager, "stack services --format {{.Replicas}} "
+                + "home").equals("2/2\n1/1"));
+        Lab.await("the port answers", () -> cluster.net().sh(0,
+                "timeout 5 busybox wget -qO- http://127.0.0.1:8098/ || true").equals("lan"));
         String task = cluster.engine(0).container("home_dns");
         assertEquals("lan\nweb", docker(manager, "exec " + task
                 + " wget -qO- http://192.0.2.20/ http://web/"));
@@ -190,8 +230,7 @@ class ClientsSlow {
     }
 
     @Test void logsOfATerminalAreARawStream() throws IOException {
-        HttpClient http = new HttpClient(Endpoint.unix(manager.host().replace("unix://", "")),
-                Timeouts.NONE, 0);
+        HttpClient http = new HttpClient(socket(manager.host()), Timeouts.NONE, 0);
         try (ClientResponse logs = http.send(
                 new Request("GET", "/services/web/logs?stdout=1", Headers.NONE), new byte[0])) {
             assertEquals("application/vnd.docker.raw-stream",

@@ -67,10 +67,12 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
     }
 
     /// Returns which of an engine's unused networks to remove. The bridges of the swarm's networks
-    /// stay: a container that was not started yet may need them.
+    /// stay: a container that was not started yet may need them. So do networks with only a
+    /// configuration, on which no container ever is.
     public List<Json.Obj> ofEngine(ApiResponse unused, Instant now) {
-        return EngineNetworks.own(unused).filter(network -> selects(NetworkList.labels(network),
-                OffsetDateTime.parse(network.str("Created")).toInstant(), now)).toList();
+        return EngineNetworks.own(unused).filter(network -> !network.bool("ConfigOnly"))
+                .filter(network -> selects(NetworkList.labels(network),
+                        OffsetDateTime.parse(network.str("Created")).toInstant(), now)).toList();
     }
 
     /// The answer with the names of the removed networks.

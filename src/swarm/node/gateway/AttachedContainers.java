@@ -72,7 +72,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
                 release(lifecycle.member().orElseThrow(), List.of(known.attachment()),
                         network.str("Id"));
             }
-            docker.networks().adjust(known, inspect(known.id()));
+            docker.networks().adjust(inspect(known.id()));
         }
         return done;
     }
@@ -91,8 +91,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         ApiResponse answer = attach(node, name, new Network.Attachment(container.attachment(),
                 node.state().node(), endpoint.obj("IPAMConfig").str("IPv4Address"),
                 names(container.name(), inspected.obj("Config"), endpoint),
-                container.labels().containsKey(LABEL) ? List.of()
-                        : List.of(ResolverSettings.ENGINE)));
+                needsEngine(container, inspected) ? List.of(ResolverSettings.ENGINE) : List.of()));
         if (answer.status() != 200) {
             return answer;
         }
@@ -107,6 +106,17 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
             release(node, List.of(container.attachment()), attached.network().id());
         }
         return done;
+    }
+
+    /// Whether the engine's resolver is to answer the names that are not the swarm's. It would ask
+    /// the first overlay network of a container that was created on one, which may be gone.
+    private boolean needsEngine(Container container, Json.Obj inspected) throws IOException {
+        for (String network : inspected.obj("NetworkSettings").obj("Networks").members().keySet()) {
+            if (!OWN.contains(network) && engine.hasOwnNetwork(network)) {
+                return true;
+            }
+        }
+        return !container.labels().containsKey(LABEL);
     }
 
     /// Makes a network in the engine and waits until it works; returns the error if it cannot.

@@ -208,7 +208,7 @@ public final class DockerEngine implements Engine {
             for (Json container : containers.items()) {
                 all.add(ids.listed(container.asObj()));
                 if (list.ids().contains(all.getLast().attachment())) {
-                    networks.adjust(all.getLast(), container.asObj());
+                    networks.adjust(container.asObj());
                 }
             }
         }

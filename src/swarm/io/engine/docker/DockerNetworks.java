@@ -56,16 +56,15 @@ public final class DockerNetworks implements AutoCloseable {
 
     /// Gives a user's container what the engine does not give it for its overlay networks: the
     /// hardware addresses by which other nodes reach it, and the swarm's name server if it was
-    /// created without that. `json` is the container as listed or inspected.
-    public void adjust(Container container, Json.Obj json) throws IOException {
-        hardwareAddresses.correct(json);
-        if (api.endpoint.unix() && !container.labels().containsKey(Container.ATTACHMENT)) {
-            TreeSet<String> gateways = new TreeSet<>(List.of(""));
-            for (var endpoint : json.obj("NetworkSettings").obj("Networks").members().entrySet()) {
-                gateways.add(networkIds.of(endpoint).gateway());
-            }
-            resolvers.set(container.id(), gateways.last());
+    /// created on none of them. The container is as listed or inspected.
+    public void adjust(Json.Obj container) throws IOException {
+        hardwareAddresses.correct(container);
+        TreeSet<String> gateways = new TreeSet<>();
+        for (var endpoint : container.obj("NetworkSettings").obj("Networks").members().entrySet()) {
+            gateways.add(networkIds.of(endpoint).gateway());
         }
+        gateways.remove("");
+        resolvers.set(container.str("Id"), List.copyOf(gateways));
     }
 
     @Override public void close() {
@@ -282,7 +281,7 @@ public final class DockerNetworks implements AutoCloseable {
                 if (attachments.contains(container.attachment())) {
                     api.post(CALL, "/networks/" + network.str("Id") + "/disconnect",
                             Json.obj().with("Container", container.id()).with("Force", true));
-                    adjust(container, Json.obj());
+                    resolvers.set(container.id(), List.of());
                 }
             }
         }

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.ClosedWatchServiceException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.StandardWatchEventKinds;
@@ -13,13 +12,17 @@ import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.model.ResolverSettings;
+import swarm.json.Json;
 
-/// Gives the swarm's name server to containers that were created without it. The engine's API
-/// cannot change a container's servers, so the gateway becomes the first line of its `resolv.conf`.
-/// The swarm's server refuses all names but its own; the container then asks the engine, as before.
+/// Gives the swarm's name server to containers that were created without it, or on a network that
+/// they have left. The engine's API cannot change a container's servers, so a gateway becomes the
+/// first line of its `resolv.conf`. For names that the swarm's server refuses, the container asks
+/// the engine, as before.
 ///
 /// The engine writes the file again at each start, some milliseconds before the container's first
 /// process runs. A thread watches for that. It waits until the file names the engine's resolver,
@@ -29,34 +32,59 @@ final class ResolverFiles implements AutoCloseable {
     private static final String HEAD = "# The name server of the swarm's networks:\nnameserver ";
     /// A container can write to its file; a larger one is not the engine's.
     private static final int BYTES_MAX = 64 << 10;
+    /// More containers than one node has.
+    private static final int CREATED_MAX = 10_000;
 
     private final DockerApi api;
-    /// The engine's data directory, as last reported. Set by any thread.
-    private volatile Path root = Path.of("/var/lib/docker");
+    /// By container id; emptied when it is full.
+    private final Map<String, Created> created = new ConcurrentHashMap<>();
     /// The gateway for each watched directory of a container. Guarded by this, as all below.
     private final Map<WatchKey, String> gateways = new HashMap<>();
     /// Empty until the first container needs it.
     private Optional<WatchService> watcher = Optional.empty();
 
+    /// What a container has from its creation on: its directory, and its own name servers.
+    private record Created(Path directory, List<String> servers) { }
+
     ResolverFiles(DockerApi api) {
         this.api = api;
     }
 
-    /// Has a container ask this gateway first from now on, or none for "". Does nothing if this
-    /// process cannot change the engine's files.
-    void set(String container, String gateway) throws IOException {
-        if (!Files.isDirectory(directory(container))) {
-            root = Path.of(api.ask("/info").found().asObj().str("DockerRootDir"));
+    /// Has a container ask one of the gateways of its overlay networks from now on. Does nothing if
+    /// this process cannot change the engine's files.
+    void set(String container, List<String> its) throws IOException {
+        Optional<Created> found = api.endpoint.unix() ? created(container) : Optional.empty();
+        if (found.isPresent()) {
+            boolean served = found.get().servers().stream().anyMatch(its::contains);
+            String gateway = served || its.isEmpty() ? "" : its.getFirst();
+            watch(found.get().directory(), gateway);
+            write(found.get().directory(), gateway);
         }
-        watch(directory(container), gateway);
-        write(directory(container), gateway);
     }
 
-    private Path directory(String container) {
-        return root.resolve("containers").resolve(container);
+    private Optional<Created> created(String container) throws IOException {
+        Created known = created.get(container);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Json.Obj found = api.ask("/containers/" + container + "/json").found().asObj();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        // `ResolvConfPath` is empty before the first start, and may be a file of the user's.
+        Path directory = Path.of(api.ask("/info").object("DockerRootDir").str("DockerRootDir"),
+                "containers", container);
+        if (created.size() >= CREATED_MAX) {
+            created.clear();
+        }
+        return Optional.of(created.computeIfAbsent(container, _ -> new Created(directory,
+                found.obj("HostConfig").arr("Dns").stream().map(Json::asStr).toList())));
     }
 
     private synchronized void watch(Path directory, String gateway) {
+        if (gateway.isEmpty() && watcher.isEmpty()) {
+            return;
+        }
         try {
             if (watcher.isEmpty()) {
                 WatchService made = directory.getFileSystem().newWatchService();
