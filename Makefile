@@ -43,8 +43,10 @@ ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
 SERIAL  = $(ON_PATH) -XX:+UseSerialGC
 RUN     = $(SERIAL) run.Run
 # The simulator runs much code and has no hot loop. With the usual inlining, compiling it takes more
-# processor time than the first seeds themselves.
+# processor time than the first seeds themselves. A large young generation outlasts most of a
+# seed's objects, which are then never copied.
 SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders \
+	-XX:InitialRAMPercentage=10 -XX:NewRatio=1 \
 	-XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 \
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 APART  := sh test/run/world.sh
