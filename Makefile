@@ -114,7 +114,7 @@ mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the test
 bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
 	@$(APART) $(ON_PATH) -Dbench.form='$(FORM)' -Dbench.n='$(N)' bench.Bench '$(NAME)'
 
-tidy: build/tests.stamp   ## check the style guide and the purity of the core
+tidy: build/tests.stamp   ## check the rules of src/STYLE.md
 	@$(RUN) tidy.TidyTest tidy.PurityTest tidy.TripTest tidy.FaultsTest
 
 man:                      ## check that the manual pages format without a warning

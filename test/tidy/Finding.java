@@ -13,6 +13,6 @@ record Finding(String place, int line, int rule, String text) implements Compara
 
     @Override
     public String toString() {
-        return place + (line > 0 ? ":" + line : "") + ": " + text + " (style " + rule + ")";
+        return place + (line > 0 ? ":" + line : "") + ": " + text + " (src/STYLE.md, " + rule + ")";
     }
 }

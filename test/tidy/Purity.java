@@ -92,14 +92,14 @@ public final class Purity {
 
     private void check(ClassFacts facts) {
         if (facts.preview()) {
-            add(facts, 15, "is compiled with preview features");
+            add(facts, 6, "is compiled with preview features");
         }
         boundaries(facts);
         reflection(facts);
         List<String> broken = impurities(facts);
         String outermost = Edges.outermost(facts.name());
         if (!edges.edge(facts.name()) || Packages.core(Packages.unit(facts.name()))) {
-            broken.forEach(text -> add(facts, 5, text));
+            broken.forEach(text -> add(facts, 3, text));
         } else if (!broken.isEmpty()) {
             needed.add("edge " + outermost);
         }
@@ -108,12 +108,12 @@ public final class Purity {
     private void boundaries(ClassFacts facts) {
         String unit = Packages.unit(facts.name());
         if (!packages.known(unit)) {
-            add(facts, 3, "is in " + unit + ", which packages.txt does not know");
+            add(facts, 2, "is in " + unit + ", which packages.txt does not know");
             return;
         }
         for (String type : facts.types()) {
             if (type.startsWith("swarm.") && !packages.allows(unit, type)) {
-                add(facts, 3, "uses " + type + ", which packages.txt does not allow to " + unit);
+                add(facts, 2, "uses " + type + ", which packages.txt does not allow to " + unit);
             }
         }
     }
@@ -129,7 +129,7 @@ public final class Purity {
             }
         }
         if (!edges.reflection(facts.name())) {
-            reflected.forEach(text -> add(facts, 15, text));
+            reflected.forEach(text -> add(facts, 6, text));
         } else if (!reflected.isEmpty()) {
             needed.add("reflection " + Edges.outermost(facts.name()));
         }
@@ -188,7 +188,7 @@ public final class Purity {
             Set<String> seen = new TreeSet<>();
             reach(graph, unit, seen);
             if (seen.contains(unit)) {
-                findings.add(new Finding(unit, 0, 3, "is in a cycle of packages with " + seen));
+                findings.add(new Finding(unit, 0, 2, "is in a cycle of packages with " + seen));
             }
         }
     }
@@ -204,10 +204,10 @@ public final class Purity {
     /// Finds unnecessary lines of edges.txt.
     private void unusedLines() {
         edges.edge().keySet().stream().filter(name -> !needed.contains("edge " + name))
-                .forEach(name -> findings.add(new Finding("edges.txt", 0, 5,
+                .forEach(name -> findings.add(new Finding("edges.txt", 0, 3,
                         name + " touches nothing that the core may not: take its line out")));
         edges.reflection().keySet().stream().filter(n -> !needed.contains("reflection " + n))
-                .forEach(name -> findings.add(new Finding("edges.txt", 0, 15,
+                .forEach(name -> findings.add(new Finding("edges.txt", 0, 6,
                         name + " uses no reflection: take its line out")));
     }
 

@@ -38,14 +38,14 @@ final class TextRules {
                 findings.add(new Finding(place, at, 1, "has a tab, or blanks at its end"));
             }
             if (WORDS.matcher(line).find()) {
-                findings.add(new Finding(place, at, 23, "leaves work undone"));
+                findings.add(new Finding(place, at, 11, "leaves work undone"));
             }
             if (CODE.matcher(line).find()) {
-                findings.add(new Finding(place, at, 23, "keeps dead code in a comment"));
+                findings.add(new Finding(place, at, 11, "keeps dead code in a comment"));
             }
             if (CITATION.matcher(line.substring(Math.max(0, line.indexOf("//")))).find()
                     && line.contains("//")) {
-                findings.add(new Finding(place, at, 22,
+                findings.add(new Finding(place, at, 10,
                         "cites nothing: write `§5.4`, `RFC 5280`, `Departs: reason`"));
             }
         }

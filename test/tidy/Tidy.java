@@ -17,11 +17,11 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/// Checks the rules of the style guide in `src` and `test` of a tree, and returns the violations.
+/// Checks the rules of src/STYLE.md in `src` and `test` of a tree, and returns the violations.
 ///
 /// The idea: some rules are checked on lines, some on the compiler's syntax trees and types, and
-/// some, such as unused code, on all trees together. Every rule that is marked T in the guide is
-/// checked here or in `Purity`.
+/// some, such as unused code, on all trees together. Every numbered rule is checked here or in
+/// `Purity`.
 ///
 /// Leaves to others: rules that only class files show (`Purity`).
 /// Invariants: changes no file; returns the findings in the order of their places.
@@ -78,10 +78,10 @@ public final class Tidy {
         lines.forEach((place, text) -> {
             boolean prose = place.endsWith("-info.java");
             if (prose && !text.getFirst().startsWith("///")) {
-                findings.add(new Finding(place, 1, 18, "does not open with ///"));
+                findings.add(new Finding(place, 1, 8, "does not open with ///"));
             }
             if (prose && text.size() > PACKAGE_PROSE_MAX) {
-                findings.add(new Finding(place, 0, 18, "has more than " + PACKAGE_PROSE_MAX
+                findings.add(new Finding(place, 0, 8, "has more than " + PACKAGE_PROSE_MAX
                         + " lines"));
             }
         });
@@ -90,7 +90,7 @@ public final class Tidy {
                 .distinct()
                 .filter(page -> !page.equals("src/swarm/package-info.java")
                         && !lines.containsKey(page))
-                .forEach(page -> findings.add(new Finding(page, 0, 18, "is missing")));
+                .forEach(page -> findings.add(new Finding(page, 0, 8, "is missing")));
     }
 
     /// Checks the rules on syntax trees, in one compilation of all files with resolved types.

@@ -41,20 +41,20 @@ class TidyTest {
         planted.put("1 use has 6 parameters, at most 5", HEAD + "public final class A {\n"
                 + "    static void use(int a, int b, int c, int d, int e, int f) {\n"
                 + "        use(a, b, c, d, e, f);\n    }\n}\n");
-        planted.put("3 the name AImpl says nothing", body("record AImpl(int a) { }"));
-        planted.put("3 the interface I has one implementation",
+        planted.put("2 the name AImpl says nothing", body("record AImpl(int a) { }"));
+        planted.put("2 the interface I has one implementation",
                 body("interface I { }\nrecord R() implements I { }"));
-        planted.put("22 cites nothing: write `§5.4`, `RFC 5280`, `Departs: reason`",
+        planted.put("10 cites nothing: write `§5.4`, `RFC 5280`, `Departs: reason`",
                 body("// as in RFC" + "5280"));
-        planted.put("23 leaves work undone", body("// TO" + "DO more"));
-        planted.put("23 keeps dead code in a comment", body("// use();"));
+        planted.put("11 leaves work undone", body("// TO" + "DO more"));
+        planted.put("11 keeps dead code in a comment", body("// use();"));
         return each(planted);
     }
 
     @TestFactory
     Stream<DynamicTest> findsInSyntaxAndTypes() {
         Map<String, String> planted = new TreeMap<>();
-        planted.put("11 a switch over the sealed type of (i) has a default", HEAD + """
+        planted.put("4 a switch over the sealed type of (i) has a default", HEAD + """
                 public final class A {
                     sealed interface I { }
 
@@ -70,32 +70,32 @@ class TidyTest {
                     }
                 }
                 """);
-        planted.put("11 a ladder of instanceof on o", body("""
+        planted.put("4 a ladder of instanceof on o", body("""
                 Object o = new Object();
                 if (o instanceof String s) {
                     use();
                 } else if (o instanceof Integer i) {
                     use();
                 }"""));
-        planted.put("14 a null in the core", body("String s = null;"));
-        planted.put("15 imports by *", "package swarm.a;\n\nimport java.util.*;\n\n/// It.\n"
+        planted.put("5 a null in the core", body("String s = null;"));
+        planted.put("6 imports by *", "package swarm.a;\n\nimport java.util.*;\n\n/// It.\n"
                 + "final class A {\n}\n");
-        planted.put("15 the annotation @java.lang.SuppressWarnings",
+        planted.put("6 the annotation @java.lang.SuppressWarnings",
                 body("@SuppressWarnings(\"x\") int a = 1;"));
-        planted.put("17 getA begins with get", HEAD + "public final class A {\n"
+        planted.put("7 getA begins with get", HEAD + "public final class A {\n"
                 + "    static void getA() {\n        getA();\n    }\n}\n");
-        planted.put("18 the file's first type has no /// that says what it is",
+        planted.put("8 the file's first type has no /// that says what it is",
                 "package swarm.a;\n\nfinal class A {\n}\n");
-        planted.put("19 the mutable field a has no comment", HEAD + "public final class A {\n"
+        planted.put("9 the mutable field a has no comment", HEAD + "public final class A {\n"
                 + "    private int a;\n\n    @Override\n    public int hashCode() {\n"
                 + "        return a;\n    }\n}\n");
-        planted.put("23 nothing uses spare", HEAD + "public final class A {\n"
+        planted.put("11 nothing uses spare", HEAD + "public final class A {\n"
                 + "    static void spare() {\n    }\n}\n");
-        planted.put("23 nothing uses SPARE", HEAD + "public final class A {\n"
+        planted.put("11 nothing uses SPARE", HEAD + "public final class A {\n"
                 + "    private static final int SPARE = 1;\n}\n");
-        planted.put("25 an empty catch without a comment", body("try {\n    use();\n"
+        planted.put("12 an empty catch without a comment", body("try {\n    use();\n"
                 + "} catch (IllegalStateException e) {\n}"));
-        planted.put("25 the core catches Exception", body("try {\n    use();\n"
+        planted.put("12 the core catches Exception", body("try {\n    use();\n"
                 + "} catch (Exception e) {\n    use();\n}"));
         return each(planted);
     }
@@ -119,7 +119,7 @@ class TidyTest {
     @Test
     void packageWithoutItsPageIsFound() throws IOException {
         PlantedViolation.write(scratch, Map.of("src/swarm/a/A.java", body("use();")));
-        assertEquals(List.of("18 is missing"), rules(List.of()));
+        assertEquals(List.of("8 is missing"), rules(List.of()));
     }
 
     @Test
@@ -149,7 +149,7 @@ class TidyTest {
         PlantedViolation.write(scratch,
                 Map.of("test/swarm/a/Tested.java", "package swarm.a;\n\n/// It.\n"
                         + "final class Tested {\n    int both = A.window() + A.spare(1);\n}\n"));
-        assertEquals(List.of("23 nothing uses spare"), check(HEAD + "final class A {\n"
+        assertEquals(List.of("11 nothing uses spare"), check(HEAD + "final class A {\n"
                 + "    static int window() {\n        return 1;\n    }\n\n"
                 + "    static int spare(int a) {\n        return a;\n    }\n}\n", List.of()));
     }

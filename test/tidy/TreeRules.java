@@ -74,7 +74,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
             Tree first = unit.getTypeDecls().getFirst();
             String doc = trees.getDocComment(TreePath.getPath(unit, first));
             if (doc == null || !trimmedLine(line(first) - 1).startsWith("///")) {
-                add(first, 18, "the file's first type has no /// that says what it is");
+                add(first, 8, "the file's first type has no /// that says what it is");
             }
         }
         return findings;
@@ -83,7 +83,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
     @Override
     public Void visitImport(ImportTree tree, Void none) {
         if (tree.getQualifiedIdentifier().toString().endsWith(".*")) {
-            add(tree, 15, "imports by *");
+            add(tree, 6, "imports by *");
         }
         return super.visitImport(tree, none);
     }
@@ -91,7 +91,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
     @Override
     public Void visitClass(ClassTree tree, Void none) {
         if (EMPTY_NAME.matcher(tree.getSimpleName()).find()) {
-            add(tree, 3, "the name " + tree.getSimpleName() + " says nothing");
+            add(tree, 2, "the name " + tree.getSimpleName() + " says nothing");
         }
         return super.visitClass(tree, none);
     }
@@ -116,7 +116,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
         }
         if (context.source && !overrides && GET.matcher(tree.getName()).matches()
                 && !tree.getName().contentEquals("get")) {
-            add(tree, 17, tree.getName() + " begins with get");
+            add(tree, 7, tree.getName() + " begins with get");
         }
         return super.visitMethod(tree, none);
     }
@@ -127,7 +127,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
         if (context.source && element != null && element.getKind() == ElementKind.FIELD
                 && !element.getModifiers().contains(Modifier.FINAL)
                 && !commented(tree)) {
-            add(tree, 19, "the mutable field " + tree.getName() + " has no comment");
+            add(tree, 9, "the mutable field " + tree.getName() + " has no comment");
         }
         return super.visitVariable(tree, none);
     }
@@ -145,7 +145,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
                 && !name.startsWith("swarm.json.")
                 && !(declares && name.startsWith("java.lang.annotation."))
                 && (context.source || !name.startsWith("org.junit."))) {
-            add(tree, 15, "the annotation @" + name);
+            add(tree, 6, "the annotation @" + name);
         }
         return super.visitAnnotation(tree, none);
     }
@@ -154,11 +154,11 @@ final class TreeRules extends TreePathScanner<Void, Void> {
     public Void visitCatch(CatchTree tree, Void none) {
         boolean explained = trimmedLine(line(tree.getBlock()) + 1).startsWith("//");
         if (tree.getBlock().getStatements().isEmpty() && !explained) {
-            add(tree, 25, "an empty catch without a comment");
+            add(tree, 12, "an empty catch without a comment");
         }
         boolean all = CATCH_ALL.contains(tree.getParameter().getType().toString());
         if (all && context.source && !context.edge) {
-            add(tree, 25, "the core catches " + tree.getParameter().getType());
+            add(tree, 12, "the core catches " + tree.getParameter().getType());
         }
         return super.visitCatch(tree, none);
     }
@@ -169,7 +169,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
         boolean compared = parent instanceof BinaryTree && COMPARISONS.contains(parent.getKind());
         if (tree.getKind() == Tree.Kind.NULL_LITERAL && context.source && !context.edge
                 && !compared) {
-            add(tree, 14, "a null in the core");
+            add(tree, 5, "a null in the core");
         }
         return super.visitLiteral(tree, none);
     }
@@ -190,7 +190,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
         boolean defaults = cases.stream().flatMap(c -> c.getLabels().stream())
                 .anyMatch(label -> label instanceof DefaultCaseLabelTree);
         if (defaults && sealed(on)) {
-            add(tree, 11, "a switch over the sealed type of " + on + " has a default");
+            add(tree, 4, "a switch over the sealed type of " + on + " has a default");
         }
     }
 
@@ -207,7 +207,7 @@ final class TreeRules extends TreePathScanner<Void, Void> {
         }
         rungs.forEach((asked, times) -> {
             if (context.source && times >= LADDER_MIN) {
-                add(tree, 11, "a ladder of instanceof on " + asked);
+                add(tree, 4, "a ladder of instanceof on " + asked);
             }
         });
         return super.visitBlock(tree, none);

@@ -75,7 +75,7 @@ final class WholeRules extends TreePathScanner<Void, Void> {
     public Void visitClass(ClassTree tree, Void none) {
         Element element = trees.getElement(getCurrentPath());
         if (source && element != null && element.getKind() == ElementKind.INTERFACE) {
-            interfaces.put(element, new Finding(place, line(tree), 3,
+            interfaces.put(element, new Finding(place, line(tree), 2,
                     "the interface " + tree.getSimpleName() + " has one implementation"));
         }
         if (element instanceof TypeElement type) {
@@ -88,7 +88,7 @@ final class WholeRules extends TreePathScanner<Void, Void> {
     public Void visitMethod(MethodTree tree, Void none) {
         Element element = trees.getElement(getCurrentPath());
         if (source && element != null && !exempt(tree, element)) {
-            declared.put(element, new Finding(place, line(tree), 23,
+            declared.put(element, new Finding(place, line(tree), 11,
                     "nothing uses " + tree.getName()));
             if (tree.getParameters().isEmpty() && tree.getBody() != null
                     && tree.getBody().getStatements().size() == 1) {
@@ -104,7 +104,7 @@ final class WholeRules extends TreePathScanner<Void, Void> {
         if (source && element != null && element.getKind() == ElementKind.FIELD
                 && element.getEnclosingElement().getKind() != ElementKind.RECORD | isStatic(element)
                 && !tree.getName().contentEquals("serialVersionUID")) {
-            declared.put(element, new Finding(place, line(tree), 23,
+            declared.put(element, new Finding(place, line(tree), 11,
                     "nothing uses " + tree.getName()));
         }
         return super.visitVariable(tree, none);
