@@ -3,11 +3,15 @@ package swarm.core.raft;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Candidate: first asks the voters whether it could win (pre-vote, Ongaro §9.6), then starts an
-/// election in a new term (Raft §5.2). The pre-vote keeps a server that returns from a partition
-/// from deposing a working leader. An election timeout without a result starts the next pre-vote.
+/// Elects a leader. The leader sends a heartbeat every 100 ms. When it dies, the first follower
+/// whose random timeout of 1 to 1.5 s is over becomes a candidate. It asks the voters whether it
+/// could win (pre-vote, Ongaro §9.6), so that a server that returns from a partition does not
+/// depose a working leader. Then it starts an election in a new term (Raft §5.2).
 ///
-/// The candidate's own vote counts only once it is on its disk, as for every voter.
+/// A server votes once in a term, and only for a log that is as new as its own. So the winner has
+/// every committed entry, and its control loops start from that state: they leave running tasks
+/// alone, and replace those of nodes that stay silent. Without a majority nobody wins, and nothing
+/// changes. The candidate's own vote counts only once it is on its disk, as for every voter.
 final class Candidate implements Role {
     private enum Phase { PRE_VOTE, VOTE }
 
