@@ -1,12 +1,10 @@
 package swarm.core.scheduler;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
@@ -17,7 +15,6 @@ import swarm.core.model.Service;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.Change;
@@ -29,17 +26,15 @@ import swarm.core.store.View;
 
 /// Assigns pending tasks to nodes. Identical tasks are placed together, as a [TaskGroup], and the
 /// groups take turns. A task that fits on no node stays pending with the reason in its status, and
-/// is tried again after a change that it [Need]s. New tasks do not wait for such retries. Tasks
-/// created for a certain node are only confirmed. Tasks with data come first, and [DataAffinity]
-/// decides whether they may go to any node. (swarmkit design/scheduler.md, manager/scheduler)
+/// is tried again after a change that it [Need]s. New tasks do not wait for such retries. The
+/// [Placer] chooses the node. Tasks with data come first, and [DataAffinity] decides whether they
+/// may go to any node. (swarmkit design/scheduler.md, manager/scheduler)
 public final class Scheduler implements ControlLoop {
-    private static final String ASSIGNED = "scheduler assigned task to node";
-    private static final String CONFIRMED = "scheduler confirmed task can run on preassigned node";
-
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
     /// The release of each node that has registered with this leader. Not stored, because the log
     /// may only have what the oldest manager can read.
     private final TreeMap<NodeId, Release> releases = new TreeMap<>();
+    private final Placer placer = new Placer(nodes);
     private final DataLocations locations = new DataLocations();
     private final DataWaits waits = new DataWaits();
     private final DataAffinity affinity = new DataAffinity(locations, waits, nodes);
@@ -52,14 +47,9 @@ public final class Scheduler implements ControlLoop {
     private final TreeSet<NodeId> freed = new TreeSet<>();
     /// Whether a node was added to `freed` since the last decision.
     private boolean roomReleased;
-    /// Tasks added to their node's counts when they were placed, until the change is applied.
-    private final TreeSet<TaskId> placed = new TreeSet<>();
     /// Tasks that were shut down before they had a node. The scheduler reports their
     /// end, because no agent can.
     private final TreeSet<TaskId> cancelled = new TreeSet<>();
-    /// The nodes for the tasks that are being placed, kept between batches. Dropped when all are
-    /// placed or when anything else changed a node's counts.
-    private Optional<PlacementTree> tree = Optional.empty();
     /// The time of the last decision in monotonic ms. Failures reported since then get this time.
     private long lastNow;
 
@@ -128,7 +118,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     private void onNode(NodeId node, boolean mattersToAll) {
-        tree = Optional.empty();
+        placer.dropRanking();
         if (mattersToAll) {
             wake(Need.NODES);
         }
@@ -163,7 +153,7 @@ public final class Scheduler implements ControlLoop {
 
     private void change(Task before, Task task) {
         locations.onTask(task);
-        if (pending(before) && placed.remove(task.id())) {
+        if (pending(before) && placer.placed.remove(task.id())) {
             return;
         }
         info(before).ifPresent(node -> node.remove(before));
@@ -191,7 +181,7 @@ public final class Scheduler implements ControlLoop {
     /// Wakes the tasks that may need what a task releases when it is told to stop, ends or is
     /// deleted. A pending task with data may have held room on the node with its data.
     private void onStopped(Task before) {
-        tree = Optional.empty();
+        placer.dropRanking();
         before.networks().forEach(its -> wake(Need.address(its.network())));
         if (Storage.concerns(before)) {
             wake(Need.slot(before));
@@ -235,7 +225,7 @@ public final class Scheduler implements ControlLoop {
             placeGroups(batch);
         }
         if (!busy()) {
-            tree = Optional.empty();
+            placer.dropRanking();
             freed.clear();
         }
         return batch.changes.isEmpty() ? locations.save(view, moment.nowMs())
@@ -291,7 +281,7 @@ public final class Scheduler implements ControlLoop {
                 return;
             }
             dequeue(task);
-            tree = Optional.empty();
+            placer.dropRanking();
             placeWithData(task, batch);
         }
     }
@@ -302,7 +292,7 @@ public final class Scheduler implements ControlLoop {
                 groups.add(task);
                 awaitWithData(task, task.status(), List.of(), batch);
             }
-            case DataAffinity.Verdict.Return(NodeInfo node) -> assign(task, node, batch)
+            case DataAffinity.Verdict.Return(NodeInfo node) -> placer.assign(task, node, batch)
                     .ifPresent(refusal -> awaitWithData(task, task.status().withErr(refusal.err()),
                             refusal.needs(), batch));
             case DataAffinity.Verdict.Wait _ ->
@@ -351,9 +341,7 @@ public final class Scheduler implements ControlLoop {
         List<Filter> filters = Filter.of(group.first(), batch.view);
         while (!group.isEmpty() && batch.takesTask()) {
             Task task = batch.read(group.first().id());
-            Optional<Refusal> refusal = pick(task, filters, batch)
-                    .map(node -> assign(task, node, batch))
-                    .orElseGet(() -> Optional.of(Refusal.noNode(task, filters, candidates(task))));
+            Optional<Refusal> refusal = placer.place(task, filters, batch);
             if (refusal.isPresent()) {
                 refuse(group, refusal.get(), batch);
                 return;
@@ -361,43 +349,6 @@ public final class Scheduler implements ControlLoop {
             dequeue(task);
         }
         groups.putBack(group);
-    }
-
-    private Collection<NodeInfo> candidates(Task task) {
-        return task.nodeId().isPresent() ? info(task).stream().toList() : nodes.values();
-    }
-
-    /// Returns the best node for a task, or its own node if that admits it.
-    private Optional<NodeInfo> pick(Task task, List<Filter> filters, Batch batch) {
-        Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task);
-        if (task.nodeId().isPresent()) {
-            tree = Optional.empty();
-            return info(task).filter(fits);
-        }
-        if (tree.filter(kept -> kept.isFor(task)).isEmpty()) {
-            batch.nodes += nodes.size();
-            tree = Optional.of(new PlacementTree(task, List.copyOf(nodes.values()), fits,
-                    batch.moment.nowMs()));
-        }
-        return tree.get().pick(fits);
-    }
-
-    /// Gives a task its addresses and its node, and updates the node's counts at once, for the next
-    /// task. Returns the refusal if a network is full.
-    private Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
-        Optional<List<TaskNetwork>> networks = batch.addresses.attach(task.spec());
-        if (networks.isEmpty()) {
-            tree = Optional.empty();
-            return Optional.of(Refusal.noAddress(task, batch.view));
-        }
-        String message = task.nodeId().isPresent() ? CONFIRMED : ASSIGNED;
-        Task assigned = task.withNetworks(networks.get()).withNode(node.node().id())
-                .withGenericResources(node.generic(task))
-                .withStatus(TaskStatus.of(batch.moment.wallClock(), TaskState.ASSIGNED, message));
-        node.add(assigned);
-        placed.add(task.id());
-        batch.changes.add(Change.TaskUpdate.assigned(assigned));
-        return Optional.empty();
     }
 
     /// Stores the reason in the group's tasks, as far as the batch allows, and lets them wait.

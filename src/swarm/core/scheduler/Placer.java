@@ -1,0 +1,82 @@
+package swarm.core.scheduler;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.core.store.Change;
+
+/// Gives a pending task its node. The [Scheduler] calls [#place] for one task after another.
+///
+/// Each [Filter] excludes nodes: those that are down or drained, lack resources, or break a
+/// constraint. Of the others, the node with the fewest tasks of the service wins, then the one with
+/// the fewest tasks in all ([PlacementTree]). The choice is a change for the log. Once a majority
+/// of the managers has stored it, the dispatcher sends the task to the node.
+final class Placer {
+    private final TreeMap<NodeId, NodeInfo> nodes;
+    /// Tasks that their node counts already, although their change is not applied yet.
+    final TreeSet<TaskId> placed = new TreeSet<>();
+    /// The nodes in order, kept for the next task of the same service.
+    private Optional<PlacementTree> ranking = Optional.empty();
+
+    Placer(TreeMap<NodeId, NodeInfo> nodes) {
+        this.nodes = nodes;
+    }
+
+    /// Adds the task's assignment to the batch, or returns why the task must wait. A task of a
+    /// global service was created for one node, and is only confirmed.
+    Optional<Refusal> place(Task task, List<Filter> filters, Batch batch) {
+        Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task);
+        Collection<NodeInfo> candidates = nodes.values();
+        Optional<NodeInfo> chosen;
+        if (task.nodeId().isPresent()) {
+            dropRanking();
+            candidates = task.nodeId().map(nodes::get).stream().toList();
+            chosen = candidates.stream().filter(fits).findFirst();
+        } else {
+            chosen = ranking(task, fits, batch).pick(fits);
+        }
+        return chosen.isPresent() ? assign(task, chosen.get(), batch)
+                : Optional.of(Refusal.noNode(task, filters, candidates));
+    }
+
+    /// Gives the task its node and its addresses. The node counts it at once, for the next choice.
+    Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
+        Optional<List<TaskNetwork>> networks = batch.addresses.attach(task.spec());
+        if (networks.isEmpty()) {
+            dropRanking();
+            return Optional.of(Refusal.noAddress(task, batch.view));
+        }
+        String message = task.nodeId().isEmpty() ? "scheduler assigned task to node"
+                : "scheduler confirmed task can run on preassigned node";
+        Task assigned = task.withNetworks(networks.get()).withNode(node.node().id())
+                .withGenericResources(node.generic(task))
+                .withStatus(TaskStatus.of(batch.moment.wallClock(), TaskState.ASSIGNED, message));
+        node.add(assigned);
+        placed.add(task.id());
+        batch.changes.add(Change.TaskUpdate.assigned(assigned));
+        return Optional.empty();
+    }
+
+    /// Must be called when anything but [#place] changes a node or its counts.
+    void dropRanking() {
+        ranking = Optional.empty();
+    }
+
+    private PlacementTree ranking(Task task, Predicate<NodeInfo> fits, Batch batch) {
+        if (ranking.isEmpty() || !ranking.get().isFor(task)) {
+            batch.nodes += nodes.size();
+            ranking = Optional.of(new PlacementTree(task, List.copyOf(nodes.values()), fits,
+                    batch.moment.nowMs()));
+        }
+        return ranking.get();
+    }
+}
