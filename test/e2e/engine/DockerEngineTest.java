@@ -245,15 +245,19 @@ class DockerEngineTest {
         assertEquals(new EngineEvent.Resync(), events.getFirst());
         String id = created(Specs.request("one", FOREVER));
         done(new EngineCall.Start(id));
-        dockerd.docker("run", "--name", "strangers", "busybox:lab", "true").ok();
+        String users = dockerd.docker("create", "busybox:lab", "true").ok().text();
         awaitState("pause", id, Container.State.PAUSED);
         awaitState("unpause", id, Container.State.RUNNING);
         awaitState("kill", id, Container.State.EXITED);
+        EngineEvent ours = new EngineEvent.ContainerChanged(id, "one");
+        EngineEvent removed = new EngineEvent.AttachedRemoved(users);
+        dockerd.docker("rm", users).ok();
+        Lab.await("the user's container is reported", () -> events.contains(removed));
         int before = events.size();
-        dockerd.docker("rm", "one", "strangers").ok();
+        dockerd.docker("rm", "one").ok();
         awaitEvents(before + 1);
-        assertTrue(events.stream().skip(1)
-                .allMatch(new EngineEvent.ContainerChanged(id, "one")::equals), events.toString());
+        assertEquals(List.of(new EngineEvent.AttachedChanged(), removed),
+                events.stream().skip(1).filter(event -> !event.equals(ours)).toList());
     }
 
     @Test

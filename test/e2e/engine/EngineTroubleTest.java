@@ -298,11 +298,12 @@ class EngineTroubleTest {
                 "nonsense\n"));
         List<EngineEvent> events = new CopyOnWriteArrayList<>();
         watch = engine.watch(events::add);
-        Lab.await("two streams", () -> events.size() >= 6);
-        for (int at = 0; at < 6; at += 3) {
+        Lab.await("two streams", () -> events.size() >= 8);
+        for (int at = 0; at < 8; at += 4) {
             assertEquals(new EngineEvent.Resync(), events.get(at));
             assertEquals(new EngineEvent.ContainerChanged("1", "one"), events.get(at + 1));
-            assertTrue(events.get(at + 2) instanceof EngineEvent.Disconnected, events.toString());
+            assertEquals(new EngineEvent.AttachedChanged(), events.get(at + 2));
+            assertTrue(events.get(at + 3) instanceof EngineEvent.Disconnected, events.toString());
         }
     }
 
