@@ -46,7 +46,7 @@ public record NodeSubject(String nodeId, Role role, String clusterId) {
     }
 
     /// Returns the node that a subject names, or empty if it is not a node's subject.
-    static Optional<NodeSubject> of(X500Principal subject) {
+    public static Optional<NodeSubject> of(X500Principal subject) {
         Matcher name = SHAPE.matcher(subject.getName(X500Principal.RFC2253));
         return !name.matches() ? Optional.empty() : Optional.of(new NodeSubject(name.group(1),
                 Role.valueOf(name.group(2).toUpperCase(Locale.ROOT)), name.group(3)));

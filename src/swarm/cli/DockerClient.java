@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs Docker's client against this node's daemon, for the commands that only it has.
+/// Runs Docker's client against the daemon, for the commands that only it has.
 ///
 /// An edge. The client gets the streams of this process, and so its terminal. It ends with this
 /// process, which has the client's exit status.
@@ -19,14 +19,16 @@ final class DockerClient {
     }
 
     /// Returns the exit status.
-    static int run(String host, List<String> words) throws CommandException {
-        ArrayList<String> command = new ArrayList<>(List.of("docker", "--host", host));
+    static int run(GlobalFlags global, List<String> words) throws CommandException {
+        ArrayList<String> command =
+                new ArrayList<>(List.of("docker", "--host", global.text("host")));
         for (String word : words) {
             command.add(words.getFirst().equals("stack") ? word.replaceFirst(SUBSTITUTION,
                     "/proc/" + ProcessHandle.current().pid() + "/fd/$1") : word);
         }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        ENGINE_VARIABLES.forEach(builder.environment()::remove);
+        (global.remote() ? List.of("DOCKER_CONTEXT") : ENGINE_VARIABLES)
+                .forEach(builder.environment()::remove);
         try {
             Process docker = builder.start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -14,7 +14,7 @@ final class GlobalFlags {
         --engine string|What runs containers: "docker", "process" or "none" \
         (SWARM_ENGINE; default docker)
         --group string|Group that may use the daemon's socket
-        -H, --host string|The daemon's socket (SWARM_HOST; default @host)
+        -H, --host string|The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)
         --hostname string|This node's name (SWARM_HOSTNAME)
         """;
     private final List<Flag> flags = Flag.table(TABLE);
@@ -45,7 +45,8 @@ final class GlobalFlags {
     /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local
     /// daemon, which cannot be reached by ssh. An ssh address there means a remote daemon.
     void complete(Environment environment) throws CommandException {
-        for (String name : List.of("host", "data-dir", "engine", "hostname")) {
+        for (String name : List.of("host", "data-dir", "engine", "hostname", "api-addr",
+                "metrics-addr", "tlscacert", "tlscert", "tlskey")) {
             otherwise(name, environment.env("SWARM_" + name.toUpperCase(Locale.ROOT)
                     .replace('-', '_')));
         }
@@ -81,6 +82,11 @@ final class GlobalFlags {
         return environment.root() && values.equals(usual.values)
                 && List.of("", text("host")).contains(environment.env("DOCKER_HOST"))
                 && environment.env("DOCKER_CONTEXT").isEmpty();
+    }
+
+    /// Whether the daemon is reached over TCP, and so is not this program's to start or stop.
+    boolean remote() {
+        return text("host").startsWith("tcp://");
     }
 
     /// Sets a value if there is none yet.

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -26,6 +27,7 @@ import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.io.disk.Backup;
+import swarm.io.engine.docker.DockerContext;
 import swarm.json.Json;
 import swarm.node.daemon.Daemon;
 
@@ -64,8 +66,7 @@ final class HostEnvironment implements Environment {
             throws CommandException {
         try {
             if (http.isEmpty()) {
-                http = Optional.of(new HttpClient(Endpoint.parse(global.text("host")),
-                        Timeouts.NONE, 1));
+                http = Optional.of(new HttpClient(endpoint(), Timeouts.NONE, 1));
             }
             ClientResponse call = http.get().send(new Request(method, target, all), bytes);
             String stale = call.response().headers().value("Swarm-Stale");
@@ -75,12 +76,38 @@ final class HostEnvironment implements Environment {
                     + wrong);
         } catch (ConnectException nobody) {
             throw CommandException.of("Cannot connect to the swarm daemon at " + global.text("host")
-                    + (nobody.getMessage().endsWith("Permission denied")
-                    ? ": permission denied. Run as root or as a member of the socket's group."
-                    : ". Is it running? Start it with 'swarm init' or 'swarm daemon'."));
+                    + whyNot(nobody));
         } catch (IOException broken) {
-            throw CommandException.of("error during connect: " + broken.getMessage());
+            throw CommandException.of("error during connect: " + broken.getMessage()
+                    + (!global.remote() ? "" : env("DOCKER_TLS_VERIFY").isEmpty()
+                    ? "; if the daemon uses TLS, set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH"
+                    : "; if the daemon refuses the certificate, its log says why"));
         }
+    }
+
+    private Endpoint endpoint() throws CommandException {
+        try {
+            return global.remote()
+                    ? new DockerContext(System.getenv(), "").host(global.text("host"))
+                    : Endpoint.parse(global.text("host"));
+        } catch (IOException unusable) {
+            throw CommandException.of("error during connect: " + unusable.getMessage());
+        }
+    }
+
+    /// Returns the end of the message about a failed connection.
+    private String whyNot(ConnectException failure) {
+        if (global.remote()) {
+            String cause = failure.getMessage().substring(failure.getMessage().indexOf(": "));
+            return cause + (failure.getCause() instanceof SSLException
+                    ? ". Is its certificate valid for this address, and signed by ca.pem?"
+                    : ". Is it running with --api-addr?");
+        }
+        return failure.getMessage().endsWith("Permission denied")
+                ? ": permission denied. Run as root or as a member of the socket's group."
+                : ". Is it running? Start it with 'swarm init' or 'swarm daemon'."
+                + (env("DOCKER_HOST").startsWith("tcp://")
+                ? " For a daemon at DOCKER_HOST, set SWARM_HOST=$DOCKER_HOST." : "");
     }
 
     /// Writes to a standard stream. Ends the process if the reader has closed it.
@@ -243,24 +270,28 @@ final class HostEnvironment implements Environment {
 
     @Override
     public int runDocker(List<String> words) throws CommandException {
-        return DockerClient.run(global.text("host"), words);
+        return DockerClient.run(global, words);
     }
 
     @Override
     public void runDaemon(List<String> flags) throws CommandException {
         DaemonLauncher.serveUnit(global);
-        ArrayList<String> all = new ArrayList<>(flags);
-        all.addAll(global.daemonFlags());
+        ArrayList<String> all = new ArrayList<>(global.daemonFlags());
+        all.addAll(flags);
         Daemon.main(all.toArray(new String[0]));
     }
 
     @Override
     public boolean startDaemon() throws CommandException {
-        return DaemonLauncher.start(global, global.standard(this));
+        return !global.remote() && DaemonLauncher.start(global, global.standard(this));
     }
 
     @Override
     public String stopDaemon() throws CommandException {
+        if (global.remote()) {
+            throw CommandException.of("cannot stop the daemon at " + global.text("host")
+                    + "; run the command on that machine");
+        }
         return DaemonLauncher.stop(global);
     }
 

@@ -43,8 +43,13 @@ final class SwarmCommands {
         completion|Print the completion script for a shell|(bash|zsh)
         daemon|Run the daemon in the foreground|
         --advertise-addr string|New advertised address
+        --api-addr string|Serve the API over TLS at ADDRESS:PORT (SWARM_API_ADDR)
         --listen-addr string|New listen address
+        --metrics-addr string|Serve /metrics at ADDRESS:PORT (SWARM_METRICS_ADDR)
         --stop|Stop the running daemon instead; containers keep running
+        --tlscacert string|CA of the clients that may use the API (SWARM_TLSCACERT)
+        --tlscert string|Certificate of the API (SWARM_TLSCERT)
+        --tlskey string|Key of that certificate (SWARM_TLSKEY)
         init|Start a swarm on this node|
         """ + JOINING + SETTINGS + """
         --data-path-port uint|UDP port for networks (default 4789)|=DataPathPort
@@ -90,7 +95,8 @@ final class SwarmCommands {
                 if (args.isSet("stop")) {
                     context.print(context.environment.stopDaemon() + "\n");
                 } else {
-                    context.environment.runDaemon(args.words("advertise-addr", "listen-addr"));
+                    context.environment.runDaemon(args.words("advertise-addr", "listen-addr",
+                            "api-addr", "metrics-addr", "tlscacert", "tlscert", "tlskey"));
                 }
             }
             case "init" -> init(context, args);

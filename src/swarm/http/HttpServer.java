@@ -2,7 +2,7 @@ package swarm.http;
 
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +40,16 @@ public final class HttpServer {
 
     public void start() {
         acceptor.start();
+    }
+
+    /// Serves a connection that another listener has accepted, and waits until it has ended. Such
+    /// connections get half of the limit, so that they cannot lock the local clients out.
+    public void serve(ByteStream stream) throws InterruptedException {
+        Optional<Thread> thread = admit(stream, "http-" + Thread.currentThread().getName(),
+                limits.connectionsMax() / 2);
+        if (thread.isPresent()) {
+            thread.get().join();
+        }
     }
 
     public void stop(long graceMs) throws IOException, InterruptedException {
@@ -81,7 +91,8 @@ public final class HttpServer {
         boolean works = true;
         for (long number = 1; running; number++) {
             try {
-                admit(listener.accept(), number);
+                admit(new SocketStream(listener.accept()), "http-" + number,
+                        limits.connectionsMax());
                 works = true;
             } catch (Exception | Error e) {
                 if (running && works) {
@@ -93,14 +104,14 @@ public final class HttpServer {
         }
     }
 
-    private void admit(SocketChannel channel, long number) {
-        ServerConnection connection =
-                new ServerConnection(this, new HttpConnection(new SocketStream(channel)));
-        if (connections.size() >= limits.connectionsMax()) {
-            connection.rejectOverLimit();
-            return;
+    /// Returns the thread that serves the connection; empty if it was refused.
+    private Optional<Thread> admit(ByteStream stream, String name, int connectionsMax) {
+        ServerConnection connection = new ServerConnection(this, new HttpConnection(stream));
+        if (connections.size() >= connectionsMax) {
+            connection.rejectOverLimit(connectionsMax);
+            return Optional.empty();
         }
         connections.add(connection);
-        Thread.ofVirtual().name("http-" + number).start(connection);
+        return Optional.of(Thread.ofVirtual().name(name).start(connection));
     }
 }

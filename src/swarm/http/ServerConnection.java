@@ -128,10 +128,10 @@ final class ServerConnection implements Runnable {
     }
 
     /// Refuses a connection over the limit. Runs on the accepting thread, which must not wait.
-    void rejectOverLimit() {
+    void rejectOverLimit(int limit) {
         try (connection) {
-            new Exchange(connection, UNREAD, server).fail(503, "too many connections: the limit is "
-                    + server.limits.connectionsMax());
+            new Exchange(connection, UNREAD, server).fail(503,
+                    "too many connections: the limit is " + limit);
         } catch (IOException e) {
             server.report(e);
         }

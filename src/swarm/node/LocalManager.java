@@ -70,6 +70,7 @@ public final class LocalManager implements AutoCloseable {
     private final ImageForwarder images;
     private final RpcServer rpcServer;
     private final Relay relay;
+    private final Histogram commitTimes = new Histogram();
     /// The manager's port; open from `start` to `close`.
     private Optional<LinkServer> port = Optional.empty();
 
@@ -203,6 +204,15 @@ public final class LocalManager implements AutoCloseable {
         return Optional.of(view()).filter(view -> view.index() >= index);
     }
 
+    ManagerLoop loop() {
+        return loop;
+    }
+
+    /// Returns how long the writes took that have succeeded here.
+    Histogram commitTimes() {
+        return commitTimes;
+    }
+
     /// Returns the last events of the swarm, as this manager has applied them.
     public EventBuffer events() {
         return loop.events();
@@ -270,8 +280,14 @@ public final class LocalManager implements AutoCloseable {
     ManagerOutput.Reply write(String requestId, WriteOperation operation, long deadline) {
         WriteOperation allowed = loop.now().shortage().map(LocalManager::diskFull)
                 .map(operation::onlyIfItRemoves).orElse(operation);
-        return ask(token -> new ManagerInput.Write(token, requestId, allowed, deadline), deadline,
+        long begunNs = System.nanoTime();
+        ManagerOutput.Reply reply = ask(token ->
+                new ManagerInput.Write(token, requestId, allowed, deadline), deadline,
                 WriteAnswers.outcomeUnknown(MUTE));
+        if (reply instanceof ManagerOutput.Answer done && done.answer().status() < 300) {
+            commitTimes.add(System.nanoTime() - begunNs);
+        }
+        return reply;
     }
 
     /// Returns the manager's reply, or `silent` if there is none. A manager that stands still

@@ -24,6 +24,7 @@ import swarm.io.disk.Wal;
 import swarm.io.transport.AgentLinks;
 import swarm.io.transport.RaftLinks;
 import swarm.io.transport.SnapshotTransfer;
+import swarm.runtime.Deadline;
 import swarm.runtime.EventLog;
 import swarm.runtime.Invariant;
 import swarm.runtime.IoAction;
@@ -42,6 +43,8 @@ final class ManagerLoop implements AutoCloseable {
     /// runs that the JIT needs.
     private static final long START_MS = 1_000;
     private static final int WARM_UP_RUNS = 3;
+    /// After a round of this length the other managers have long elected another leader.
+    private static final long STUCK_MS = 5_000;
 
     /// The environment of the loop: the node, the links to agents and to members of raft, and the
     /// snapshots.
@@ -69,11 +72,16 @@ final class ManagerLoop implements AutoCloseable {
     private boolean warmedUp;
     /// The status after the last round. Written by the loop's thread, read by any.
     private volatile Status status;
+    /// When the present round began, in monotonic ms; NEVER between rounds. Used like `status`.
+    private volatile long roundSince = Deadline.NEVER;
+    /// The number of terms whose leader this manager has known, and the last one of them.
+    private volatile long elections;
+    private long electedTerm;
 
-    /// The committed state, raft's members according to the log, whether a leader is known, why
-    /// the disk has no room for the log or soon will have none, whether the manager stands still
-    /// for that reason, and whether the log has diverged.
-    record Status(View view, Configuration members, boolean hearsLeader,
+    /// The committed state, raft's members according to the log, whether a leader is known and
+    /// is this manager, why the disk has no room for the log or soon will have none, whether the
+    /// manager stands still for that reason, and whether the log has diverged.
+    record Status(View view, Configuration members, boolean hearsLeader, boolean leads,
             Optional<String> shortage, boolean stalled, boolean diverged) { }
 
     ManagerLoop(Manager manager, Wal wal, Mailbox<ManagerInput> mailbox, Context around) {
@@ -114,6 +122,15 @@ final class ManagerLoop implements AutoCloseable {
         return status;
     }
 
+    /// Whether the thread has long been in one round, so that its status may be out of date.
+    boolean stuck() {
+        return roundSince < Time.now() - STUCK_MS;
+    }
+
+    long elections() {
+        return elections;
+    }
+
     /// Whether the credentials of the published state could not be saved.
     boolean unsaved() {
         return credentialFiles.pending();
@@ -121,7 +138,7 @@ final class ManagerLoop implements AutoCloseable {
 
     private Status currentStatus() {
         return new Status(manager.committed(), manager.configuration(), manager.hearsLeader(),
-                wal.outOfSpace(), wal.dirty(), manager.hasDiverged());
+                manager.isLeading(), wal.outOfSpace(), wal.dirty(), manager.hasDiverged());
     }
 
     KnownNodes known() {
@@ -171,6 +188,7 @@ final class ManagerLoop implements AutoCloseable {
             long slackMs = 0;
             while (mailbox.open()) {
                 List<ManagerInput> inputs = mailbox.take(nextWakeUp(Time.now(), untended));
+                roundSince = Time.now();
                 if (slackMs != Time.slackMs()) {
                     slackMs = Time.slackMs();
                     inputs.addFirst(new ManagerInput.ToRaft(new RaftInput.Slack(slackMs)));
@@ -183,6 +201,7 @@ final class ManagerLoop implements AutoCloseable {
                 }
                 publish();
                 untended = wal.maintain();
+                roundSince = Deadline.NEVER;
             }
             wal.close();
         } catch (IOException | Error | RuntimeException e) {
@@ -266,15 +285,26 @@ final class ManagerLoop implements AutoCloseable {
             case RaftOutput.InstallSnapshot install ->
                 inBackground(() -> context.snapshots().install(install.meta()));
             case RaftOutput.ProbeConnection dial -> context.raft().dialOnce(dial.peer());
-            case RaftOutput.Event event -> {
-                context.log().event((Record) event.event());
-                if (event.event() instanceof RaftEvent.ConfigurationChanged changed) {
-                    context.raft().setMembers(changed.configuration());
-                }
-            }
+            case RaftOutput.Event event -> onEvent(event.event());
             case RaftOutput.Write _, RaftOutput.Committed _, RaftOutput.Accepted _,
                     RaftOutput.ReadReady _, RaftOutput.Transferred _, RaftOutput.Refused _ ->
                 throw new Invariant.Violation("not for the world: " + output);
         }
+    }
+
+    private void onEvent(RaftEvent event) {
+        context.log().event((Record) event);
+        switch (event) {
+            case RaftEvent.ConfigurationChanged changed ->
+                context.raft().setMembers(changed.configuration());
+            case RaftEvent.BecameLeader won -> onElected(won.term());
+            case RaftEvent.FollowsLeader follows -> onElected(follows.term());
+            case RaftEvent _ -> { }
+        }
+    }
+
+    private void onElected(long term) {
+        elections += term > electedTerm ? 1 : 0;
+        electedTerm = term;
     }
 }

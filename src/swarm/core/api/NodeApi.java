@@ -45,12 +45,18 @@ final class NodeApi {
                 quorum));
     }
 
-    /// Returns a node as the API shows it. If the node is reachable but its engine is not, the
-    /// state is `disconnected`, which Docker uses for no other case.
+    /// Returns the state that the API shows. If the node is reachable but its engine is not, that
+    /// is `disconnected`, which Docker uses for no other case.
+    static Node.State state(Node node) {
+        return node.status().state() == Node.State.READY && !node.engineError().isEmpty()
+                ? Node.State.DISCONNECTED : node.status().state();
+    }
+
+    /// Returns a node as the API shows it.
     private static Json json(Node node, QuorumStatus quorum) {
         Json.Obj json = RecordCodec.toJson(node, JsonView.API).asObj();
         json = json.with("Status", ProblemsJson.added(json.obj("Status"), NodeProblems.of(node)));
-        if (node.status().state() == Node.State.READY && !node.engineError().isEmpty()) {
+        if (state(node) == Node.State.DISCONNECTED) {
             json = json.with("Status", json.obj("Status").with("State", "disconnected"));
         }
         if (node.relayed()) {

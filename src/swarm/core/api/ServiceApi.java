@@ -49,7 +49,7 @@ final class ServiceApi {
     ///
     /// Departs: Docker counts a task as running until its status changes, even on a node that
     /// Docker knows to be down.
-    private static Json status(View view, Service service) {
+    static Json status(View view, Service service) {
         Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
         List<Task> tasks = view.tasksOf(service.id()).stream()
                 .filter(task -> task.jobIteration().equals(iteration)).toList();

@@ -102,16 +102,19 @@ final class TaskApi {
                 .fold(task -> ApiResponse.json(200, json(view, task)), missed -> missed));
     }
 
-    /// Returns a task as the API shows it. A task that waits because its node's engine fails shows
-    /// the engine's error, and one that has left its data says where that is. The slots of jobs
-    /// count from 0 for Docker's clients.
-    private static Json json(View view, Task task) {
-        Optional<Problem> problem = task.nodeId().flatMap(view::node)
-                .filter(node -> task.state().before(TaskState.RUNNING)
-                        && !node.engineError().isEmpty())
+    /// Returns the problem of a task. One that waits because its node's engine fails has the
+    /// engine's error, and one that has left its data says where that is.
+    static Optional<Problem> problem(View view, Task task) {
+        return task.nodeId().filter(_ -> task.state().before(TaskState.RUNNING))
+                .flatMap(view::node).filter(node -> !node.engineError().isEmpty())
                 .map(node -> Problem.Kind.ENGINE.about(node.description().hostname(),
                         node.engineError()))
                 .or(() -> oldData(view, task)).or(task::problem);
+    }
+
+    /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
+    private static Json json(View view, Task task) {
+        Optional<Problem> problem = problem(view, task);
         Task told = problem.map(task.status()::withProblem).map(task::withStatus).orElse(task);
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;

@@ -1,59 +1,26 @@
 package swarm.io.wire;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.protocol.Greeting;
-import swarm.runtime.Backoff;
 import swarm.runtime.Time;
 
 /// Accepts connections on the node's port. For each one it performs the TLS handshake, checks the
 /// epoch and the access rules, and sends its greeting, which says why the link is refused. Accepted
 /// links are passed to the [LinkHandler].
 ///
-/// A peer is unknown until it has proved an identity that the access check knows. The number of
-/// unknown peers is limited, and so is the time of a handshake. An unknown peer that was accepted
-/// has a little more time. If there are too many, a new connection replaces the one whose handshake
-/// has taken longest, so idle connections cannot keep others out.
-///
-/// Threads: one for accepting, and a virtual one per connection. No input from
-/// a peer ends the listener.
+/// A peer is a stranger to the [Acceptor] until it has proved an identity that the access check
+/// knows. The time of a handshake is limited. A stranger that was accepted has a little more time.
 public final class LinkServer implements AutoCloseable {
-    /// The kernel lowers it to its own maximum (net.core.somaxconn).
-    private static final int BACKLOG = Integer.MAX_VALUE;
-    /// A handshake that takes longer may only occupy a slot and can be dropped for a new
-    /// connection. Shorter ones are more likely honest nodes that all connect at once.
-    private static final long HELD_MS = 1_000;
-    /// Pause after a failed accept: first, and maximum. Doubled each time.
-    private static final long BACKOFF_MIN_MS = 10;
-    private static final long BACKOFF_MAX_MS = 1_000;
-
-    private final Listener listener;
+    private final Acceptor acceptor;
     private final HandshakeConfig config;
     private final Callbacks callbacks;
     private final Limits limits;
-    private final Semaphore strangers;
-    /// Connections in their handshake, in the order of their arrival.
-    private final ConcurrentSkipListMap<Long, PlainSocket> handshaking =
-            new ConcurrentSkipListMap<>();
-    private final Map<Thread, PlainSocket> connections = new ConcurrentHashMap<>();
-    private final Thread acceptor = Thread.ofPlatform().name("port-accept")
-            .unstarted(this::acceptAll);
-    /// Set by `close` and never unset. Later connections are closed, and failures are not reported.
-    private volatile boolean closed;
 
     /// Decides after the handshake who may connect.
     public interface AccessCheck {
@@ -81,23 +48,12 @@ public final class LinkServer implements AutoCloseable {
         static final Limits STANDARD = new Limits(Dialer.HANDSHAKE_MS, 64, 30_000);
     }
 
-    private static final class Listener extends ServerSocket {
-        Listener() throws IOException { }
-
-        @Override public Socket accept() throws IOException {
-            PlainSocket plain = new PlainSocket();
-            implAccept(plain);
-            return plain;
-        }
-    }
-
-    private LinkServer(Listener listener, HandshakeConfig config, Callbacks callbacks,
+    private LinkServer(Acceptor acceptor, HandshakeConfig config, Callbacks callbacks,
             Limits limits) {
-        this.listener = listener;
+        this.acceptor = acceptor;
         this.config = config;
         this.callbacks = callbacks;
         this.limits = limits;
-        this.strangers = new Semaphore(limits.strangersMax());
     }
 
     /// Starts listening. Port 0 selects a free port. Every connection uses the current certificate.
@@ -112,129 +68,34 @@ public final class LinkServer implements AutoCloseable {
     static LinkServer open(InetSocketAddress listen, HandshakeConfig config, Callbacks callbacks,
             Limits limits)
             throws IOException {
-        Listener listener = new Listener();
-        try {
-            listener.setReuseAddress(true);
-            listener.bind(listen, BACKLOG);
-        } catch (IOException e) {
-            listener.close();
-            throw explained(listen, e);
-        }
-        LinkServer server = new LinkServer(listener, config, callbacks, limits);
-        server.acceptor.start();
+        Acceptor acceptor = Acceptor.bind(listen, limits.strangersMax(), PlainSocket::new,
+                callbacks.onError());
+        LinkServer server = new LinkServer(acceptor, config, callbacks, limits);
+        acceptor.start(server::serve);
         return server;
-    }
-
-    private static IOException explained(InetSocketAddress listen, IOException e) {
-        String where = "cannot listen on " + listen.getHostString() + ":" + listen.getPort() + ": ";
-        boolean taken = e instanceof BindException && ("" + e.getMessage()).contains("in use");
-        return new IOException(where + (taken ? "the address is already in use: end what listens "
-                + "there (`ss -ltnp` names it), or choose another port" : e.getMessage()), e);
     }
 
     /// The port number, also if a free port was selected.
     public int port() {
-        return listener.getLocalPort();
+        return acceptor.port();
     }
 
-    /// Closes the listener and all links, and waits for their threads. A handler must return when
-    /// its link is closed or when it is interrupted, and must not call this method.
+    /// Closes the port and all links, as [Acceptor#close] does.
     @Override public void close() {
-        closed = true;
-        try {
-            listener.close();
-            LockSupport.unpark(acceptor);
-            acceptor.join();
-            for (PlainSocket plain : connections.values()) {
-                plain.close();
-            }
-            for (Thread thread : connections.keySet()) {
-                thread.interrupt();
-                thread.join();
-            }
-        } catch (IOException e) {
-            callbacks.onError().accept(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        acceptor.close();
     }
 
-    private void acceptAll() {
-        Backoff backoff = new Backoff(BACKOFF_MIN_MS, BACKOFF_MAX_MS);
-        for (long number = 1; !closed; number++) {
-            try {
-                admit((PlainSocket) listener.accept(), number);
-                backoff.succeeded();
-            } catch (Exception | Error e) {
-                if (!closed) {
-                    backOff(e, backoff.nextDelayMs());
-                }
-            }
+    private void serve(Acceptor.Arrival arrival) throws IOException {
+        Link link = handshake(arrival.socket());
+        arrival.keep();
+        if (link.peer().filter(peer -> link.protocol() != Protocol.ASK
+                || callbacks.accessCheck().knows(peer)).isEmpty()) {
+            link.closeAfter(Time.now() + limits.strangerMs());
+        } else {
+            link.raiseFrameLimit();
+            arrival.trust();
         }
-    }
-
-    /// Waits after a failed accept. The thread must survive every failure, even a lack of memory,
-    /// because nobody could connect without it.
-    private void backOff(Throwable failure, long ms) {
-        if (ms == BACKOFF_MIN_MS) {
-            callbacks.onError().accept(new IOException("cannot accept connections: " + failure,
-                    failure));
-        }
-        LockSupport.parkNanos(ms * 1_000_000);
-    }
-
-    private void admit(PlainSocket plain, long number) throws IOException {
-        if (!strangers.tryAcquire()) {
-            Optional<PlainSocket> slowest = Optional.ofNullable(handshaking.firstEntry())
-                    .map(Map.Entry::getValue).filter(each -> each.age() > HELD_MS);
-            slowest.orElse(plain).close();
-            if (slowest.isEmpty()) {
-                return;
-            }
-            strangers.acquireUninterruptibly();
-        }
-        handshaking.put(number, plain);
-        Thread thread = Thread.ofVirtual().name("port-" + number).unstarted(() ->
-                serve(plain, number));
-        connections.put(thread, plain);
-        try {
-            thread.start();
-        } catch (Error | RuntimeException e) {
-            connections.remove(thread);
-            handshaking.remove(number);
-            strangers.release();
-            plain.close();
-            throw e;
-        }
-    }
-
-    private void serve(PlainSocket plain, long number) {
-        boolean strange = true;
-        try (plain) {
-            Link link = handshake(plain);
-            handshaking.remove(number);
-            strange = link.peer().filter(peer -> link.protocol() != Protocol.ASK
-                    || callbacks.accessCheck().knows(peer)).isEmpty();
-            if (strange) {
-                link.closeAfter(Time.now() + limits.strangerMs());
-            } else {
-                link.raiseFrameLimit();
-                strangers.release();
-            }
-            callbacks.handler().serve(link);
-        } catch (EOFException left) {
-            return;
-        } catch (Exception e) {
-            if (!closed) {
-                callbacks.onError().accept(e);
-            }
-        } finally {
-            handshaking.remove(number);
-            if (strange) {
-                strangers.release();
-            }
-            connections.remove(Thread.currentThread());
-        }
+        callbacks.handler().serve(link);
     }
 
     private Link handshake(PlainSocket plain) throws IOException {

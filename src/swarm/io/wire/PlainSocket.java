@@ -20,7 +20,7 @@ import swarm.runtime.Time;
 /// All reads share one deadline (`readUntil`), so a peer gains no time by sending single bytes.
 /// The number of handshakes that compute at the same time is limited, because virtual threads are
 /// not time-sliced. While a handshake waits for bytes, others can compute.
-final class PlainSocket extends Socket {
+public final class PlainSocket extends Socket {
     /// Instead of a deadline: reads return what has arrived, however late they begin.
     static final long ARRIVED = Long.MIN_VALUE;
     /// An idle connection is probed at this interval, and closed after this many
@@ -32,6 +32,8 @@ final class PlainSocket extends Socket {
     /// Limits the handshakes that compute at the same time. One core is left for everything else.
     private static final Semaphore TURNS =
             new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
+    /// The same for the clients of the API. The links between nodes must not wait behind them.
+    private static final Semaphore CLIENTS_TURN = new Semaphore(1);
 
     /// The deadline of reads in monotonic ms, NEVER or ARRIVED. Set before a read by the thread
     /// that reads.
@@ -39,7 +41,7 @@ final class PlainSocket extends Socket {
     /// How long a read without a deadline waits for a byte, in ms; 0 for ever. Set like it.
     private volatile long silenceMs;
     /// Whether the reading thread is in a handshake and holds a permit of
-    /// `TURNS`. Set by that thread.
+    /// `turns`. Set by that thread.
     private volatile boolean handshaking;
 
     /// The time that the handshake gets at this end's first answer to the peer, in ms; 0 after
@@ -49,6 +51,21 @@ final class PlainSocket extends Socket {
     private volatile boolean heard;
 
     private final long since = Time.now();
+    private final Semaphore turns;
+
+    /// A socket for a link between two nodes.
+    PlainSocket() {
+        this(TURNS);
+    }
+
+    private PlainSocket(Semaphore turns) {
+        this.turns = turns;
+    }
+
+    /// Returns a socket for a client of the daemon.
+    public static PlainSocket forClient() {
+        return new PlainSocket(CLIENTS_TURN);
+    }
 
     /// Returns the age of the connection in ms.
     long age() {
@@ -57,7 +74,7 @@ final class PlainSocket extends Socket {
 
     /// Sends small frames at once. Enables keep-alive probes, so that the loss of the other machine
     /// is noticed even on idle connections: a stream of output may be silent for days.
-    void setOptions() throws IOException {
+    public void setOptions() throws IOException {
         setTcpNoDelay(true);
         setKeepAlive(true);
         setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_S);
@@ -65,7 +82,7 @@ final class PlainSocket extends Socket {
         setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVES_MISSED_MAX);
     }
 
-    void readUntil(long at) {
+    public void readUntil(long at) {
         readUntil = at;
     }
 
@@ -76,8 +93,8 @@ final class PlainSocket extends Socket {
     /// Performs the TLS handshake over this connection. The peer has `firstMs` for its first
     /// message. A peer that sends a valid one is alive and may only be slow, so the rest of the
     /// handshake and the greetings get more time.
-    void handshake(SSLSocket tls, long firstMs) throws IOException {
-        TURNS.acquireUninterruptibly();
+    public void handshake(SSLSocket tls, long firstMs) throws IOException {
+        turns.acquireUninterruptibly();
         readUntil = Time.now() + firstMs + Time.slackMs();
         progressMs = PROGRESS_FACTOR * firstMs;
         handshaking = true;
@@ -85,7 +102,7 @@ final class PlainSocket extends Socket {
             tls.startHandshake();
         } finally {
             handshaking = false;
-            TURNS.release();
+            turns.release();
         }
     }
 
@@ -130,13 +147,13 @@ final class PlainSocket extends Socket {
             if (!handshaking) {
                 return super.read(into, offset, length);
             }
-            TURNS.release();
+            turns.release();
             try {
                 int count = super.read(into, offset, length);
                 heard = true;
                 return count;
             } finally {
-                TURNS.acquireUninterruptibly();
+                turns.acquireUninterruptibly();
             }
         }
     }

@@ -79,7 +79,7 @@ public final class Daemon {
     /// A lack of memory must end the process before the node is closed, which may never finish.
     private void serve(Lifecycle lifecycle, Settings settings, SocketFile socket,
             EngineGateway gateway) throws IOException, InterruptedException {
-        try {
+        try (TcpPorts ports = new TcpPorts(settings, log)) {
             lifecycle.resume(settings.advertise(), settings.listen());
             HttpServer server = new HttpServer(socket.channel(), ServerLimits.STANDARD,
                     new ApiServer(lifecycle, gateway), e -> log.warn("request failed", e));
@@ -87,6 +87,7 @@ public final class Daemon {
             lifecycle.awaitLeader();
             memory.endLoading();
             server.start();
+            ports.start(server, lifecycle);
             JarClasses.loadAll(log);
             log.info("swarm daemon ready on " + settings.host());
             over.await();

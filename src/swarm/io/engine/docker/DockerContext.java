@@ -50,7 +50,8 @@ public record DockerContext(Map<String, String> environment, String usualSocket)
         return Endpoint.unix(usualSocket);
     }
 
-    private Endpoint host(String host) throws IOException {
+    /// Returns the endpoint at an address, with TLS if the variables ask for it.
+    public Endpoint host(String host) throws IOException {
         if (variable("DOCKER_TLS_VERIFY").isEmpty() || host.startsWith("unix:")) {
             return Endpoint.parse(host, PORT);
         }

@@ -1,0 +1,84 @@
+package swarm.core.api;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import swarm.core.model.Node;
+import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
+import swarm.core.model.Service;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// The metrics of the swarm's nodes and services, counted as the API shows them. There is no sample
+/// for a single task, and the only texts are names, ids and states.
+///
+/// Source: swarmkit manager/metrics/collector.go, for `swarm_manager_nodes`.
+public final class SwarmMetrics {
+    /// How long a failed task counts, as in `swarm status`.
+    private static final Duration RECENT = Duration.ofMinutes(5);
+
+    /// A service, its `ServiceStatus`, and the number of its recent failures.
+    private record Row(Service service, Json.Obj status, long failed) { }
+
+    private SwarmMetrics() { }
+
+    public static void write(View view, Instant wallClock, MetricsText out) {
+        List<Problem> problems = new ArrayList<>();
+        List<Row> rows = new ArrayList<>();
+        Instant since = wallClock.minus(RECENT);
+        view.nodes().forEach(node -> problems.addAll(NodeProblems.of(node)));
+        for (Service service : view.services()) {
+            long failed = 0;
+            for (Task task : view.tasksOf(service.id())) {
+                if (task.state().failure() && task.status().timestamp().isAfter(since)) {
+                    failed++;
+                }
+                if (task.desiredState().before(TaskState.SHUTDOWN)) {
+                    TaskApi.problem(view, task).ifPresent(problems::add);
+                }
+            }
+            rows.add(new Row(service, ServiceApi.status(view, service).asObj(), failed));
+        }
+        nodes(view.nodes(), out);
+        out.gauge("manager_problems", "The number of problems of nodes and tasks by kind.")
+                .addKinds(problems);
+        services(rows, out);
+    }
+
+    private static void nodes(List<Node> nodes, MetricsText out) {
+        out.gauge("manager_nodes", "The number of nodes by state.");
+        for (Node.State state : Node.State.values()) {
+            out.add(nodes.stream().filter(node -> NodeApi.state(node) == state).count(),
+                    "state", Messages.lowerCase(state));
+        }
+        out.gauge("manager_node_ready", "Whether a node is ready.");
+        nodes.forEach(node -> out.add(NodeApi.state(node) == Node.State.READY,
+                "node", node.description().hostname(), "node_id", node.key()));
+    }
+
+    private static void services(List<Row> rows, MetricsText out) {
+        // The API's number for a job stays the same when the job is done, and would look missed.
+        each(rows.stream().filter(row -> row.service().jobStatus().isEmpty()).toList(),
+                row -> row.status().num("DesiredTasks"),
+                out.gauge("service_tasks_desired", "The number of tasks that should run."));
+        each(rows, row -> row.status().num("RunningTasks"),
+                out.gauge("service_tasks_running", "The number of tasks that run."));
+        each(rows, Row::failed, out.gauge("service_tasks_failed",
+                "The number of tasks in the history that have failed in the last five minutes."));
+        out.gauge("service_update_state", "The state of the last update, if there was one.");
+        for (Row row : rows) {
+            row.service().updateStatus().ifPresent(update -> out.add(1, "service",
+                    row.service().spec().name(), "state", Messages.lowerCase(update.state())));
+        }
+    }
+
+    private static void each(List<Row> rows, ToLongFunction<Row> value, MetricsText out) {
+        rows.forEach(row ->
+                out.add(value.applyAsLong(row), "service", row.service().spec().name()));
+    }
+}
