@@ -22,6 +22,7 @@ import swarm.core.dispatcher.Dispatcher;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TlsInfo;
@@ -90,6 +91,10 @@ public final class AgentWorld {
 
         public SimEngine engine() {
             return engine;
+        }
+
+        public String problems(long now) {
+            return Problem.causes(agent.orElseThrow().problems(now));
         }
 
         public List<AgentEvent> events() {

@@ -11,7 +11,11 @@ import swarm.json.Json;
 /// changes of tasks on other nodes. The pause between two polls grows with the time that the daemon
 /// takes, so that a large swarm is not kept busy.
 final class StatusCommand {
-    static final String FLAGS = "-w, --watch|Show it again after each change\n";
+    static final String FLAGS = """
+        --check|Exit with 1 if there is a problem; works on workers too
+        --format string|"json" prints all of it on one line; works on workers too
+        -w, --watch|Show it again after each change
+        """;
     private static final long POLL_MS = 1_000;
     /// The pause is at least this many times as long as the poll.
     private static final long PAUSES_PER_POLL = 5;
@@ -27,26 +31,50 @@ final class StatusCommand {
     static void run(CommandContext context) throws CommandException {
         Environment environment = context.environment;
         int rows = environment.terminal() && environment.rows() > 0 ? environment.rows() : ROWS;
-        String screen = StatusScreen.of(read(context), rows);
-        if (!context.args.isSet("watch")) {
-            context.print(screen);
+        Args args = context.args;
+        if (args.has("format") && !args.text("format").equals("json")) {
+            throw args.command.usageError("status has no format \"" + args.text("format")
+                    + "\"; use json");
+        }
+        if (args.isSet("check") && args.isSet("watch")) {
+            throw args.command.usageError("--check and --watch exclude each other");
+        }
+        SwarmState state = read(context);
+        if (args.isSet("watch")) {
+            watch(context, text(args, state, rows), rows);
             return;
         }
+        context.print(text(args, state, rows));
+        if (args.isSet("check") && !StatusProblems.of(state).isEmpty()) {
+            throw CommandException.silent(1);
+        }
+    }
+
+    private static String text(Args args, SwarmState state, int rows) throws CommandException {
+        return args.has("format") ? StatusJson.of(state).text() + "\n"
+                : StatusScreen.of(state, rows);
+    }
+
+    private static void watch(CommandContext context, String first, int rows) {
+        Environment environment = context.environment;
+        boolean json = context.args.has("format");
+        String screen = first;
         environment.onInterrupt("");
         String shown = "";
         long tookMs = 0;
         while (true) {
             if (!screen.equals(shown)) {
-                context.print(environment.terminal() ? CLEAR + screen
+                context.print(json ? screen : environment.terminal() ? CLEAR + screen
                         : (shown.isEmpty() ? "" : "\n") + screen);
                 shown = screen;
             }
             environment.pause(Math.max(POLL_MS, tookMs * PAUSES_PER_POLL));
             long start = environment.now().toEpochMilli();
             try {
-                screen = StatusScreen.of(read(context), rows);
+                screen = text(context.args, read(context), rows);
             } catch (CommandException problem) {
-                screen = Text.printable(problem.getMessage()) + "\n";
+                screen = (json ? Json.obj().with("Error", problem.getMessage()).text()
+                        : Text.printable(problem.getMessage())) + "\n";
             }
             tookMs = environment.now().toEpochMilli() - start;
         }
@@ -57,6 +85,11 @@ final class StatusCommand {
         Json.Obj info = context.get("/info");
         Json.Obj swarm = info.obj("Swarm");
         if (!swarm.bool("ControlAvailable")) {
+            if (swarm.str("LocalNodeState").equals("active")
+                    && (context.args.isSet("check") || context.args.has("format"))) {
+                return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
+                        List.of(), context.environment.now());
+            }
             throw CommandException.of("cannot show the status: " + whyNot(swarm));
         }
         try {

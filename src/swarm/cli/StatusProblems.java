@@ -17,9 +17,6 @@ import swarm.json.Json;
 /// Nodes with the same problem are reported together. A service is reported once, with the reason
 /// of its latest failure.
 final class StatusProblems {
-    /// What is wrong, and what to type about it. The remedy is empty if `what` contains it.
-    record Entry(String what, String remedy) { }
-
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
     /// The number of workers to promote, so that a swarm survives the loss of its only manager.
@@ -32,13 +29,13 @@ final class StatusProblems {
             Comparator.comparing(StatusProblems::changedAt);
 
     private final SwarmState state;
-    private final ArrayList<Entry> problems = new ArrayList<>();
+    private final ArrayList<Problem> problems = new ArrayList<>();
 
     private StatusProblems(SwarmState state) {
         this.state = state;
     }
 
-    static List<Entry> of(SwarmState state) {
+    static List<Problem> of(SwarmState state) {
         StatusProblems found = new StatusProblems(state);
         found.checkManagers();
         found.checkNodes();
@@ -48,8 +45,10 @@ final class StatusProblems {
         return found.problems;
     }
 
-    private void add(String what, String remedy) {
-        problems.add(new Entry(what, remedy));
+    /// Returns whether the node is missing because of a certificate. Its daemon runs then.
+    private boolean isRejected(Json.Obj node) {
+        return state.problems().stream().anyMatch(problem -> problem.is(Kind.CERTIFICATE)
+                && problem.subject().equals(SwarmState.hostname(node)));
     }
 
     /// Without a leader the daemon itself names the missing managers and the remedy.
@@ -64,15 +63,18 @@ final class StatusProblems {
         state.problems().stream().filter(problem -> !problem.is(Kind.EVEN_MANAGERS))
                 .forEach(this::addOnce);
         if (!lost.isEmpty() && (led || !Kind.NO_LEADER.isIn(state.problems()))) {
-            add(lost.size() + " of " + managers.size() + " managers " + (lost.size() == 1 ? "is"
-                    : "are") + " unreachable: " + names(lost, ", ") + ". " + (spare > 0
+            Optional<String> stopped = lost.stream().filter(node -> !isRejected(node)).findFirst()
+                    .map(SwarmState::hostname);
+            Problem problem = Kind.MANAGER_UNREACHABLE.about(stopped.orElse(""), lost.size()
+                    + " of " + managers.size() + " managers " + (lost.size() == 1 ? "is" : "are")
+                    + " unreachable: " + names(lost, ", ") + ". " + (spare > 0
                     ? "The swarm survives the loss of " + spare + " more."
-                    : "The swarm stops if another one fails."),
-                    "Start the daemon there. If it is lost for good, run `swarm node demote "
-                    + SwarmState.hostname(lost.getFirst()) + "`.");
+                    : "The swarm stops if another one fails."));
+            problems.add(stopped.isPresent() ? problem : problem.withRemedy(""));
         } else if (managers.size() == 1 && ready.size() == PROMOTED) {
-            add(names(managers, "") + " is the only manager. The swarm stops if it fails.",
-                    "Run `swarm node promote " + names(ready, " ") + "`.");
+            problems.add(Kind.ONLY_MANAGER.of(names(managers, "") + " is the only manager. The "
+                    + "swarm stops if it fails.")
+                    .withRemedy("Run `swarm node promote " + names(ready, " ") + "`."));
         }
         // The warning about an even number adds nothing once a manager is lost.
         state.problems().stream().filter(problem -> problem.is(Kind.EVEN_MANAGERS)
@@ -83,7 +85,7 @@ final class StatusProblems {
     private void addOnce(Problem problem) {
         if (state.nodes().stream()
                 .noneMatch(node -> node.obj("Status").str("Message").contains(problem.cause()))) {
-            add(problem.cause(), problem.remedy());
+            problems.add(problem);
         }
     }
 
@@ -102,7 +104,8 @@ final class StatusProblems {
         for (Json.Obj node : state.nodes()) {
             String condition = node.obj("Status").str("State");
             String causes = Problem.causes(ReportedProblems.ofNode(node));
-            if (!(condition.equals("ready") && causes.isEmpty()) && !isUnreachable(node)) {
+            if (!(condition.equals("ready") && causes.isEmpty()) && !isUnreachable(node)
+                    && !isRejected(node)) {
                 alike.computeIfAbsent(condition + (causes.isEmpty() ? "" : ": " + causes),
                         _ -> new ArrayList<>()).add(node);
             }
@@ -112,9 +115,10 @@ final class StatusProblems {
             String verb = nodes.size() == 1 ? " is " : " are ";
             List<String> remedies = first.stream().map(Problem::remedy)
                     .filter(remedy -> !remedy.isEmpty()).toList();
-            add(names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
+            String kind = (first.isEmpty() ? Kind.NODE_DOWN.of("") : first.getFirst()).kind();
+            problems.add(new Problem(kind, "", names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
                     ? " left the swarm, but" + verb + "still listed." : verb + what),
-                    remedies.isEmpty() ? CHECK : String.join(" ", remedies));
+                    remedies.isEmpty() ? CHECK : String.join(" ", remedies)));
         });
     }
 
@@ -134,13 +138,12 @@ final class StatusProblems {
                 + count.num("DesiredTasks") + " tasks run. ";
         Optional<String> reason = last.map(task -> reason(task, name, names));
         if (paused) {
-            add(name + ": " + update.str("Message") + ". " + running + reason.orElse(""),
-                    "Run `swarm service rollback " + name
-                    + "`, or `swarm service update` with what mends it.");
+            problems.add(Kind.UPDATE_PAUSED.about("", name + ": " + update.str("Message") + ". "
+                    + running + reason.orElse(""), name));
         } else if (last.isPresent() || lacks && !waits) {
-            add(name + ": " + running + reason.orElse("No error is reported."),
-                    "Run `swarm service " + last.map(StatusProblems::command).orElse("ps ") + name
-                    + "`.");
+            problems.add(Kind.TASKS_FAIL.of(name + ": " + running
+                    + reason.orElse("No error is reported.")).withRemedy("Run `swarm service "
+                    + last.map(StatusProblems::command).orElse("ps ") + name + "`."));
         }
     }
 
@@ -164,7 +167,8 @@ final class StatusProblems {
         }
         for (List<Json.Obj> alike : byNode.values()) {
             Problem first = ReportedProblems.ofTask(service, alike.getFirst(), kind).orElseThrow();
-            add(slots(service, alike) + link + first.cause() + ".", first.remedy());
+            problems.add(kind.of(slots(service, alike) + link + first.cause() + ".")
+                    .withRemedy(first.remedy()));
         }
         return !byNode.isEmpty();
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// Formats the screen of `swarm status`: a summary, the problems, and tables of nodes and services.
@@ -35,12 +36,15 @@ final class StatusScreen {
     }
 
     static String of(SwarmState state, int rows) throws CommandException {
-        List<StatusProblems.Entry> problems = StatusProblems.of(state);
+        List<Problem> problems = StatusProblems.of(state);
+        String found = problems.isEmpty() ? "no problems" : count(problems.size(), "problem");
+        if (!state.isManager()) {
+            return "This worker has " + found + "\n" + list(problems, rows);
+        }
         long managers = state.nodes().stream()
                 .filter(node -> !node.obj("ManagerStatus").isEmpty()).count();
         String summary = count(state.nodes().size(), "node") + " (" + count(managers, "manager")
-                + "), " + count(state.services().size(), "service") + ", "
-                + (problems.isEmpty() ? "no problems" : count(problems.size(), "problem")) + "\n";
+                + "), " + count(state.services().size(), "service") + ", " + found + "\n";
         String listed = (state.info().obj("Swarm").str("PortForwarding").equals("proxy") ? PROXY
                 : "") + list(problems, (rows - FRAME_ROWS) / 2);
         int left = Math.max(TABLES_ROWS_MIN, rows - FRAME_ROWS - (int) listed.lines().count());
@@ -58,12 +62,12 @@ final class StatusScreen {
     }
 
     /// Lists as many problems as fit into this number of lines, but at least one.
-    private static String list(List<StatusProblems.Entry> problems, int linesMax) {
+    private static String list(List<Problem> problems, int linesMax) {
         StringBuilder out = new StringBuilder();
         int listed = 0;
-        for (StatusProblems.Entry problem : problems) {
+        for (Problem problem : problems) {
             StringBuilder item = new StringBuilder("\n");
-            Help.row(item, "! ", 2, plain(problem.what()));
+            Help.row(item, "! ", 2, plain(problem.cause()));
             if (!problem.remedy().isEmpty()) {
                 Help.row(item, "", 4, COMMAND.matcher(plain(problem.remedy()))
                         .replaceAll(command -> Matcher.quoteReplacement(

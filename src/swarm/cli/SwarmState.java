@@ -10,7 +10,7 @@ import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
-/// and of the managers.
+/// and of the managers. A worker has only those.
 record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
         List<Json.Obj> services, List<Json.Obj> tasks, Instant now) {
     private static final Comparator<Json.Obj> BY_ROLE =
@@ -21,6 +21,10 @@ record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
                 ListFormatter::compare)).toList();
         services = services.stream().sorted(Comparator.comparing(SwarmState::name,
                 ListFormatter::compare)).toList();
+    }
+
+    boolean isManager() {
+        return info.obj("Swarm").bool("ControlAvailable");
     }
 
     static String hostname(Json.Obj node) {

@@ -33,6 +33,7 @@ public final class HttpReader extends InputStream {
     /// Values for the length of a body that is not stated in the headers.
     static final long CHUNKED = -1;
     static final long UNTIL_CLOSE = -2;
+    private static final String CUT_SHORT = "connection closed in the middle of a message";
 
     private final InputStream source;
     private final byte[] buffer = new byte[8 << 10];
@@ -184,7 +185,7 @@ public final class HttpReader extends InputStream {
         int length = 0;
         for (int c = read(); c != '\r'; c = read()) {
             if (c < 0) {
-                throw new EOFException("connection closed in the middle of a " + what);
+                throw new EOFException(CUT_SHORT);
             }
             if (c == '\n') {
                 throw bad(what + " ends with a bare LF, expected CRLF");
@@ -199,7 +200,7 @@ public final class HttpReader extends InputStream {
         }
         int next = read();
         if (next != '\n') {
-            throw next < 0 ? new EOFException("connection closed in the middle of a " + what)
+            throw next < 0 ? new EOFException(CUT_SHORT)
                     : bad(what + " has a bare CR, expected CRLF");
         }
         return new String(line, 0, length, StandardCharsets.ISO_8859_1);

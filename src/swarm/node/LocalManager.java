@@ -1,7 +1,10 @@
 package swarm.node;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import swarm.ca.NodeSubject;
 import swarm.core.api.ApiResponse;
@@ -58,6 +61,10 @@ public final class LocalManager implements AutoCloseable {
     /// as long as its thread runs.
     private static final long MUTE_MS = 20_000;
     private static final long POLL_MS = 5;
+    /// How long a rejected certificate counts: several of an agent's dials.
+    private static final long REJECTED_MS = 10_000;
+    /// Bounds what strangers can make this manager remember.
+    private static final int REJECTED_MAX = 1_000;
 
     private final EventLog log;
     private final NodeState state;
@@ -71,6 +78,8 @@ public final class LocalManager implements AutoCloseable {
     private final RpcServer rpcServer;
     private final Relay relay;
     private final Histogram commitTimes = new Histogram();
+    /// When a handshake last failed at a certificate, in monotonic ms, by the peer's address.
+    private final Map<String, Long> rejected = new ConcurrentHashMap<>();
     /// The manager's port; open from `start` to `close`.
     private Optional<LinkServer> port = Optional.empty();
 
@@ -133,9 +142,21 @@ public final class LocalManager implements AutoCloseable {
                     protocol == Protocol.RAFT ? member(peer) : standing(peer));
         }
 
+        @Override public void onRejectedCertificate(String addr) {
+            if (rejectedAddresses().size() < REJECTED_MAX) {
+                rejected.put(addr, Time.now());
+            }
+        }
+
         @Override public boolean knows(NodeSubject peer) {
             return standing(Optional.of(peer)) != AccessRules.PeerStatus.UNKNOWN;
         }
+    }
+
+    /// Returns the addresses from which handshakes have lately failed at a certificate.
+    public Set<String> rejectedAddresses() {
+        rejected.values().removeIf(at -> at < Time.now() - REJECTED_MS);
+        return rejected.keySet();
     }
 
     private void onAgent(ManagerInput input, Mailbox<ManagerInput> mailbox) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
@@ -133,8 +134,21 @@ public final class SwarmNode implements AutoCloseable {
     public List<Problem> problems() {
         return Stream.of(self.superseded().or(self.credentials.epochs()::conflict)
                 .map(Problem.Kind.SPLIT::of).stream(),
-                agent.refusal().map(Problem.Kind.REFUSED::of).stream(), agent.current().stream())
+                agent.refusal().map(Problem.Kind.REFUSED::of).stream(),
+                self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
+                agent.current().stream().flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
+    }
+
+    /// Adds the failed dials to the problem that no leader answers a worker. On a manager that
+    /// problem is dropped, because the manager explains a missing leader itself.
+    private Stream<Problem> withFailedDials(Problem problem) {
+        if (!problem.is(Problem.Kind.NO_MANAGER)) {
+            return Stream.of(problem);
+        }
+        return manager().isPresent() ? Stream.empty() : Stream.of(Problem.Kind.NO_MANAGER.of(
+                Stream.concat(Stream.of(problem.cause()), link.failures().stream())
+                        .collect(Collectors.joining("; "))));
     }
 
     /// Whether the agent has a session with a manager.

@@ -291,6 +291,17 @@ class EngineTroubleTest {
     }
 
     @Test
+    void engineThatStopsIsReportedInPlainWords() throws IOException {
+        fake.answer("GET /events", STREAM);
+        List<EngineEvent> events = new CopyOnWriteArrayList<>();
+        watch = engine.watch(events::add);
+        Lab.await("the end of the stream", () -> events.size() >= 2);
+        assertEquals(new EngineEvent.Disconnected("lost the connection to the engine at "
+                + fake.host() + ": it has closed the connection, as it does when it stops"),
+                events.get(1));
+    }
+
+    @Test
     void eachNewEventStreamIsAResyncAndEachEndADisconnect() throws IOException {
         fake.answer("GET /events", stream("{\"Actor\":{\"ID\":\"1\",\"Attributes\":"
                 + "{\"name\":\"one\",\"" + Specs.LABEL + "\":\"us\"}}}\n",

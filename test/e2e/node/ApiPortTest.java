@@ -70,17 +70,18 @@ class ApiPortTest {
         lab.start(files.flags(address, "--tlscacert", both.toString()));
         assertFalse(getsIn("-tls1_3", lab.state() + "/node.crt", lab.state() + "/node.key"));
         Lab.await("the reason", () -> lab.logText().contains("was not let in"));
-        assertTrue(lab.logText().contains("it has the certificate of a node"), lab.logText().replaceAll("(?s).*was not let in",""));
+        assertTrue(lab.logText().contains("it has the certificate of a node"), lab.logTail());
         assertTrue(getsIn("-tls1_3", files.file("cert.pem"), files.file("key.pem")));
     }
 
-    /// docker-machine writes PKCS #1, and openssl by Docker's manual PKCS #8. The settings are the
-    /// unit's variables here.
+    /// docker-machine writes PKCS #1, and openssl by Docker's manual PKCS #8. The daemon has the
+    /// unit's variables here, and only the modules of the bundle's runtime.
     @Test
     void rsaKeysOfBothFormsAreRead() throws IOException {
         for (String form : List.of("-traditional", "")) {
             files = TlsFiles.make(files.dir(), "genrsa " + form + " -out key 2048", "127.0.0.1");
             lab.start(List.of("env", "SWARM_API_ADDR=:" + port,
+                    "JDK_JAVA_OPTIONS=--limit-modules=java.base,jdk.net",
                     "SWARM_TLSCACERT=" + files.file("ca.pem"),
                     "SWARM_TLSCERT=" + files.file("server.pem"),
                     "SWARM_TLSKEY=" + files.file("server-key.pem")));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import run.Recording;
 import swarm.core.model.Problem;
 import swarm.json.Json;
+import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 
@@ -341,6 +343,74 @@ class StatusTest {
                 + "node's key"), "cannot show the status: another node has this node's key");
         assertRefused(Json.obj().with("LocalNodeState", "locked"), "run `swarm unlock`");
         assertRefused(Json.obj().with("LocalNodeState", "inactive"), "run `swarm init`");
+    }
+
+    @Test
+    void checkFailsWithAProblemAndPlainStatusDoesNot() {
+        have(3, 1);
+        script("", "");
+        assertEquals(0, world.run("status", "--check"));
+        lose(4, "down", "heartbeat failure");
+        script("", "");
+        assertEquals(1, world.run("status", "--check"));
+        assertTrue(world.out.toString().contains("node4 is down"));
+        assertEquals(1, world.run("status", "--check", "--format", "json"));
+        assertEquals(0, world.run("status", "--format", "json"));
+        assertEquals("", world.err.toString());
+        assertEquals(125, world.run("status", "--check", "--watch"));
+        assertEquals(125, world.run("status", "--format", "yaml"));
+    }
+
+    @Test
+    void workerIsCheckedByItsOwnProblems() {
+        Json.Obj worker = Json.obj().with("NodeID", "w").with("LocalNodeState", "active");
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", worker),
+                Json.obj().with("Swarm", typed(worker, Problem.Kind.PORTS.of("no port"))));
+        assertEquals(0, world.run("status", "--check"));
+        assertEquals(1, world.run("status", "--check"));
+        assertEquals(0, world.run("status", "--format", "json"));
+        assertEquals("""
+                This worker has no problems
+                This worker has 1 problem
+
+                ! no port
+                {"NodeID":"w","Manager":false,"Problems":[{"Kind":"ports","Cause":"no port",\
+                "Remedy":""}],"Nodes":[],"Services":[]}
+                """, world.out.toString());
+    }
+
+    @Test
+    void jsonLeavesNothingOut() throws JsonException {
+        have(3, 97);
+        lose(3, "down", "heartbeat failure");
+        lose(100, "down", "heartbeat failure");
+        fail(serve("app", "Replicated", 3, 1, 2, 2), "failed", "task: non-zero exit (1)", 1);
+        script("", "");
+        assertEquals(0, world.run("status", "--format", "json"));
+        Json.Obj all = Json.parse(world.out.toString().getBytes(StandardCharsets.UTF_8)).asObj();
+        assertEquals(List.of("manager_unreachable", "node_down", "tasks_fail"),
+                all.arr("Problems").stream().map(problem -> problem.asObj().str("Kind")).toList());
+        assertEquals(100, all.arr("Nodes").size());
+        assertEquals("""
+                {"ID":"n2","Hostname":"node2","State":"ready","Availability":"active",\
+                "Manager":"reachable","Version":"","RunningTasks":2}""",
+                all.arr("Nodes").get(1).text());
+        assertEquals("""
+                {"ID":"app","Name":"app","DesiredTasks":3,"RunningTasks":2,"CompletedTasks":0,\
+                "UpdateState":"","TasksByNode":{"n2":2}}""", all.arr("Services").getFirst().text());
+    }
+
+    @Test
+    void daemonWhoseCertificateIsRejectedIsNotToBeStarted() {
+        have(3, 1);
+        lose(3, "down", "heartbeat failure");
+        lose(4, "down", "heartbeat failure");
+        script("", "");
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
+                .with("ControlAvailable", true), Problem.Kind.CERTIFICATE.about("node3", "three"),
+                Problem.Kind.CERTIFICATE.about("node4", "four"))));
+        assertTrue(shown().contains("3 problems ! three Compare the clocks"), this::shown);
+        assertFalse(shown().contains("Start the daemon"), this::shown);
     }
 
     private void assertRefused(Json.Obj swarm, String remedy) {

@@ -136,10 +136,10 @@ public final class Agent {
         return promised;
     }
 
-    /// Returns the problems of this node, as the managers receive them.
+    /// Returns the problems of this node: those that the managers receive, and their absence.
     public List<Problem> problems(long now) {
-        return Stream.concat(Problem.Kind.ENGINE.ifAny(watch.error(now)).stream(),
-                ofParts().stream()).toList();
+        return Stream.of(Problem.Kind.ENGINE.ifAny(watch.error(now)), ofParts(),
+                machines.problemsIf(alone)).flatMap(List::stream).toList();
     }
 
     /// Returns why the managers refuse this node; empty if they do not.

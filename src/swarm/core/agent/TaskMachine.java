@@ -253,6 +253,11 @@ final class TaskMachine {
         }
     }
 
+    /// Whether the task cannot run before a manager has assigned it again, see [TaskBoot].
+    boolean awaitsManager() {
+        return boot.known() && !boot.confirmed() && !forgotten && !task.shouldStop();
+    }
+
     /// Abandons a pull, which can take hours, if the task is to end; returns the call's number.
     Optional<Long> abandonPull() {
         Optional<Long> pull = call.filter(EngineCall.EnsureImage.class::isInstance)

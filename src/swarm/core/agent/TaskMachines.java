@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 
@@ -93,5 +94,12 @@ final class TaskMachines {
     long deadline(long now, boolean alone) {
         return active().stream().mapToLong(machine -> machine.deadline(now, alone)).min()
                 .orElse(NEVER);
+    }
+
+    /// Returns what it means for the tasks if the node is `alone`, without a manager that answers.
+    List<Problem> problemsIf(boolean alone) {
+        return !alone ? List.of() : List.of(Problem.Kind.NO_MANAGER.of("no leader answers this node"
+                + (all().stream().anyMatch(TaskMachine::awaitsManager)
+                ? ", and after a boot its tasks wait until one assigns them again" : "")));
     }
 }

@@ -3,6 +3,7 @@ package swarm.core.api;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import swarm.Program;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
@@ -67,6 +68,24 @@ public final class SystemInfo {
         String others = swarm.str("Error");
         return problems.isEmpty() ? info : info.with(SWARM, ProblemsJson.added(swarm, problems)
                 .with("Error", Problem.causes(problems) + (others.isEmpty() ? "" : "; " + others)));
+    }
+
+    /// Returns `/info` of a manager with a problem for each missing node that has one of the
+    /// addresses from which handshakes fail at a certificate. These are not errors of this node.
+    public static Json.Obj withRejected(Json.Obj info, View view, QuorumStatus quorum,
+            Set<String> addresses) {
+        List<Problem> problems = new ArrayList<>();
+        for (Node node : addresses.isEmpty() ? List.<Node>of() : view.nodes()) {
+            String name = node.description().hostname();
+            boolean missing = node.status().state() != Node.State.READY && !node.left()
+                    || !quorum.reachable().getOrDefault(node.id(), true);
+            if (missing && addresses.contains(node.status().addr())) {
+                problems.add(Problem.Kind.CERTIFICATE.about(name, name + " is missing: its "
+                        + "address connects, but a certificate is rejected. A clock is wrong, or "
+                        + "the certificate is out of date; `swarm status` there says more."));
+            }
+        }
+        return info.with(SWARM, ProblemsJson.added(info.obj(SWARM), problems));
     }
 
     /// Adds the warnings about the number of managers in both places where Docker has them.

@@ -129,7 +129,10 @@ final class TaskApi {
         return view.service(task.serviceId())
                 .filter(service -> current && Storage.of(task, service) == Storage.LOCAL)
                 .flatMap(_ -> view.dataLocation(DataLocation.key(task)))
-                .flatMap(its -> its.noteFor(task));
+                .flatMap(its -> its.noteFor(task))
+                .map(note -> !view.nodeTable().named(note.subject()).isEmpty() ? note
+                        : note.withRemedy("That node was removed. To end this notice, run `swarm "
+                                + "service update --force " + task.serviceName() + "`."));
     }
 
     static Route logs(boolean task, String id, ApiRequest request) {

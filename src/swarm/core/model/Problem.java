@@ -23,6 +23,10 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The node's own manager does not answer.
         MANAGER_SILENT,
         EVEN_MANAGERS,
+        /// No leader answers the worker.
+        NO_MANAGER("Run `swarm status` on a manager, and check that this node reaches it."),
+        /// A certificate is not valid by the clock of this node or of the subject.
+        CERTIFICATE("Compare the clocks of the hosts, for example with `date -u`."),
 
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
@@ -55,6 +59,14 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task has moved without its data. `%2$s` is its service.
         DATA_LEFT("To return to it, run `swarm service update --constraint-add "
                 + "node.hostname==%1$s %2$s`. To stay, run `swarm service update --force %2$s`."),
+
+        /// The kinds that `swarm status` finds by itself.
+        MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "
+                + "`swarm node demote %1$s`."),
+        ONLY_MANAGER,
+        UPDATE_PAUSED("Run `swarm service rollback %2$s`, or `swarm service update` with what "
+                + "mends it."),
+        TASKS_FAIL,
 
         /// Reported without a kind, by an earlier release.
         OTHER;
@@ -106,6 +118,11 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Returns a copy with another subject.
     public Problem withSubject(String subject) {
+        return new Problem(kind, subject, cause, remedy);
+    }
+
+    /// Returns a copy with another remedy.
+    public Problem withRemedy(String remedy) {
         return new Problem(kind, subject, cause, remedy);
     }
 

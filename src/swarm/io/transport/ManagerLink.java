@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import swarm.core.agent.AgentInput;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.links.ManagerLinkPolicy;
@@ -39,8 +40,8 @@ public final class ManagerLink implements AutoCloseable {
 
     /// The newest link; set under the lock.
     private volatile Optional<ActiveLink> newest = Optional.empty();
-    /// The last reported failure of a dial.
-    private String lastFailure = "";
+    /// Why the last dial has failed, for each address that was not reached since.
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
     /// Set by `close` under the lock: no link is opened after it.
     private volatile boolean closed;
 
@@ -102,6 +103,12 @@ public final class ManagerLink implements AutoCloseable {
         return ask(() -> policy.standbyAddresses(managers));
     }
 
+    /// Returns why the managers that were dialled in vain are not reached.
+    public List<String> failures() {
+        return context.managers().get().stream()
+                .flatMap(addr -> Stream.ofNullable(failures.get(addr))).toList();
+    }
+
     /// Closes all links. The epoch has changed, so the peers may belong to another swarm.
     public void closeLinks() {
         standbyLinks.keepOnly(List.of());
@@ -160,21 +167,23 @@ public final class ManagerLink implements AutoCloseable {
             FrameChannel link = ready.isPresent() ? ready.get() : standbyLinks.dial(addr);
             link.send(context.boot().getBytes(StandardCharsets.US_ASCII));
             tell(policy::onOpened);
+            failures.remove(addr);
             return Optional.of(new OpenLink(addr, link));
         } catch (IOException e) {
             if (e instanceof InterruptedIOException) {
                 tell(policy::onTimeout);
             }
-            failed(e);
+            failed(addr, e);
             return Optional.empty();
         }
     }
 
-    /// Reports a failure once, and not again at each retry while a manager is unavailable.
-    private synchronized void failed(IOException e) {
+    /// Reports a failure once, and not again at each retry while a manager is unavailable. A
+    /// message that differs only in its numbers, such as the time of day, is the same failure.
+    private void failed(String addr, IOException e) {
         String failure = String.valueOf(e.getMessage());
-        if (!lastFailure.equals(failure) && !closed) {
-            lastFailure = failure;
+        String before = Optional.ofNullable(failures.put(addr, failure)).orElse("");
+        if (!before.replaceAll("\\d", "").equals(failure.replaceAll("\\d", "")) && !closed) {
             context.onError().accept(e);
         }
     }
@@ -214,7 +223,6 @@ public final class ManagerLink implements AutoCloseable {
             return false;
         }
         newest = Optional.of(mine);
-        lastFailure = "";
         context.agent().accept(new AgentInput.LinkUp());
         older.ifPresent(activeLink -> activeLink.out().close());
         return true;

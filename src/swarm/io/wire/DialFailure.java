@@ -45,6 +45,11 @@ final class DialFailure {
         };
     }
 
+    /// Whether a handshake has failed at a certificate, at this end or by an alert of the other.
+    static boolean concernsCertificate(IOException e) {
+        return e instanceof SSLException && said(e, "certificate");
+    }
+
     private static IOException refused(String addr, SSLException e) {
         if (said(e, "terminated the handshake") || said(e, "shut down incorrectly")) {
             return ended(addr, e);

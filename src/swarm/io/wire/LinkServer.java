@@ -27,6 +27,10 @@ public final class LinkServer implements AutoCloseable {
         /// Returns why the connection is refused. Empty if it is allowed.
         Optional<String> refusal(Protocol protocol, Optional<NodeSubject> peer);
 
+        /// Takes the address of a peer whose handshake has failed because one end has rejected the
+        /// other's certificate.
+        default void onRejectedCertificate(String addr) { }
+
         /// Returns whether the node is a member. A node that was removed still has a certificate.
         default boolean knows(NodeSubject asker) {
             return true;
@@ -111,6 +115,9 @@ public final class LinkServer implements AutoCloseable {
             }
             return link;
         } catch (IOException e) {
+            if (DialFailure.concernsCertificate(e)) {
+                callbacks.accessCheck().onRejectedCertificate(IpText.of(plain.getInetAddress()));
+            }
             throw new IOException(plain.getInetAddress().getHostAddress() + " was not let in: "
                     + e.getMessage(), e);
         }

@@ -189,7 +189,9 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         }
         LocalManager part = member.get().manager().get();
         return part.staleRead() instanceof ManagerOutput.ReadView look
-                ? SystemInfo.manager(engine, look.view(), look.quorum(), state.addr())
+                ? SystemInfo.withRejected(
+                        SystemInfo.manager(engine, look.view(), look.quorum(), state.addr()),
+                        look.view(), look.quorum(), part.rejectedAddresses())
                 : SystemInfo.withProblems(SystemInfo.manager(engine, part.view(),
                         new QuorumStatus(state.node(), Optional.empty(), new TreeMap<>(), "",
                                 Time.wall()), state.addr()),

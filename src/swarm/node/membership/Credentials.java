@@ -3,6 +3,7 @@ package swarm.node.membership;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import swarm.ca.Certificate;
@@ -66,6 +67,15 @@ public final class Credentials {
 
     public boolean outOfDate() {
         return identity.outOfDateAt(Time.wall());
+    }
+
+    /// Returns how the certificate and the clock disagree; empty unless it is [#outOfDate].
+    public Optional<String> wrongDates() {
+        Certificate own = identity.certificate();
+        return !outOfDate() ? Optional.empty()
+                : Optional.of("this node's certificate is valid from " + own.notBefore() + " to "
+                + own.notAfter() + ", but its clock says "
+                + Time.wall().truncatedTo(ChronoUnit.MINUTES));
     }
 
     /// Replaces the trusted root, also for the time after a restart. If it cannot be saved, the old

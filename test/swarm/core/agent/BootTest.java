@@ -31,6 +31,21 @@ class BootTest {
         assertEquals(1, host.engine().starts(NAME));
     }
 
+    @Test
+    void nodeWithoutAManagerSaysWhyItsTasksWait() {
+        begin("run", 2_000);
+        world.cut(host, true);
+        world.run(10_000);
+        assertEquals("no leader answers this node", host.problems(world.now()));
+        reboot();
+        world.run(10_000);
+        assertEquals("no leader answers this node, and after a boot its tasks wait "
+                + "until one assigns them again", host.problems(world.now()));
+        world.cut(host, false);
+        world.run(3_000);
+        assertEquals("", host.problems(world.now()));
+    }
+
     /// The task is saved when the host stops, and has no container yet.
     @Test
     void taskThatWasAboutToStartWaitsForAManagerAfterABoot() {

@@ -1,7 +1,10 @@
 package swarm.core.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -28,5 +31,13 @@ final class TaskApiTest {
         assertEquals(List.of("old data is on node2 (volume rows, path /srv)", ""),
                 Json.parse(swarm.ask("GET", "/tasks", "", "").body()).asArr().stream()
                         .map(task -> task.asObj().obj("Status").str("Err")).toList());
+        assertTrue(shown(swarm).contains("node.hostname==node2"));
+        swarm.apply(Change.Delete.of(old));
+        assertFalse(shown(swarm).contains("node.hostname=="), shown(swarm));
+        assertTrue(shown(swarm).contains("That node was removed."), shown(swarm));
+    }
+
+    private static String shown(TestSwarm swarm) {
+        return new String(swarm.ask("GET", "/tasks", "", "").body(), StandardCharsets.UTF_8);
     }
 }

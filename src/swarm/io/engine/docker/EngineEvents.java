@@ -1,5 +1,6 @@
 package swarm.io.engine.docker;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,8 @@ final class EngineEvents implements Engine.Watch {
                 report(new JsonLines(call.body()));
             }
             return "it ended the stream of events";
+        } catch (EOFException e) {
+            return "it has closed the connection, as it does when it stops";
         } catch (IOException e) {
             return e.getMessage();
         } finally {
