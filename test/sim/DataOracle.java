@@ -19,7 +19,7 @@ import swarm.core.store.View;
 /// - A healthy task is not stopped for a replacement that has not proved itself, and the stored
 ///   location moves only to one that has.
 /// - A rollback returns to the data.
-/// - At rest a program that needs its data has it.
+/// - At rest a slot is with its data, if its program needs that or it had no reason to leave.
 ///
 /// [WriterOracle] checks the containers.
 final class DataOracle {
@@ -96,11 +96,18 @@ final class DataOracle {
     }
 
     Optional<String> whyNotAtRest() {
-        return last.serviceNamed(plan.name()).filter(_ -> plan.needsData())
-                .filter(service -> constrained(service) || last.tasksOf(service.id()).stream()
-                        .anyMatch(task -> wanted(task) && task.nodeId()
-                                .filter(node -> !findsData(task.slot(), node)).isPresent()))
+        return last.serviceNamed(plan.name()).filter(_ -> plan.mount() == DataUser.Mount.VOLUME)
+                .filter(service -> constrained(service) ? plan.needsData()
+                        : last.tasksOf(service.id()).stream().anyMatch(this::isAstray))
                 .map(_ -> plan.name() + " is not back with its data");
+    }
+
+    /// Returns whether a task is away from data that it needs, or that it had no reason to leave.
+    private boolean isAstray(Task task) {
+        Settled slot = slots.get(task.slot());
+        return wanted(task)
+                && task.nodeId().filter(node -> !findsData(task.slot(), node)).isPresent()
+                && (plan.needsData() || !slot.givenUp && !slot.awaited);
     }
 
     private void check(Service service, List<Task> tasks, View view) {

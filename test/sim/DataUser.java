@@ -18,6 +18,8 @@ final class DataUser {
     private static final long POLL_US = 1_000_000;
     /// How long a program runs that does not find its data, at least.
     private static final long EMPTY_US = 2_000_000;
+    /// A late rollback comes after the tasks have had the time to prove themselves elsewhere.
+    private static final long LATE_ROLLBACK_US = 40_000_000;
     private static final String SLOW_GRACE_NS = "70000000000";
 
     enum Mount { VOLUME, SHARE, NONE }
@@ -39,6 +41,8 @@ final class DataUser {
     private final RandomGenerator random;
     /// Since when each container runs on an empty volume, by host and id, in virtual µs.
     private final TreeMap<String, Long> empty = new TreeMap<>();
+    /// The earliest time of the rollback of each service that has a constraint, in virtual µs.
+    private final TreeMap<String, Long> rollbacks = new TreeMap<>();
 
     DataUser(ClusterWorld world, Users users, RandomGenerator random) {
         this.world = world;
@@ -87,12 +91,12 @@ final class DataUser {
         return world.dataOracles.getLast();
     }
 
-    /// Lets another host reject the tasks of `cache` now and then. A repair does not end that.
+    /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
     private void rejectLater() {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
                 world.hosts().forEach(host -> host.engine.refused.clear());
-                anyHost().engine.refused.add("cache");
+                hostOf("cache").engine.refused.add("cache");
             }
             rejectLater();
         });
@@ -133,11 +137,15 @@ final class DataUser {
     private void change(Plan plan, Json.Obj service) {
         Json.Obj spec = service.obj("Spec");
         if (spec.obj("TaskTemplate").obj("Placement").find("Constraints").isPresent()) {
-            if (world.calm ? plan.needsData() : random.nextBoolean()) {
+            long dueUs = rollbacks.computeIfAbsent(plan.name(), _ -> world.time.nowUs()
+                    + (plan.needsData() || random.nextBoolean() ? 0 : LATE_ROLLBACK_US));
+            if (world.calm ? plan.needsData()
+                    : world.time.nowUs() >= dueUs && random.nextBoolean()) {
                 users.ask("POST", Users.target(service) + "&rollback=previous", spec.text(),
                         _ -> { });
             }
         } else if (!world.calm) {
+            rollbacks.remove(plan.name());
             users.ask("POST", Users.target(service), changed(plan, spec).text(), _ -> { });
         }
     }
@@ -151,13 +159,12 @@ final class DataUser {
         Json.Obj forced = template.with("ForceUpdate", template.num("ForceUpdate") + 1);
         return spec.with("TaskTemplate", plan.mount() != Mount.VOLUME || random.nextBoolean()
                 ? forced : forced.with("Placement", Json.obj().with("Constraints",
-                        Json.arr(List.of("node.id!=" + hostOf(plan).node.text())))));
+                        Json.arr(List.of("node.id!=" + hostOf(plan.name()).node.text())))));
     }
 
     /// Returns a host on which the service runs, or any.
-    private SimHost hostOf(Plan plan) {
-        return world.hosts().stream().filter(host -> host.engine.containers().stream()
-                        .anyMatch(its -> its.alive() && its.name().startsWith(plan.name() + ".")))
+    private SimHost hostOf(String service) {
+        return world.hosts().stream().filter(host -> !host.engine.running(service + ".").isEmpty())
                 .findFirst().orElseGet(this::anyHost);
     }
 

@@ -24,7 +24,10 @@ public final class MutantRunner {
     private static final int RAFT_SEEDS = 200;
     private static final long RAFT_SECONDS = 100;
     private static final String CLUSTER = "cluster";
-    private static final int CLUSTER_SEEDS = 10;
+    /// The rarest bugs show in about one of ten such seeds, and any change of the product gives
+    /// the seeds other histories. Some bugs need more than one period of faults.
+    private static final int CLUSTER_SEEDS = 60;
+    private static final long CLUSTER_SECONDS = 150;
     private static final String SITE = "site";
     private static final int SITE_SEEDS = 2;
     private static final long ONE_FAULT_PERIOD = 1;
@@ -41,8 +44,8 @@ public final class MutantRunner {
                         DissertationTest.class, RaftLogTest.class, ConfigurationTest.class,
                         RaftScenarioTest.class);
             }
-            case CLUSTER -> firstSeed(CLUSTER_SEEDS, seed ->
-                    new ClusterWorld(seed).run(ONE_FAULT_PERIOD));
+            case CLUSTER ->
+                firstSeed(CLUSTER_SEEDS, seed -> new ClusterWorld(seed).run(CLUSTER_SECONDS));
             case SITE -> (String) CountingLoader.call(MutantRunner.class, "firstSite");
             default -> failedTests(Class.forName(test));
         };

@@ -29,8 +29,8 @@ public final class Mutants {
     /// The change of one file.
     record Edit(String file, String removed, String added) {}
 
-    /// One planted bug, and the test that must detect it.
-    record Mutant(String name, String test, List<Edit> edits) {}
+    /// One planted bug, and the tests of which each must detect it.
+    record Mutant(String name, List<String> tests, List<Edit> edits) {}
 
     private final Path root;
     private final Path work;
@@ -76,18 +76,20 @@ public final class Mutants {
     private int survivors(List<Mutant> mutants) throws Exception {
         int survivors = 0;
         for (Mutant mutant : mutants) {
-            String failure = firstFailure(mutant);
-            survivors += failure.isEmpty() ? 1 : 0;
-            System.out.println(mutant.name + " | "
-                    + (failure.isEmpty() ? "SURVIVES " + mutant.test : failure));
+            Path classes = Files.createTempDirectory(work, "classes");
+            compile(plant(mutant), classes);
+            for (String test : mutant.tests) {
+                String failure = firstFailure(test, classes);
+                survivors += failure.isEmpty() ? 1 : 0;
+                System.out.println(mutant.name + " | "
+                        + (failure.isEmpty() ? "SURVIVES " + test : failure));
+            }
         }
         System.out.println(survivors == 0 ? "all caught" : survivors + " SURVIVE");
         return survivors;
     }
 
-    private String firstFailure(Mutant mutant) throws Exception {
-        Path classes = Files.createTempDirectory(work, "classes");
-        compile(plant(mutant), classes);
+    private static String firstFailure(String test, Path classes) throws Exception {
         List<URL> path = new ArrayList<>(List.of(classes.toUri().toURL()));
         for (String each : CLASS_PATH.split(":")) {
             path.add(Path.of(each).toUri().toURL());
@@ -95,8 +97,8 @@ public final class Mutants {
         try (URLClassLoader loader = new URLClassLoader(path.toArray(new URL[0]),
                 ClassLoader.getPlatformClassLoader())) {
             Thread.currentThread().setContextClassLoader(loader);
-            Method test = loader.loadClass("sim.MutantRunner").getMethod("run", String.class);
-            return (String) test.invoke(null, mutant.test);
+            Method run = loader.loadClass("sim.MutantRunner").getMethod("run", String.class);
+            return (String) run.invoke(null, test);
         }
     }
 
@@ -180,6 +182,6 @@ public final class Mutants {
             }
         }
         edits.add(new Edit(file, removed.toString(), added.toString()));
-        return new Mutant(lines.getFirst(), test, edits);
+        return new Mutant(lines.getFirst(), List.of(test.split(" and ")), edits);
     }
 }

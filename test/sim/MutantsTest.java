@@ -18,9 +18,10 @@ class MutantsTest {
         List<Mutants.Mutant> all = Mutants.all(tests);
         assertFalse(all.isEmpty());
         for (Mutants.Mutant each : all) {
-            String test = each.test();
-            assertTrue(!test.contains(".")
-                    || Files.exists(tests.resolve(test.replace('.', '/') + ".java")), test);
+            for (String test : each.tests()) {
+                assertTrue(!test.contains(".")
+                        || Files.exists(tests.resolve(test.replace('.', '/') + ".java")), test);
+            }
         }
     }
 }
