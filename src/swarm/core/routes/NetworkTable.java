@@ -1,5 +1,6 @@
 package swarm.core.routes;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +73,9 @@ public final class NetworkTable {
 
     /// Returns the users' containers on a node, once for each network that they are attached to.
     public static List<NetworkEndpoint> attachments(Collection<NetworkTable> tables, NodeId node) {
-        return tables.stream().flatMap(table -> table.attached.find(node.text()).stream()).toList();
+        List<NetworkEndpoint> found = new ArrayList<>();
+        tables.forEach(table -> found.addAll(table.attached.find(node.text())));
+        return found;
     }
 
     /// Returns the task at an address. If two have the same one, that is because an agent without a

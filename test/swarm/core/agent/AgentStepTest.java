@@ -9,19 +9,23 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.Allocation;
+import sim.SiteRoutes;
 import sim.TestObjects;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
+import swarm.core.model.DataPath;
 import swarm.core.model.Dependency;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -35,6 +39,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.SavedRoutes;
 import swarm.json.JsonException;
 
 /// The agent's outputs, one input at a time, for sequences that the simulated world does not
@@ -353,6 +358,33 @@ class AgentStepTest {
         run(3);
         assertEquals(List.of(new EngineCall.Inspect("id-t1")), calls(step(new AgentInput.FromEngine(
                 new EngineEvent.ContainerChanged("id-t1", "mine"))), EngineCall.Inspect.class));
+    }
+
+    /// `SiteRulesTest` has the way from the agent's outputs to the kernel's rules.
+    @Test
+    void taskOfAnotherNodeCostsTheSameOnALargeSite() {
+        grant("s");
+        step(new AgentInput.DataPathRead(
+                new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true)));
+        long few = bytesOfAReplacement(100);
+        long many = bytesOfAReplacement(10_000);
+        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
+    }
+
+    private long bytesOfAReplacement(int services) {
+        SiteRoutes site = new SiteRoutes(services);
+        run(3 * services / SiteRoutes.NODES);
+        send(site.all());
+        Iterator<List<SavedRoutes>> replacements =
+                Stream.iterate(1, nth -> nth + 1).map(site::replacement).limit(10).toList()
+                        .iterator();
+        return Allocation.leastOf(() -> replacements.next().forEach(this::send));
+    }
+
+    private void send(SavedRoutes routes) {
+        Stream.of(routes.peers(), routes.backends(), routes.networks())
+                .filter(message -> routes.peers().all() || message != routes.peers())
+                .forEach(message -> step(new AgentInput.FromManager(message)));
     }
 
     private long bytesOfAnEvent(int tasks) {
