@@ -4,17 +4,22 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 
 /// Reads the IP packets that the kernel routes into a tun device. The JDK has no class for that, so
 /// this one calls the C library. Used by the thread that has opened it.
 ///
+/// `long`, `size_t` and `nfds_t` have the size of an address on Linux, 32 or 64 bits.
+///
 /// Source: Documentation/networking/tuntap.rst in Linux.
 final class TunDevice implements AutoCloseable {
     private static final int O_RDWR_NONBLOCK_CLOEXEC = 0x80802;
-    private static final long TUNSETIFF = 0x400454caL;
+    private static final int TUNSETIFF = 0x400454ca;
     private static final short IFF_TUN_NO_PI = 0x1001;
     private static final short POLLIN = 1;
     /// The size of `struct ifreq`, and the offset of its flags.
@@ -27,7 +32,7 @@ final class TunDevice implements AutoCloseable {
     private static final int PACKET_BYTES_MAX = 0xffff;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
-    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
+    private static final MemoryLayout LONG = Linker.nativeLinker().canonicalLayouts().get("long");
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT;
     private static final MethodHandle OPEN = libc("open",
             FunctionDescriptor.of(INT, ValueLayout.ADDRESS, INT),
@@ -47,7 +52,7 @@ final class TunDevice implements AutoCloseable {
     private final int file;
 
     private interface Call {
-        long make() throws Throwable;
+        int make() throws Throwable;
     }
 
     /// @throws IOException if there is no such device, or another process reads it
@@ -55,7 +60,7 @@ final class TunDevice implements AutoCloseable {
         MemorySegment request = arena.allocate(IFREQ_BYTES, Long.BYTES);
         request.setString(0, name);
         request.set(SHORT, IFREQ_FLAGS, IFF_TUN_NO_PI);
-        file = (int) call(() -> (int) OPEN.invokeExact(arena.allocateFrom("/dev/net/tun"),
+        file = call(() -> (int) OPEN.invokeExact(arena.allocateFrom("/dev/net/tun"),
                 O_RDWR_NONBLOCK_CLOEXEC));
         if (file < 0 || call(() -> (int) IOCTL.invokeExact(file, TUNSETIFF, request)) < 0) {
             close();
@@ -65,13 +70,19 @@ final class TunDevice implements AutoCloseable {
         poll.set(SHORT, EVENTS, POLLIN);
     }
 
+    /// Returns a function that takes and returns every integer as an `int`, which holds all values
+    /// that are used here.
     @SuppressWarnings("restricted")
     private static MethodHandle libc(String name, FunctionDescriptor type, Linker.Option... how) {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, how);
+        MethodHandle function =
+                linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, how);
+        return MethodHandles.explicitCastArguments(function, MethodType.methodType(int.class,
+                function.type().parameterList().stream()
+                        .<Class<?>>map(its -> its == long.class ? int.class : its).toList()));
     }
 
-    private static long call(Call call) {
+    private static int call(Call call) {
         try {
             return call.make();
         } catch (Error e) {
@@ -84,14 +95,14 @@ final class TunDevice implements AutoCloseable {
     /// Returns the next packet, which is valid until the next call; an empty one if none waits.
     MemorySegment read() {
         return buffer.asSlice(0, Math.max(0,
-                call(() -> (long) READ.invokeExact(file, buffer, buffer.byteSize()))));
+                call(() -> (int) READ.invokeExact(file, buffer, PACKET_BYTES_MAX))));
     }
 
     /// Waits until there is a packet, or for this time.
     ///
     /// @throws IOException if the device was removed
     void await(int ms) throws IOException {
-        if (call(() -> (int) POLL.invokeExact(poll, 1L, ms)) > 0
+        if (call(() -> (int) POLL.invokeExact(poll, 1, ms)) > 0
                 && poll.get(SHORT, REVENTS) != POLLIN) {
             throw new IOException("the device of the relay was removed");
         }
