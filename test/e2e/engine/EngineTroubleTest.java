@@ -132,6 +132,15 @@ class EngineTroubleTest {
     }
 
     @Test
+    void podmanIsRefusedByName() {
+        fake.answer("GET /info", "HTTP/1.1 200 OK\r\nServer: Libpod/5.4.2 (linux)\r\n"
+                + "Content-Length: 21\r\n\r\n{\"ServerVersion\":\"5\"}");
+        EngineAnswer.Failed failed = failed(new EngineCall.Describe());
+        assertEquals(EngineAnswer.Cause.REFUSED, failed.cause());
+        assertTrue(failed.message().contains(" is Podman, "), failed.message());
+    }
+
+    @Test
     void swarmDaemonIsRefusedAsEngine() {
         fake.answer("GET /info", "HTTP/1.1 200 OK\r\nServer: swarm (linux)\r\nContent-Length: 21"
                 + "\r\n\r\n{\"ServerVersion\":\"1\"}");

@@ -179,6 +179,11 @@ public final class DockerEngine implements Engine {
                     + api.endpoint.text() + " is a swarm daemon like this one; name the socket of "
                     + "a Docker engine with DOCKER_HOST");
         }
+        if (info.headers().value("Server").startsWith("Libpod")) {
+            return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "the engine at "
+                    + api.endpoint.text() + " is Podman, with which ports and logs do not work; "
+                    + "install Docker, or name its socket with DOCKER_HOST");
+        }
         access = Optional.of(FileAccess.of(info.object("ServerVersion")));
         processes.onDescribed(info.object("ServerVersion").bool("LiveRestoreEnabled"));
         return EngineInfo.described(info.object("ServerVersion"), api.endpoint.text(),
