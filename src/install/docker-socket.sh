@@ -15,6 +15,28 @@ units=/etc/systemd/system
 
 fail() { echo "swarm: cannot switch Docker's socket: $*" >&2; exit 1; }
 
+# Prints what tells the engine where to listen: its unit with the files that this reads, and the
+# arguments with which it runs.
+engine_settings() {
+    systemctl show --value --property=ExecStart --property=Environment docker.service
+    systemctl show --value --property=EnvironmentFiles docker.service | while read -r file _; do
+        grep -sv '^ *#' "$file" || true
+    done
+    tr '\0' ' ' 2>/dev/null < "/proc/$(systemctl show --value --property=MainPID docker)/cmdline" || true
+    cat /etc/docker/daemon.json 2>/dev/null || true
+}
+
+# An engine that opens Docker's socket itself would take it back at its next start.
+check_engine() {
+    settings=$(engine_settings)
+    if ! echo "$settings" | grep -qF fd:// \
+        || echo "$settings" | grep -qE "unix://((/var)?$docker)?([ \"';]|\$)"; then
+        fail "the engine opens $docker itself; let it take its socket from systemd: put" \
+            "\`-H fd://\` in the place of \`-H unix://...\` (see \`systemctl cat docker\`)," \
+            "restart Docker, and try again"
+    fi
+}
+
 # Runs a command while the daemon is stopped. Its tasks keep running.
 without_daemon() {
     systemctl --quiet is-active swarm.service && active=start || active=
@@ -62,6 +84,7 @@ for unit in docker.socket swarm.service; do
     systemctl cat $unit >/dev/null 2>&1 || fail "systemd has no unit $unit on this host"
 done
 if [ "$1" = on ]; then
+    check_engine
     systemctl --quiet is-active swarm.socket || without_daemon take
     echo "The swarm daemon listens on Docker's socket, $docker; the engine on $engine."
 else

@@ -127,6 +127,27 @@ class InstallSlow {
             """.formatted(ROOT, ROOT));
     }
 
+    /// docker-machine writes the first of these settings.
+    @Tag("soak")
+    @Test
+    void socketStaysWithAnEngineThatOpensItItself() throws IOException {
+        run(DOCKER + """
+            mkdir docker.service.d
+            echo 'MORE="-H unix:///run/docker.sock"' > /etc/default/docker
+            for hosts in '-H unix:///var/run/docker.sock' '' '-H fd:// $MORE'; do
+                printf '%s\\n' '[Service]' ExecStart= "ExecStart=/usr/sbin/dockerd $hosts" \\
+                        > docker.service.d/10-machine.conf
+                [ "$hosts" = "${hosts%MORE}" ] || echo EnvironmentFile=-/etc/default/docker \\
+                        >> docker.service.d/10-machine.conf
+                systemctl daemon-reload
+                [ "$hosts" ] || systemctl stop docker
+                if swarm docker-socket on 2> /refusal; then exit 1; fi
+                grep -F 'the engine opens /run/docker.sock itself' /refusal
+                [ ! -e swarm.socket ]
+            done
+            """);
+    }
+
     /// Runs an installation and the first script on a new host, and each other script after
     /// another start of the host.
     private static void run(String... scripts) throws IOException {
