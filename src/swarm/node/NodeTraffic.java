@@ -25,6 +25,7 @@ final class NodeTraffic implements AutoCloseable {
     final Mesh mesh;
     final Overlay overlay;
     final Relay relay;
+    private final Optional<EngineRulesMonitor> engineRules;
     private final NodeContext host;
     private final NodeState state;
     private final RetriedWrite file;
@@ -41,6 +42,8 @@ final class NodeTraffic implements AutoCloseable {
                 problem -> node.problems.accept(Problem.Kind.NETWORKS, problem));
         relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY, problem));
+        engineRules = DockerEngine.of(host.engine()).filter(_ -> overlay.usable())
+                .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
     }
 
     private void onPorts(Membership node, String problem) {
@@ -74,6 +77,7 @@ final class NodeTraffic implements AutoCloseable {
     }
 
     void set(RouteOutput.SetRoutes routes) {
+        engineRules.ifPresent(EngineRulesMonitor::start);
         overlay.set(routes.tables(), () -> {
             relay.set(routes.tables());
             file.run(() -> files.save(routes.known()));
@@ -91,6 +95,7 @@ final class NodeTraffic implements AutoCloseable {
 
     /// Ends the threads. The kernel goes on forwarding.
     @Override public void close() {
+        engineRules.ifPresent(EngineRulesMonitor::close);
         overlay.close();
         mesh.close();
         relay.close();

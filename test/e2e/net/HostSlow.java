@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -125,7 +126,23 @@ class HostSlow {
         assertEquals(before, net.sh(1, OUR_JUMPS));
     }
 
-    @Order(9)
+    @Tag("soak")
+    @Order(4)
+    @Test void nodeThatLosesTheEnginesRulesIsNamedAndKeepsItsTasks() throws IOException {
+        String container = cluster.engine(0).container("idle");
+        net.sh(0, "nft flush ruleset");
+        Lab.await("the status names it", () -> lab.status().matches(".*node1.* another program has "
+                + "removed the engine's firewall rules.* `systemctl restart docker`.*"));
+        lab.docker("service update -d --publish-add 8082:80 idle").ok();
+        Lab.await("the new task waits", () -> lab.docker("service ps --no-trunc idle").text()
+                .contains("container engine not usable on 1 node"));
+        assertEquals(container, cluster.engine(0).container("idle"));
+        cluster.engine(0).restart();
+        lab.awaitClientSeen("10.77.0.1:8082");
+        Lab.await("the status is clean", () -> !lab.status().contains("firewall"));
+    }
+
+    @Order(5)
     @Test void leaveRemovesEverything() throws IOException {
         cluster.node(1).swarm("leave").ok();
         assertEquals("", net.sh(1, "(nft list ruleset; ip link; ip rule; ip route show table all) "

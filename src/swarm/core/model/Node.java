@@ -196,4 +196,9 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     public String engineError() {
         return description.engine().error();
     }
+
+    /// True if the engine runs its containers, but lacks the firewall rules to start others.
+    public boolean lacksEngineRules() {
+        return Problem.Kind.ENGINE_RULES.isIn(description.problems());
+    }
 }

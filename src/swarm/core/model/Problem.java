@@ -36,6 +36,11 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         UNSTABLE,
         ENGINE("Its tasks are replaced once their containers end. Check its container engine, "
                 + "for example with `docker info`."),
+        /// The node's engine has lost its firewall rules, and cannot start most containers.
+        ENGINE_RULES("Run `systemctl restart docker` there; until then the node gets no new "
+                + "tasks. swarm-net(7) shows how to keep the rules."),
+        /// The firewall of the node does not know the engine's bridges.
+        FIREWALLD("Run `systemctl restart docker` there."),
         /// The node cannot become a manager.
         ROLE,
         /// Published ports cannot be opened.

@@ -83,13 +83,17 @@ final class RollingUpdate {
         }
 
         /// Returns whether an old task stops before its replacement runs. It does not if the
-        /// replacement has to wait for the node, which has the data and accepts no task now.
+        /// replacement has to wait for the node, which has the data and accepts no task now. Nor
+        /// does it on a node that cannot start containers, because no other node may take the slot.
         boolean stopFirst(Task old) {
             boolean awaited = Storage.of(old, service).hasData() && old.state() == TaskState.RUNNING
                     && view.nodeOf(old).filter(node -> !node.engineError().isEmpty()
                             || !node.schedulable() && service.spec().taskTemplate().allows(node))
                             .isPresent();
-            return config().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST && !awaited;
+            boolean last = old.state() == TaskState.RUNNING
+                    && view.nodeOf(old).filter(Node::lacksEngineRules).isPresent();
+            return config().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST && !awaited
+                    && !last;
         }
 
         long delayMs() {

@@ -25,7 +25,7 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
 
     /// Departs: in Docker a node without its engine is down.
     private static final Filter ENGINE = new Filter("container engine not usable on NODES",
-            (node, _) -> node.node().engineError().isEmpty());
+            (node, _) -> node.node().engineError().isEmpty() && !node.node().lacksEngineRules());
 
     /// An earlier release would ignore the task's settings of the host.
     private static final Filter RELEASE = new Filter(

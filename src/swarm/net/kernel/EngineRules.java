@@ -1,0 +1,53 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Finds out whether the firewall has what the container engine has put there at its start. An
+/// engine does not notice when another program removes that, and only a restart brings it back.
+public final class EngineRules {
+    /// Exists while firewalld runs, and perhaps afterwards.
+    private static final Path FIREWALLD = Path.of("/run/firewalld");
+    /// The tables of the legacy iptables. Its program would create those that it is asked for.
+    private static final Path LEGACY_TABLES = Path.of("/proc/self/net/ip_tables_names");
+
+    private EngineRules() { }
+
+    /// Returns whether the rules of the engine with this default bridge are gone. False if that
+    /// cannot be found out, as for an engine in another network namespace.
+    public static boolean gone(String bridge, boolean nftables) throws IOException {
+        if (!Interfaces.any(bridge::equals)) {
+            return false;
+        }
+        if (nftables) {
+            return Command.find("nft").isPresent() && !Command.output("nft", "list", "tables")
+                    .contains(" docker-bridges");
+        }
+        // The engine may have come with another variant of iptables than this host's.
+        boolean legacy = Files.isReadable(LEGACY_TABLES)
+                && Files.readAllLines(LEGACY_TABLES).containsAll(List.of("filter", "nat"));
+        return !hasChains("iptables") && !hasChains("iptables-nft")
+                && !(legacy && hasChains("iptables-legacy"));
+    }
+
+    /// Engines of all versions need these two to start a container with a port.
+    private static boolean hasChains(String iptables) throws IOException {
+        return Command.find(iptables).isPresent()
+                && Command.run("", iptables, "--wait", "-S", "DOCKER").succeeded()
+                && Command.run("", iptables, "--wait", "-t", "nat", "-C", "PREROUTING", "-m",
+                        "addrtype", "--dst-type", "LOCAL", "-j", "DOCKER").succeeded();
+    }
+
+    /// Returns whether firewalld runs and has the bridge in none of its zones. An engine puts its
+    /// bridges there only if firewalld has started before it.
+    public static boolean unknownToFirewalld(String bridge) throws IOException {
+        if (!Files.exists(FIREWALLD) || Command.find("nft").isEmpty()
+                || !Interfaces.any(bridge::equals)) {
+            return false;
+        }
+        String table = Command.run("", "nft", "list", "table", "inet", "firewalld").output();
+        return table.contains(" hook forward ") && !table.contains("\"" + bridge + "\"");
+    }
+}
