@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Docker's own swarm, for benchmarks to compare with: one manager and its workers, each an engine
-/// on a host of its own.
+/// Docker's own swarm, to compare with or to move from: one manager and its workers, each an engine
+/// on a host of its own. The hosts have the names of a `TestCluster`'s.
 public final class DockerSwarm implements AutoCloseable {
     private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
 
@@ -27,16 +27,20 @@ public final class DockerSwarm implements AutoCloseable {
                 swarm.engines.add(TempDirectory.make("swe"));
                 swarm.script("start", host);
             }
-            String manager = swarm.net.address(0);
-            swarm.docker(0, "init", "--advertise-addr", manager);
-            String token = swarm.docker(0, "join-token", "-q", "worker");
-            for (int host = 1; host <= workers; host++) {
-                swarm.docker(host, "join", "--token", token, manager);
-            }
+            swarm.form();
             return swarm;
         } catch (IOException | AssertionError failed) {
             swarm.close();
             throw failed;
+        }
+    }
+
+    /// Starts the swarm, also again after all hosts have left it.
+    public void form() throws IOException {
+        docker(0, "init", "--advertise-addr", net.address(0));
+        String token = docker(0, "join-token", "-q", "worker");
+        for (int host = 1; host < engines.size(); host++) {
+            docker(host, "join", "--token", token, net.address(0));
         }
     }
 
@@ -62,7 +66,8 @@ public final class DockerSwarm implements AutoCloseable {
 
     /// Swarm mode excludes live restore.
     private void script(String verb, int host) throws IOException {
-        CommandResult.run(Map.of("ENGINE_NETNS", net.name(host), "ENGINE_LIVE_RESTORE", "false"),
+        CommandResult.run(Map.of("ENGINE_NETNS", net.name(host), "ENGINE_LIVE_RESTORE", "false",
+                "ENGINE_HOSTNAME", "node" + (host + 1)),
                 List.of("sh", SCRIPT.toString(), verb, engines.get(host).toString())).ok();
     }
 

@@ -14,8 +14,8 @@
 # DIR must be short (the path of a socket holds at most 107 bytes) and must not be used for anything
 # else. Needs root, dockerd, the docker client and a static busybox. ENGINE_NETNS=NAME runs the
 # engine in that network namespace. With ENGINE_LIVE_RESTORE=false its containers end with it, and it
-# can have Docker's own swarm. ENGINE_FLAGS are further flags of dockerd. Everything is stopped by the
-# pid that the engine wrote into DIR.
+# can have Docker's own swarm. ENGINE_HOSTNAME gives it a host name of its own. ENGINE_FLAGS are further
+# flags of dockerd. Everything is stopped by the pid that the engine wrote into DIR.
 set -eu
 
 usage() { sed -n '4,8s/^# \{0,4\}//p' "$0" >&2; exit 2; }
@@ -105,8 +105,12 @@ launch() {
     make_bridge
     rules=true
     [ -n "$enter" ] || rules=false
+    set -- dockerd
+    # shellcheck disable=SC2016 # the inner shell expands it
+    [ -z "${ENGINE_HOSTNAME:-}" ] \
+        || set -- unshare --uts sh -c 'hostname "$0" && exec dockerd "$@"' "$ENGINE_HOSTNAME"
     # shellcheck disable=SC2086 # the command to enter with, and the store's flags, are words
-    PATH=$programs setsid $enter dockerd --data-root "$dir/data" --exec-root "$dir/exec" \
+    PATH=$programs setsid $enter "$@" --data-root "$dir/data" --exec-root "$dir/exec" \
         --host "unix://$socket" --pidfile "$dir/pid" $store --bridge "$bridge" \
         --iptables=$rules --ip6tables=false ${ENGINE_FLAGS:-} \
         --live-restore="${ENGINE_LIVE_RESTORE:-true}" >>"$dir/log" 2>&1 </dev/null &

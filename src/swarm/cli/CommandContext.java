@@ -24,14 +24,28 @@ final class CommandContext {
 
     final Args args;
     final Environment environment;
+    private final Api api;
+    /// The beginning of every path.
+    private final String version;
     /// Whether the mark of a reply was printed.
     private boolean marked;
     /// The results of `login` by image, so that a helper is asked, and a warning is printed, once.
     private final TreeMap<String, Headers> logins = new TreeMap<>();
 
     CommandContext(Args args, Environment environment) {
+        this(args, environment, environment, VERSION);
+    }
+
+    private CommandContext(Args args, Environment environment, Api api, String version) {
         this.args = args;
         this.environment = environment;
+        this.api = api;
+        this.version = version;
+    }
+
+    /// Returns a context for the newest version of an API, in which specs have all their fields.
+    CommandContext newest(Api other) {
+        return new CommandContext(args, environment, other, "");
     }
 
     /// Sends a request. Returns the reply with its body still to be read.
@@ -39,12 +53,12 @@ final class CommandContext {
             throws CommandException {
         String asked = !args.isSet("stale") || path.equals("/info") ? path
                 : path + (path.indexOf('?') < 0 ? "?" : "&") + "stale=1";
-        return checked(environment.ask(method, VERSION + asked, body, headers));
+        return checked(api.ask(method, version + asked, body, headers));
     }
 
     /// Sends a POST request with bytes that are not JSON.
     Json upload(String path, byte[] body) throws CommandException {
-        return Json.parseOrNull(checked(environment.upload(VERSION + path, body)).bytes());
+        return Json.parseOrNull(checked(environment.upload(version + path, body)).bytes());
     }
 
     private Environment.Answer checked(Environment.Answer answer) throws CommandException {

@@ -6,12 +6,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import swarm.http.Headers;
-import swarm.json.Json;
+import java.util.function.BooleanSupplier;
 
 /// Everything that a command uses: the daemon, the terminal, files and the clock. `HostEnvironment`
 /// is the real one. Tests use one with prepared replies that records the output.
-interface Environment {
+interface Environment extends Api {
     /// In place of a file's name: standard input or output.
     String STANDARD = "-";
 
@@ -28,10 +27,6 @@ interface Environment {
             }
         }
     }
-
-    /// Sends a request. Throws a `CommandException` if no daemon responds. If `body` is JSON's
-    /// `null`, no body is sent.
-    Answer ask(String method, String target, Json body, Headers headers) throws CommandException;
 
     /// Sends a POST request with bytes that are not JSON.
     Answer upload(String target, byte[] body) throws CommandException;
@@ -92,6 +87,9 @@ interface Environment {
 
     /// Makes an interrupt print `farewell` and end the process with status 0.
     void onInterrupt(String farewell);
+
+    /// Gives the command time to clean up after an interrupt. Returns the test for an interrupt.
+    BooleanSupplier deferInterrupt();
 
     /// The exit status and the standard output of a program.
     record Output(int status, String text) { }

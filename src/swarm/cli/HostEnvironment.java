@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
@@ -37,6 +38,8 @@ import swarm.node.daemon.Daemon;
 final class HostEnvironment implements Environment {
     /// More than the daemon takes in a request. It ends the reading of an endless device.
     private static final int FILE_BYTES_MAX = 16 << 20;
+    /// How long an interrupted command may clean up, if its daemon hangs.
+    private static final long CLEANUP_MS = 90_000;
     private static final File TERMINAL = new File("/dev/tty");
 
     private final GlobalFlags global;
@@ -251,6 +254,14 @@ final class HostEnvironment implements Environment {
             print(farewell);
             Runtime.getRuntime().halt(0);
         }));
+    }
+
+    /// The JVM ends when its hooks have ended, or when the command halts it.
+    @Override
+    public BooleanSupplier deferInterrupt() {
+        Thread hook = new Thread(() -> pause(CLEANUP_MS));
+        Runtime.getRuntime().addShutdownHook(hook);
+        return hook::isAlive;
     }
 
     @Override

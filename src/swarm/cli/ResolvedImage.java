@@ -23,13 +23,23 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
 
     /// Asks the daemon, unless the image is named by a digest or an id, or the user declines.
     static ResolvedImage of(CommandContext context, String image) throws CommandException {
+        return of(context, image, "");
+    }
+
+    /// Like `of`, but only an image that was built on this node has a digest.
+    static ResolvedImage ofBuild(CommandContext context, String image) throws CommandException {
+        return of(context, image, "?local=1");
+    }
+
+    private static ResolvedImage of(CommandContext context, String image, String query)
+            throws CommandException {
         if (image.matches("|.*@.*|(sha256:)?[0-9a-f]{64}")
                 || context.args.isSet("no-resolve-image")) {
             return NONE;
         }
         Headers login = context.login(image);
         try {
-            Json.Obj found = context.call("GET", "/distribution/" + path(image) + "/json",
+            Json.Obj found = context.call("GET", "/distribution/" + path(image) + "/json" + query,
                     Json.NULL, login).asObj();
             return new ResolvedImage(found.obj("Descriptor").str("digest"),
                     found.arr("Platforms").stream().map(ResolvedImage::platform).toList(), "");

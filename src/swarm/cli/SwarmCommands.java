@@ -50,6 +50,11 @@ final class SwarmCommands {
         --tlscacert string|CA of the clients that may use the API (SWARM_TLSCACERT)
         --tlscert string|Certificate of the API (SWARM_TLSCERT)
         --tlskey string|Key of that certificate (SWARM_TLSKEY)
+        export|Write what the swarm runs, with its secrets, to a sealed file|FILE
+        import|Create what an export has in this swarm|FILE
+        --no-resolve-image|Let each host run its own build of an image without a registry
+        --partial|Leave out what cannot be created, or needs a missing host
+        --with-registry-auth|Send your registry logins with the services
         init|Start a swarm on this node|
         """ + JOINING + SETTINGS + """
         --data-path-port uint|UDP port for networks (default 4789)|=DataPathPort
@@ -99,6 +104,8 @@ final class SwarmCommands {
                             "api-addr", "metrics-addr", "tlscacert", "tlscert", "tlskey"));
                 }
             }
+            case "export" -> Export.run(context.newest(context.environment), args.first());
+            case "import" -> Import.run(context.newest(context.environment), args.first());
             case "init" -> init(context, args);
             case "join" -> join(context, args);
             case "join-token" -> joinToken(context, args);

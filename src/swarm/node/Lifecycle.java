@@ -258,13 +258,18 @@ public final class Lifecycle implements AutoCloseable {
     private ApiResponse create(Route.Init wanted, FirstManager manager) throws IOException {
         HostPort addr = AdvertiseAddress.choose(wanted.advertiseAddr(), wanted.listenAddr());
         String listen = AdvertiseAddress.listen(wanted.listenAddr(), addr);
+        checkEngine();
+        begin(() -> startNode(manager.create(addr, listen), Optional.empty()));
+        return ready(member.orElseThrow());
+    }
+
+    /// Throws if the engine answers but cannot be used, as in Docker's own swarm.
+    private void checkEngine() throws IOException {
         if (host.engine().perform(new EngineCall.Describe())
                 instanceof EngineAnswer.Failed(EngineAnswer.Cause cause, String why)
                 && cause == EngineAnswer.Cause.REFUSED) {
             throw new IOException(why);
         }
-        begin(() -> startNode(manager.create(addr, listen), Optional.empty()));
-        return ready(member.orElseThrow());
     }
 
     private ApiResponse restore(Route.Restore wanted) throws IOException {
@@ -340,10 +345,16 @@ public final class Lifecycle implements AutoCloseable {
             return new SwarmRejoin(member.get(), member.get().membership(), wanted).rejoin();
         }
         long begun = Time.now();
-        begin(() -> {
-            SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
-            startNode(joined.state(), joined.member());
-        });
+        try {
+            begin(() -> {
+                SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
+                startNode(joined.state(), joined.member());
+            });
+        } catch (IOException failed) {
+            // Docker's own swarm is the likelier cause: it has the port, and its token was given.
+            checkEngine();
+            throw failed;
+        }
         long readyMs = Math.max(SETTLED_MS, SLOW_FACTOR * (Time.now() - begun));
         return member.orElseThrow().awaitReady(readyMs) ? ApiResponse.empty(200)
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);

@@ -30,7 +30,7 @@ class PostgresSoak {
     /// The number of further rows that show that the database works again.
     private static final int PROGRESS_ROWS = 20;
     /// Takes the folder of the programs, a folder to work in, and the engines.
-    private static final String IMAGE = """
+    static final String IMAGE = """
             bin=$1; mkdir "$2/image"; cd "$2/image"; shift 2
             mkdir -p bin etc tmp data
             cp "$(command -v busybox)" bin/sh
@@ -65,9 +65,7 @@ class PostgresSoak {
     private Path acknowledged;
 
     @Test void everyAcknowledgedRowSurvives() throws IOException {
-        programs = CommandResult.run("sh", "-c", "ls /usr/lib/postgresql/*/bin/pgbench | tail -n 1")
-                .text().replace("/pgbench", "");
-        TestEngine.need(!programs.isEmpty(), "the image is made of Debian's package postgresql");
+        programs = programs();
         try (TestCluster started = TestCluster.onEngines(1, 2)) {
             cluster = started;
             // A task that is placed without regard to its data goes to the lower id.
@@ -82,6 +80,14 @@ class PostgresSoak {
                 children.forEach(ProcessHandle::destroyForcibly);
             }
         }
+    }
+
+    /// Returns the folder of PostgreSQL's programs.
+    static String programs() throws IOException {
+        String found = CommandResult.run("sh", "-c",
+                "ls /usr/lib/postgresql/*/bin/pgbench | tail -n 1").text().replace("/pgbench", "");
+        TestEngine.need(!found.isEmpty(), "the image is made of Debian's package postgresql");
+        return found;
     }
 
     private void survive(int home) throws IOException {

@@ -217,7 +217,8 @@ final class DialerTest {
         String addr = LinkFixture.addr(fixture.server(LinkFixture::echo));
         Tls other = fixture.opened(new LinkFixture()).joining();
         fails(SSLException.class, UNVERIFIED + "remote CA does not match "
-                + "fingerprint.", addr, Protocol.JOIN, LinkFixture.dialer(other));
+                + "fingerprint; for a token or a manager of Docker's own swarm, see MOVING FROM "
+                + "DOCKER in `man swarm-swarm`", addr, Protocol.JOIN, LinkFixture.dialer(other));
     }
 
     private String portSince(Duration ago) throws IOException {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -48,6 +49,9 @@ final class ScriptedEnvironment implements Environment {
     /// The number of pauses after which the user ends the command.
     int pausesMax = Integer.MAX_VALUE;
     boolean isAbsent;
+    boolean isInterrupted;
+    /// Answers in place of the prepared replies.
+    Optional<Api> daemon = Optional.empty();
     /// Whether no daemon is running, so that `startDaemon` has to start one.
     boolean isDown;
     boolean isRoot = true;
@@ -100,6 +104,9 @@ final class ScriptedEnvironment implements Environment {
             throws CommandException {
         if (isAbsent) {
             throw CommandException.of("nobody there");
+        }
+        if (daemon.isPresent()) {
+            return daemon.get().ask(method, target, body, given);
         }
         String ask = method + " " + decoded(new Request(method, target, given).target()
                 .substring("/v1.41".length()));
@@ -278,6 +285,11 @@ final class ScriptedEnvironment implements Environment {
     @Override
     public void onInterrupt(String farewell) {
         events.add("interrupt " + farewell.strip());
+    }
+
+    @Override
+    public BooleanSupplier deferInterrupt() {
+        return () -> isInterrupted;
     }
 
     @Override

@@ -155,6 +155,7 @@ public final class ApiRouter {
             case "POST nodes/*/update" -> NodeApi.update(id, request);
             case "GET services" -> ServiceApi.list(request);
             case "POST services/create" -> ServiceWrites.create(request);
+            case "POST services/import" -> ServiceImport.route(request);
             case "GET services/*" -> ServiceApi.inspect(id, request.flag("insertDefaults"));
             case "POST services/*/update" -> ServiceWrites.update(id, request);
             case "DELETE services/*" -> ServiceWrites.remove(id);

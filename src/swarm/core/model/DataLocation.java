@@ -40,6 +40,11 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
         return serviceName + "/";
     }
 
+    /// Returns the number of the slot.
+    public long slot() {
+        return Long.parseLong(key.substring(key.lastIndexOf('/') + 1));
+    }
+
     /// Returns the location of the data of a task that has run on this node.
     public static DataLocation of(Task task, Node node, Optional<Move> move) {
         String hostname = node.description().hostname();

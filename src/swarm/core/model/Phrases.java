@@ -22,6 +22,9 @@ public final class Phrases {
     public static final String NO_ADDRESS = "could not find the system's IP address";
     public static final String MANY_ADDRESSES = "could not choose an IP address to advertise";
 
+    /// The remedy wherever Docker's own swarm is in the way.
+    public static final String SEE_MOVING = "see MOVING FROM DOCKER in `man swarm-swarm`";
+
     private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
     private static final String NO_LEADER = "does not have a leader";
     private static final String EVEN_MANAGERS = "Use an odd number.";

@@ -21,6 +21,11 @@ public final class NewTask {
 
     private NewTask() { }
 
+    /// Creates the first task of a numbered slot.
+    public static Change.Create first(long slot, Service service, View view, Moment moment) {
+        return create(Slot.numbered(service.id(), slot), service, TaskState.RUNNING, view, moment);
+    }
+
     /// Creates a task in a slot of the service. The scheduler assigns a node
     /// unless the slot has one.
     static Change.Create create(Slot slot, Service service, TaskState desired, View view,

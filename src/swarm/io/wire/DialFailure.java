@@ -8,6 +8,7 @@ import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
+import swarm.core.model.Phrases;
 
 /// Explains why a dial failed, in one sentence with the address. The JDK uses different exception
 /// classes for some causes. The others are only recognized by the words in its messages.
@@ -48,6 +49,14 @@ final class DialFailure {
     /// Whether a handshake has failed at a certificate, at this end or by an alert of the other.
     static boolean concernsCertificate(IOException e) {
         return e instanceof SSLException && said(e, "certificate");
+    }
+
+    /// The same for a join. Docker's tokens and its port look like this swarm's, but fail in TLS.
+    static IOException inJoin(String addr, IOException e) {
+        IOException explained = inHandshake(addr, e);
+        return !(explained instanceof SSLException) ? explained : new SSLException(
+                explained.getMessage().replaceFirst("\\.$", "") + "; for a token or a manager of "
+                + "Docker's own swarm, " + Phrases.SEE_MOVING, e);
     }
 
     private static IOException refused(String addr, SSLException e) {

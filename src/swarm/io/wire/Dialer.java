@@ -118,7 +118,8 @@ public final class Dialer {
         } catch (IOException e) {
             boolean connected = plain.isConnected();
             plain.close();
-            throw connected ? DialFailure.inHandshake(addr, e) : DialFailure.connecting(addr, e);
+            throw !connected ? DialFailure.connecting(addr, e) : protocol == Protocol.JOIN
+                    ? DialFailure.inJoin(addr, e) : DialFailure.inHandshake(addr, e);
         }
     }
 

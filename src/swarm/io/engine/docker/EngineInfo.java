@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
+import swarm.core.model.Phrases;
 import swarm.core.model.Placement;
 import swarm.core.model.Resources;
 import swarm.json.Json;
@@ -28,7 +29,8 @@ final class EngineInfo {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "the engine at " + address
                     + " is in a Docker swarm of its own"
                     + (state.equals("active") ? "" : ", which is in the state \"" + state + "\"")
-                    + "; run \"docker swarm leave --force\" there first");
+                    + "; leaving it deletes its services and secrets, so first "
+                    + Phrases.SEE_MOVING);
         }
         return new EngineAnswer.Described(
                 new Placement.Platform(info.str("Architecture"), info.str("OSType")),

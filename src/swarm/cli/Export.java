@@ -1,0 +1,183 @@
+package swarm.cli;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.model.Network;
+import swarm.core.model.StoredObject;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// `swarm export`: writes what a swarm runs to a sealed file, from Docker's swarm or from this one.
+///
+/// The content is a JSON object, with lists of the bodies that create the objects again. Specs stay
+/// as the API gives them, so that a field that is unknown here is not lost. Services name their
+/// networks instead of having their ids.
+///
+/// Leaves to others: the secrets of Docker's swarm (`SecretReader`), the hosts of data
+/// (`DataHosts`), and the rules of what this program can run (`Import`, tried on an empty swarm).
+final class Export {
+    /// The first member, with the version of the format.
+    static final String FORMAT = "SwarmExport";
+    static final String NETWORKS = "TaskTemplate.Networks";
+    /// Docker lists services that are plugins only on request.
+    static final String ALL_SERVICES =
+            "/services?" + CommandContext.filters(List.of("runtime=container", "runtime=plugin"));
+
+    private final CommandContext context;
+    /// Empty for Docker's swarm.
+    private final Optional<View> state;
+    private final List<String> warnings = new ArrayList<>();
+    /// The names of networks by their ids.
+    private final TreeMap<String, String> networkNames = new TreeMap<>();
+
+    private Export(CommandContext context, Optional<View> state) {
+        this.context = context;
+        this.state = state;
+    }
+
+    static void run(CommandContext context, String file) throws CommandException {
+        Environment environment = context.environment;
+        boolean piped = BackupCommands.isPiped(environment, file, "export");
+        List<Json.Obj> nodes = context.list("/nodes");
+        Export export = new Export(context, SwarmCopy.read(context));
+        String passphrase = BackupCommands.newPassphrase(environment, "export");
+        Json.Obj content = Json.obj().with(FORMAT, 1).with("Nodes", nodes(nodes))
+                .with("Networks", export.networks()).with("Services", export.services(nodes))
+                .with("Configs", export.configs()).with("Secrets", export.secrets());
+        environment.writeBackup(piped ? Environment.STANDARD : file, passphrase,
+                new ByteArrayInputStream(content.text().getBytes(StandardCharsets.UTF_8)));
+        Import.refusals(context, content)
+                .forEach(refusal -> export.warnings.add("an import into swarm " + refusal));
+        export.warnings.forEach(text -> environment.printError("Warning: " + text + "\n"));
+        environment.write(piped, ("Exported " + counts(content) + ".\nNot in the file: registry "
+                + "logins (see `swarm import --with-registry-auth`), the settings of `swarm "
+                + "update`, and containers that are not tasks. Images and volumes stay on their "
+                + "hosts.\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns the content of a sealed file if it is an export.
+    static Optional<Json.Obj> parse(byte[] content) {
+        return Optional.of(Json.parseOrNull(content).asObj()).filter(its -> its.num(FORMAT) > 0);
+    }
+
+    static String hostname(Json.Obj node) {
+        return node.obj("Description").str("Hostname");
+    }
+
+    /// Returns one node for each host name. A host that has joined again has left a node that is
+    /// down.
+    static TreeMap<String, Json.Obj> byHostname(List<Json.Obj> nodes) throws CommandException {
+        TreeMap<String, Json.Obj> hosts = new TreeMap<>();
+        for (Json.Obj node : nodes) {
+            if (!isUp(hosts.getOrDefault(hostname(node), Json.obj()))) {
+                hosts.put(hostname(node), node);
+            } else if (isUp(node)) {
+                throw CommandException.of("cannot tell the nodes apart: two have the host name "
+                        + hostname(node) + "; rename one of the hosts");
+            }
+        }
+        hosts.remove("");
+        return hosts;
+    }
+
+    static boolean isUp(Json.Obj node) {
+        return node.obj("Status").str("State").equals("ready");
+    }
+
+    private static Json nodes(List<Json.Obj> nodes) throws CommandException {
+        return new Json.Arr(byHostname(nodes).values().stream().<Json>map(node -> node.obj("Spec")
+                .with("Hostname", hostname(node)).with("ID", node.str("ID"))
+                .with("Ready", isUp(node))).toList());
+    }
+
+    /// Each swarm has an ingress network of its own, and chooses the numbers of the tunnels.
+    private Json networks() throws CommandException {
+        List<Json> networks = new ArrayList<>();
+        for (Json.Obj shown : context.list("/networks")) {
+            networkNames.put(shown.str("Id"), shown.str("Name"));
+            Json.Obj options = shown.obj("Options").without(Network.VXLAN_OPTION);
+            if (shown.bool("Ingress") && !options.isEmpty()) {
+                warnings.add("the options of the ingress network are left out: " + options.text());
+            } else if (shown.str("Scope").equals("swarm") && !shown.bool("Ingress")) {
+                Json.Obj body = shown.with("Options", options).without("Id").without("Created")
+                        .without("Containers").without("Peers").without("Status");
+                networks.add(body.obj("ConfigFrom").str("Network").isEmpty()
+                        ? body.without("ConfigFrom") : body.without("IPAM"));
+            }
+        }
+        return new Json.Arr(networks);
+    }
+
+    private Json services(List<Json.Obj> nodes) throws CommandException {
+        DataHosts data = new DataHosts(nodes, context.list("/tasks"), state);
+        List<Json> services = new ArrayList<>();
+        for (Json.Obj service : context.list(ALL_SERVICES)) {
+            Json.Obj spec = service.obj("Spec");
+            if (spec.obj("Labels").find(SecretReader.NAME).isEmpty()) {
+                warnAbout(service, spec, "service " + spec.str("Name"));
+                services.add(Json.obj().with("Spec", named(named(spec, NETWORKS), "Networks"))
+                        .with("DataSlots", data.of(service, warnings)));
+            }
+        }
+        return new Json.Arr(services);
+    }
+
+    private void warnAbout(Json.Obj service, Json.Obj spec, String name) {
+        if (service.find("JobStatus").isPresent()
+                || SpecPatch.at(spec, "TaskTemplate.RestartPolicy.Condition").asStr()
+                        .equals("none")) {
+            warnings.add(name + " runs once more after the import; remove it first if it must not");
+        }
+        if (spec.obj("EndpointSpec").arr("Ports").stream().map(Json::asObj).anyMatch(port ->
+                port.num("PublishedPort") == 0 && !port.str("PublishMode").equals("host"))) {
+            warnings.add(name + " has a published port that the swarm chose, and may get another");
+        }
+    }
+
+    /// Returns a spec with the names of the networks at `path`.
+    private Json.Obj named(Json.Obj spec, String path) throws CommandException {
+        List<Json> networks = new ArrayList<>();
+        for (Json network : SpecPatch.at(spec, path).asArr()) {
+            String target = network.asObj().str("Target");
+            if (state.isEmpty() && !networkNames.containsKey(target)) {
+                // Docker has ids for `host` and `bridge` that it does not list.
+                networkNames.put(target, context.get("/networks/", target).str("Name"));
+            }
+            networks.add(network.asObj().with("Target", networkNames.getOrDefault(target, target)));
+        }
+        return networks.isEmpty() ? spec : SpecPatch.put(spec, path, new Json.Arr(networks));
+    }
+
+    private Json configs() throws CommandException {
+        return new Json.Arr(context.list("/configs").stream().<Json>map(its -> its.obj("Spec"))
+                .toList());
+    }
+
+    /// A plugin's secret has no content in the swarm. Docker's tasks get a template only expanded.
+    private Json secrets() throws CommandException {
+        List<Json.Obj> secrets = context.list("/secrets");
+        List<Json.Obj> plain = secrets.stream().filter(its -> its.obj("Spec").obj("Driver")
+                .isEmpty() && its.obj("Spec").obj("Templating").isEmpty()).toList();
+        TreeMap<String, byte[]> contents = state.isPresent() || plain.isEmpty() ? new TreeMap<>()
+                : new SecretReader(context).read(plain);
+        state.ifPresent(view -> view.dependencies(StoredObject.Kind.SECRET)
+                .forEach(secret -> contents.put(secret.id(), secret.spec().data())));
+        return new Json.Arr(secrets.stream().<Json>map(its -> !contents.containsKey(its.str("ID"))
+                ? its.obj("Spec") : its.obj("Spec").with("Data",
+                        Base64.getEncoder().encodeToString(contents.get(its.str("ID"))))).toList());
+    }
+
+    private static String counts(Json.Obj content) {
+        List<String> counts = new ArrayList<>();
+        for (String kind : List.of("node", "network", "secret", "config", "service")) {
+            int count = content.arr(HumanFormat.capital(kind) + "s").size();
+            counts.add(count + " " + kind + (count == 1 ? "" : "s"));
+        }
+        return String.join(", ", counts);
+    }
+}

@@ -1,0 +1,160 @@
+package swarm.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import swarm.core.model.Constraint;
+import swarm.json.Json;
+
+/// Creates a service of an export, whose `content` is given. `ids` are those of the new swarm, as
+/// [Import] keeps them.
+///
+/// Besides the ids a spec changes only where the next `stack deploy` would otherwise restart its
+/// tasks, and where Docker needs it.
+record ImportedService(CommandContext context, Json.Obj content, SortedMap<String, String> ids,
+        Consumer<String> warn) {
+    private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+    private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
+    private static final String STACK_IMAGE = "com.docker.stack.image";
+
+    /// Returns the daemon's answer.
+    Json create(Json.Obj service, boolean intoDocker) throws CommandException {
+        Json.Obj spec = translated(service.obj("Spec"));
+        List<Json> slots = new ArrayList<>();
+        for (Json slot : service.arr("DataSlots")) {
+            slots.add(slot.asObj().with("NodeID", id("node", slot.asObj().str("Hostname"))));
+        }
+        String image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr();
+        if (intoDocker) {
+            return send("create", forDocker(constrained(spec, slots), image), image);
+        }
+        Json.Obj pinned = inStack(spec) ? pinned(spec, image) : spec;
+        return slots.isEmpty() ? send("create", pinned, image)
+                : send("import", pinned.with("DataSlots", new Json.Arr(slots)), image);
+    }
+
+    private Json send(String route, Json.Obj body, String image) throws CommandException {
+        try {
+            return context.call("POST", "/services/" + route, body, context.login(image));
+        } catch (CommandException refused) {
+            throw refused.answered == 404 && route.equals("import") ? CommandException.answered(
+                    refused.answered, "a manager runs an older version; upgrade it first")
+                    : refused;
+        }
+    }
+
+    private Json.Obj translated(Json.Obj old) throws CommandException {
+        Json.Obj spec = old;
+        for (String path : List.of(Export.NETWORKS, "Networks")) {
+            spec = each(spec, path, this::network);
+        }
+        for (String kind : List.of("secret", "config")) {
+            String word = HumanFormat.capital(kind);
+            spec = each(spec, CONTAINER + word + "s", file -> file.asObj()
+                    .with(word + "ID", id(kind, file.asObj().str(word + "Name"))));
+        }
+        return each(spec, CONSTRAINTS, this::constraint);
+    }
+
+    /// A network that the file lacks is one that each node has by itself.
+    private Json network(Json attachment) throws CommandException {
+        String name = attachment.asObj().str("Target");
+        return exported("Networks", "Name", name).isEmpty() ? attachment
+                : attachment.asObj().with("Target", id("network", name));
+    }
+
+    private Json constraint(Json text) throws CommandException {
+        for (Constraint parsed : Constraint.parseAll(List.of(text.asStr()))) {
+            Optional<Json.Obj> node = exported("Nodes", "ID", parsed.value());
+            if (parsed.key().equalsIgnoreCase("node.id") && node.isPresent()
+                    && (parsed.equal() || node.get().bool("Ready"))) {
+                return new Json.Str(text.asStr()
+                        .replace(parsed.value(), id("node", node.get().str("Hostname"))));
+            }
+        }
+        return text;
+    }
+
+    /// Docker records no digest for an image without a registry, but a deployment here does.
+    private Json.Obj pinned(Json.Obj spec, String image) throws CommandException {
+        ResolvedImage build = ResolvedImage.ofBuild(context, image);
+        if (!build.digest().isEmpty()) {
+            warn.accept("service " + spec.str("Name") + " runs this node's " + image + " on all "
+                    + "hosts, as after `stack deploy`");
+        }
+        return build.into(spec);
+    }
+
+    /// Docker places a task without regard to its data. A constraint helps if one host has all.
+    private Json.Obj constrained(Json.Obj spec, List<Json> slots) {
+        List<String> hosts = slots.stream().map(slot -> slot.asObj().str("Hostname")).distinct()
+                .toList();
+        if (hosts.isEmpty()) {
+            return spec;
+        }
+        String rule = "node.hostname==" + hosts.getFirst();
+        warn.accept("Docker does not keep tasks with their data, which service " + spec.str("Name")
+                + " has on " + String.join(", ", hosts) + (hosts.size() > 1
+                ? "; check where they start" : "; it gets the constraint " + rule
+                        + ", which belongs in its stack's file too"));
+        return hosts.size() > 1 ? spec
+                : SpecPatch.apply(spec, "+" + CONSTRAINTS, List.of(new Json.Str(rule)));
+    }
+
+    /// `stack deploy` sends privileges that set nothing. This swarm drops them, and Docker would
+    /// take them for a change. Docker cannot find an image whose id stands in place of its digest.
+    private Json.Obj forDocker(Json.Obj spec, String image) throws CommandException {
+        Json.Obj full = inStack(spec) && SpecPatch.at(spec, CONTAINER + "Privileges") == Json.NULL
+                ? SpecPatch.put(spec, CONTAINER + "Privileges", Json.obj()) : spec;
+        String[] parts = image.split("@", 2);
+        if (parts.length == 1 || hasImage(image) || !hasImage(parts[1])) {
+            return full;
+        }
+        warn.accept("Docker does not send images between nodes; each host of service "
+                + spec.str("Name") + " needs " + parts[0]);
+        return SpecPatch.put(full, ServiceCommands.IMAGE, new Json.Str(parts[0]));
+    }
+
+    private boolean hasImage(String name) throws CommandException {
+        try {
+            return !context.get("/images/" + name + "/json").isEmpty();
+        } catch (CommandException refused) {
+            if (refused.answered == 0) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
+    private static boolean inStack(Json.Obj spec) {
+        return spec.obj("Labels").find(STACK_IMAGE).isPresent();
+    }
+
+    private Optional<Json.Obj> exported(String list, String member, String value) {
+        return content.arr(list).stream().map(Json::asObj)
+                .filter(object -> object.str(member).equals(value)).findFirst();
+    }
+
+    private String id(String kind, String name) throws CommandException {
+        if (!ids.containsKey(kind + " " + name)) {
+            throw CommandException.answered(Import.INVALID, "it needs " + kind + " " + name);
+        }
+        return ids.get(kind + " " + name);
+    }
+
+    /// The translation of one item of a list.
+    private interface Translation {
+        Json of(Json item) throws CommandException;
+    }
+
+    private static Json.Obj each(Json.Obj spec, String path, Translation translation)
+            throws CommandException {
+        List<Json> items = new ArrayList<>();
+        for (Json item : SpecPatch.at(spec, path).asArr()) {
+            items.add(translation.of(item));
+        }
+        return items.isEmpty() ? spec : SpecPatch.put(spec, path, new Json.Arr(items));
+    }
+}

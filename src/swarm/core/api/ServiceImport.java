@@ -1,0 +1,100 @@
+package swarm.core.api;
+
+import static swarm.core.api.Messages.when;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.DataLocation;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceMode;
+import swarm.core.model.Version;
+import swarm.core.orchestrator.NewTask;
+import swarm.core.store.Change;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
+import swarm.json.JsonName;
+
+/// Serves `POST /services/import`, which creates a service whose slots have data on nodes already.
+/// The locations are in the transaction that creates the service, so no task is placed without
+/// them. It is a route of its own, because an earlier leader would ignore a further field.
+final class ServiceImport {
+    private ServiceImport() { }
+
+    /// The member that the body has beside those of a spec. The slots that are to run come first.
+    record Wanted(List<DataSlot> dataSlots) { }
+
+    /// A slot and the node with its data.
+    record DataSlot(long slot, @JsonName("NodeID") String node) { }
+
+    static Route route(ApiRequest request) {
+        Route create = ServiceWrites.create(request);
+        return !(create instanceof Route.Write(WriteOperation operation)) ? create
+                : RequestBody.read(request, Wanted.class, wanted -> new Route.Write(
+                        (latestView, moment) -> decide(wanted, operation, latestView, moment)));
+    }
+
+    private static WriteResult decide(Wanted wanted, WriteOperation create, View latestView,
+            Moment moment) {
+        WriteResult result = create.decide(latestView, moment);
+        if (!(result instanceof WriteResult.Propose(List<Change> changes, ApiResponse answer)
+                && changes.getFirst() instanceof Change.Create(Service service))) {
+            return result;
+        }
+        return broken(wanted, service, latestView).map(GrpcCode.INVALID_ARGUMENT::error)
+                .<WriteResult>map(WriteResult.Refuse::new).orElseGet(() -> new WriteResult.Propose(
+                        changes(wanted, service, latestView, moment), answer));
+    }
+
+    private static Optional<String> broken(Wanted wanted, Service service, View latestView) {
+        List<DataSlot> all = wanted.dataSlots();
+        return when(all.stream().map(DataSlot::slot).filter(slot -> slot > 0).distinct().count()
+                < all.size(), "invalid DataSlots: each needs a Slot of its own, above 0")
+                .or(() -> all.stream().filter(its -> node(its, latestView).isEmpty()).findFirst()
+                        .map(its -> "node " + its.node() + " not found"))
+                .or(() -> running(wanted, service).stream()
+                        .map(its -> node(its, latestView).orElseThrow())
+                        .filter(node -> !service.spec().taskTemplate().allows(node)).findFirst()
+                        .map(node -> "its constraints exclude " + node.description().hostname()
+                                + ", which has its data; give that node the role and the labels "
+                                + "that it had"));
+    }
+
+    /// Slots have gaps after a service was scaled down, and a volume's name may have the number.
+    /// The orchestrator would fill the lowest slots, so the first tasks are then created here.
+    private static List<Change> changes(Wanted wanted, Service service, View latestView,
+            Moment moment) {
+        List<Change> changes = new ArrayList<>(List.of(new Change.Create(service)));
+        wanted.dataSlots().forEach(its -> changes.add(locate(its, service, latestView)));
+        List<DataSlot> running = running(wanted, service);
+        if (running.stream().anyMatch(its -> its.slot() > running.size())) {
+            running.forEach(its ->
+                    changes.add(NewTask.first(its.slot(), service, latestView, moment)));
+        }
+        return changes;
+    }
+
+    /// A removed service of the same name may have left a location.
+    private static Change locate(DataSlot slot, Service service, View latestView) {
+        String key = DataLocation.keyPrefix(service.spec().name()) + slot.slot();
+        Node node = node(slot, latestView).orElseThrow();
+        Optional<Version> old = latestView.dataLocation(key).map(DataLocation::version);
+        DataLocation location = new DataLocation(key, old.orElse(Version.NONE), Instant.EPOCH,
+                service.id(), node.id(), node.description().hostname(),
+                service.spec().taskTemplate().dataSources(), Optional.empty());
+        return old.isPresent() ? new Change.Update(location) : new Change.Create(location);
+    }
+
+    private static List<DataSlot> running(Wanted wanted, Service service) {
+        return wanted.dataSlots().stream().limit(
+                service.spec().modeOrReplicated() instanceof ServiceMode.Replicated mode
+                        ? mode.replicas().orElse(1L) : 0).toList();
+    }
+
+    private static Optional<Node> node(DataSlot slot, View latestView) {
+        return latestView.node(new NodeId(slot.node()));
+    }
+}

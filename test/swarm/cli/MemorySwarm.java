@@ -1,0 +1,126 @@
+package swarm.cli;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.DryRun;
+import swarm.core.api.Route;
+import swarm.core.api.WriteResult;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Version;
+import swarm.core.orchestrator.ReplicatedLoop;
+import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.TaskReaper;
+import swarm.core.orchestrator.Updater;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.scheduler.Scheduler;
+import swarm.core.store.Change;
+import swarm.core.store.Moment;
+import swarm.core.store.Snapshot;
+import swarm.http.Headers;
+import swarm.json.Json;
+
+/// A swarm in memory behind the API, with the leader's real loops. Its tasks start at once.
+final class MemorySwarm implements Api {
+    final LeaderFixture leader = new LeaderFixture(() -> {
+        Restarter restarter = new Restarter();
+        return List.of(new ReplicatedLoop(restarter), new Updater(restarter), new Scheduler(),
+                new TaskReaper());
+    });
+    /// Answers that replace the swarm's, by `METHOD path`.
+    final TreeMap<String, ApiResponse> fixed = new TreeMap<>();
+    /// The requests that are not reads, as `METHOD path`.
+    final List<String> writes = new ArrayList<>();
+    /// Runs before each request.
+    Consumer<String> before = _ -> { };
+    private final Random random;
+    /// The beginning of the ids of the nodes.
+    private final String prefix;
+
+    MemorySwarm(String prefix, String... hosts) {
+        this.prefix = prefix;
+        random = new Random(prefix.hashCode());
+        List.of(hosts).forEach(this::join);
+    }
+
+    void join(String host) {
+        NodeId model = leader.node(host);
+        Node node = leader.view.node(model).orElseThrow();
+        leader.write(Change.Delete.of(node), new Change.Create(new Node(id(host), Version.NONE,
+                Instant.EPOCH, Instant.EPOCH, node.spec(), node.description(), node.status(),
+                Optional.empty())));
+    }
+
+    NodeId id(String host) {
+        return new NodeId(prefix + host);
+    }
+
+    /// Makes it look like Docker's swarm, which has no backups.
+    MemorySwarm ofDocker() {
+        fixed.put("GET /swarm/backup", ApiResponse.error(404, "page not found"));
+        return this;
+    }
+
+    /// Prepares an answer. The JSON has single quotes.
+    void fix(String request, String json) {
+        fixed.put(request, ApiResponse.text(200, json.replace('\'', '"')));
+    }
+
+    /// Sends a request that must succeed. The JSON has single quotes.
+    Json call(String request, String json) {
+        ApiResponse answer = answer(request.split(" ")[0], request.split(" ")[1],
+                json.replace('\'', '"'));
+        if (answer.status() >= 300) {
+            throw new AssertionError(answer.message());
+        }
+        return Json.parseOrNull(answer.body());
+    }
+
+    @Override public Environment.Answer ask(String method, String target, Json body,
+            Headers headers) throws CommandException {
+        String request = method + " " + target.split("\\?")[0];
+        before.accept(request);
+        if (!method.equals("GET")) {
+            writes.add(request);
+        }
+        ApiResponse answer = fixed.containsKey(request) ? fixed.get(request)
+                : answer(method, target, body.text());
+        return new Environment.Answer(answer.status(), new ByteArrayInputStream(answer.body()), "");
+    }
+
+    ApiResponse answer(String method, String target, String text) {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        return switch (ApiRouter.route(ApiRequest.of(method, target, new TreeMap<>()).with(body))) {
+            case Route.Backup _ -> {
+                ByteArrayOutputStream lines = new ByteArrayOutputStream();
+                Snapshot.write(leader.view).forEach(lines::writeBytes);
+                yield new ApiResponse(200, "", lines.toByteArray(), "");
+            }
+            case Route.Write write -> perform(write.operation()
+                    .decide(leader.view, new Moment(leader.now, leader.wallClock(), random)));
+            case Route _ -> new DryRun(leader.view, random).answer(method, target, body);
+        };
+    }
+
+    private ApiResponse perform(WriteResult result) {
+        return switch (result) {
+            case WriteResult.Refuse(ApiResponse answer) -> answer;
+            case WriteResult.Propose(List<Change> changes, ApiResponse answer) -> {
+                leader.write(changes.toArray(Change[]::new));
+                leader.runAgents();
+                yield answer;
+            }
+        };
+    }
+}
