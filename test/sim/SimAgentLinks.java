@@ -8,7 +8,7 @@ import swarm.core.manager.ManagerInput;
 import swarm.core.protocol.AgentMessage;
 
 /// The manager's end of all agents' connections. Messages go to the newest connection of an agent,
-/// and only its end is reported to the manager.
+/// and an end is reported to the manager only if no newer connection is open.
 final class SimAgentLinks {
     private final SimManager manager;
     private final HashMap<AgentId, OpenLink> links = new HashMap<>();
@@ -24,7 +24,8 @@ final class SimAgentLinks {
         OpenLink link = new OpenLink(connection, receiver);
         links.put(agent, link);
         connection.onEndAtListener = () -> {
-            if (links.remove(agent, link)) {
+            links.remove(agent, link);
+            if (!links.containsKey(agent)) {
                 manager.put(new ManagerInput.AgentDisconnected(agent));
             }
         };

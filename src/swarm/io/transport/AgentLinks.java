@@ -18,9 +18,9 @@ import swarm.json.JsonException;
 
 /// The manager's end of all agents' links. Messages of an agent go into the manager's mailbox under
 /// the id that the agent's certificate proves. Messages to an agent go out on its newest link. An
-/// agent that reconnects keeps the older link until the newer one is open, so the end of an older
-/// link is not reported. The first frame of a link identifies the process of the agent: a copy of
-/// the node has links of its own.
+/// agent that reconnects keeps the older link until the newer one is open, so the end of a link
+/// is reported only if no newer one is open. The first frame of a link identifies the process of
+/// the agent: a copy of the node has links of its own.
 ///
 /// Threads: each link is read on the thread that serves it, which waits for room in the mailbox.
 /// The manager's own thread calls `send` and never waits. The lock keeps the connects and
@@ -128,10 +128,13 @@ public final class AgentLinks {
 
     /// Connections can arrive out of order: an outdated one may replace the current one and close
     /// at once. Messages sent to it are lost, so the replaced link is closed too; the agent
-    /// reconnects and requests all assignments.
+    /// reconnects and requests all assignments. The replaced link may still deliver a message, after
+    /// which the agent counts as connected, so its end is reported too.
     private synchronized void unregister(AgentId agent, Connection connection) {
         if (callers.remove(agent, connection)) {
             connection.older.ifPresent(older -> older.out.close());
+        }
+        if (!callers.containsKey(agent)) {
             manager.accept(new ManagerInput.AgentDisconnected(agent));
         }
     }
