@@ -76,7 +76,7 @@ final class SiteNode {
             switch (output) {
                 case RouteOutput.SetPorts set -> mesh.set(set.byTask());
                 case RouteOutput.SetRoutes set -> overlay.set(set.tables(), () -> save(set));
-                case RouteOutput.Probe _, RouteOutput.AwaitNetworks _ -> { }
+                case RouteOutput _ -> { }
             }
         }
         overlay.awaitTables();

@@ -29,6 +29,7 @@ final class ClusterWorld extends World {
     final SimMembership membership;
     final Users users;
     final ClusterOracle oracle = new ClusterOracle(this);
+    final PortOracle ports = new PortOracle();
     final CostOracle costs = new CostOracle();
     final Optional<Site> site;
     final List<DataOracle> dataOracles = new ArrayList<>();

@@ -65,6 +65,7 @@ final class SimAgent {
     }
 
     void start() {
+        host.savedNumbers.ifPresent(saved -> step(new AgentInput.NumbersRestored(saved)));
         step(new AgentInput.DataPathRead(
                 new DataPath(host.ip(), false, List.of(host.ip()), 1_500, true)));
         host.savedRoutes.ifPresent(routes -> step(new AgentInput.RoutesRestored(routes)));
@@ -98,6 +99,7 @@ final class SimAgent {
             return;
         }
         host.bootOracle.onInput(input);
+        host.world.ports.onInput(host, input);
         for (AgentOutput output : agent.step(host.clock.nowMs(), host.wallClock(), input)) {
             host.bootOracle.onOutput(output);
             perform(output);
@@ -165,7 +167,10 @@ final class SimAgent {
             case AgentOutput.Traffic(RouteOutput.SetRoutes set) -> {
                 tables = Optional.of(set.tables());
                 host.savedRoutes = Optional.of(set.saved());
+                host.world.ports.onRoutes(host.savedRoutes.get());
             }
+            case AgentOutput.Traffic(RouteOutput.SaveNumbers save) ->
+                host.savedNumbers = Optional.of(save.saved());
             case AgentOutput.Traffic(RouteOutput.Probe probe) -> probe(probe.peers());
             case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();

@@ -262,7 +262,8 @@ public final class SimEngine {
         });
     }
 
-    /// Restarts a container so fast that no inspection sees it stopped. It gets other ports.
+    /// Restarts a container so fast that no inspection sees it stopped. It gets other ports
+    /// where it has asked for any.
     public void restartByHand(String name) {
         byName(name).ifPresent(container -> {
             container.restarts++;
@@ -414,6 +415,12 @@ public final class SimEngine {
             container.exitCode = 127;
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "no such file");
         }
+        for (PortConfig port : container.request.hostPorts()) {
+            if (!port.onHost() && port.publishedPort() > 0 && isBound(port)) {
+                return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "Bind for 10.0.0.1:"
+                        + port.publishedPort() + " failed: port is already allocated");
+            }
+        }
         starts.merge(container.request.name(), 1, Integer::sum);
         container.state = Container.State.RUNNING;
         container.startedAt = now;
@@ -431,6 +438,12 @@ public final class SimEngine {
         }
         sendEvent(container);
         return new EngineAnswer.Done();
+    }
+
+    private boolean isBound(PortConfig wanted) {
+        return containers.values().stream().filter(SimContainer::alive)
+                .flatMap(container -> container.request.hostPorts().stream())
+                .anyMatch(port -> port.publishedKey().equals(wanted.publishedKey()));
     }
 
     private void stop(int callerLife, long callId, EngineCall.Stop stop, long now) {

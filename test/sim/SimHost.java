@@ -15,6 +15,7 @@ import swarm.core.protocol.ManagerAddress;
 import swarm.core.raft.MemberId;
 import swarm.core.roles.RoleInput;
 import swarm.core.roles.SavedEpoch;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
 import swarm.core.store.View;
 import swarm.io.disk.Seal;
@@ -55,6 +56,7 @@ final class SimHost extends SimProcess {
     TlsInfo tls = TlsInfo.NONE;
     byte[] savedTasks = new byte[0];
     Optional<SavedRoutes> savedRoutes = Optional.empty();
+    Optional<PortNumbers.Saved> savedNumbers = Optional.empty();
     private SavedEpoch savedEpoch;
 
     /// The tracker of the process that runs, or ran last.

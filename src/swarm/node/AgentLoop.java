@@ -64,6 +64,8 @@ final class AgentLoop implements AutoCloseable {
     }
 
     void start() {
+        node.traffic().restoreNumbers().ifPresent(
+                saved -> mailbox.put(new AgentInput.NumbersRestored(saved)));
         reportDataPath();
         node.traffic().restore().ifPresent(
                 routes -> mailbox.put(new AgentInput.RoutesRestored(routes)));
@@ -139,6 +141,7 @@ final class AgentLoop implements AutoCloseable {
                 refusal = agent.refusal();
                 awaitsEngine = agent.awaitsEngine();
                 file.retry();
+                node.traffic().numbers.retry();
             }
         } catch (Error | RuntimeException e) {
             mailbox.close();
@@ -217,6 +220,7 @@ final class AgentLoop implements AutoCloseable {
         switch (output) {
             case RouteOutput.SetPorts set -> node.traffic().mesh.set(set.byTask());
             case RouteOutput.SetRoutes set -> node.traffic().set(set);
+            case RouteOutput.SaveNumbers save -> node.traffic().save(save.saved());
             case RouteOutput.Probe probe ->
                 Thread.ofVirtual().name("probe").start(() -> perform(probe));
             case RouteOutput.AwaitNetworks await ->

@@ -5,11 +5,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.DataPath;
 import swarm.core.model.Problem;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.RouteOutput;
 import swarm.core.routes.SavedRoutes;
 import swarm.io.disk.StateDir;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 import swarm.net.kernel.Overlay;
 import swarm.net.proxy.Mesh;
 import swarm.net.relay.Relay;
@@ -29,6 +32,8 @@ final class NodeTraffic implements AutoCloseable {
     private final NodeContext host;
     private final NodeState state;
     private final RetriedWrite file;
+    /// Used by the agent's thread.
+    final RetriedWrite numbers;
     /// Used by the thread of the overlay, once it runs.
     private final RouteFiles files;
 
@@ -37,6 +42,7 @@ final class NodeTraffic implements AutoCloseable {
         this.state = node.state();
         files = new RouteFiles(host.files());
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
+        numbers = new RetriedWrite("the ports of this node's tasks cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
         overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
                 problem -> node.problems.accept(Problem.Kind.NETWORKS, problem));
@@ -74,6 +80,23 @@ final class NodeTraffic implements AutoCloseable {
             host.log().warn("cannot read " + StateDir.ROUTES + "; waiting for a manager", e);
             return Optional.empty();
         }
+    }
+
+    /// Returns the owners of this node's ports; empty if none were saved, or the file is damaged.
+    Optional<PortNumbers.Saved> restoreNumbers() {
+        try {
+            Optional<byte[]> saved = host.files().read(StateDir.PORTS);
+            return saved.isEmpty() ? Optional.empty()
+                    : Optional.of(RecordCodec.fromBytes(PortNumbers.Saved.class, saved.get()));
+        } catch (IOException | JsonException e) {
+            host.log().warn("cannot read " + StateDir.PORTS + "; it is written again", e);
+            return Optional.empty();
+        }
+    }
+
+    void save(PortNumbers.Saved saved) {
+        numbers.run(() ->
+                host.files().replace(StateDir.PORTS, RecordCodec.toBytes(saved, JsonView.LOG)));
     }
 
     void set(RouteOutput.SetRoutes routes) {

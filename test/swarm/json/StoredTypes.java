@@ -34,6 +34,7 @@ final class StoredTypes {
             Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
             Map.entry("file-leftovers", "swarm.node.Leftovers$FileContent"),
             Map.entry("file-routes", "swarm.core.routes.SavedRoutes"),
+            Map.entry("file-ports", "swarm.core.routes.PortNumbers$Saved"),
             Map.entry("file-task", "swarm.core.agent.SavedTasks$Line"),
             Map.entry("file-container", "swarm.io.engine.process.ProcessContainer$Spec")));
 

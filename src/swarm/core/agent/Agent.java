@@ -172,6 +172,7 @@ public final class Agent {
                     .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
             case AgentInput.Probed(List<NodeId> answered) -> routes.tables().onProbed(answered);
             case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved);
+            case AgentInput.NumbersRestored restored -> routes.onNumbersRestored(restored.saved());
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
@@ -351,14 +352,15 @@ public final class Agent {
     private void onAnswer(PendingCalls.Pending ended, AgentInput.CallFinished callFinished,
             long now, Instant wallClock, List<AgentOutput> out) {
         EngineAnswer answer = callFinished.answer();
-        if (ended.call() instanceof EngineCall.Start) {
-            routes.tables().onContainerStarted();
-        }
         watch.onAnswer(answer, now);
         switch (ended.caller()) {
             case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
-            case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(
-                    machine -> machine.onAnswer(callFinished.callId(), answer, now, wallClock));
+            case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(machine -> {
+                machine.onAnswer(callFinished.callId(), answer, now, wallClock);
+                if (routes.onAnswer(machine.task(), ended.call(), answer)) {
+                    machine.recreate(wallClock);
+                }
+            });
             case PendingCalls.Caller.OfStray of ->
                     unassigned.onAnswer(of.containerId(), ended.call(), answer, now);
             case PendingCalls.Caller.OfWatch _ -> {
@@ -451,22 +453,18 @@ public final class Agent {
         for (TaskMachine machine : machines.active()) {
             machine.abandonPull().ifPresent(calls::end);
             machine.planStop(routes.stillRouted(machine.id()), now);
-            routes.observe(machine.task(), machine.status().state(), machine.container());
+            routes.observe(machine.task(), machine.status(), machine.container());
             machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
             machine.advance(now, wallClock, alone, watch.platform(), held);
-            routes.prepare(machine.task(), isStarting(machine));
+            routes.prepare(machine.task(), machine.starting());
             machine.nextCall(now)
                     .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
+                    .map(call -> routes.withPorts(machine.task(), call))
                     .ifPresent(call -> machine.onCallStarted(calls.start(
                             new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
         }
-        machines.removeFinished().forEach(routes.tables()::onTaskRemoved);
+        machines.removeFinished().forEach(routes::onTaskRemoved);
         return made;
-    }
-
-    private static boolean isStarting(TaskMachine machine) {
-        TaskState state = machine.status().state();
-        return !machine.forgotten() && (state == TaskState.READY || state == TaskState.STARTING);
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.

@@ -146,6 +146,11 @@ final class TaskMachine {
         return forgotten && settled() && observed.id().isEmpty();
     }
 
+    /// True if the task's container is created, and is not yet reported as running.
+    boolean starting() {
+        return !forgotten && (state() == TaskState.READY || state() == TaskState.STARTING);
+    }
+
     /// True if the task is to end and its container may still run.
     boolean ending() {
         return mustEnd() && (observed.alive() || !settled());
@@ -324,6 +329,11 @@ final class TaskMachine {
         if (!(answer instanceof EngineAnswer.Failed)) {
             backoff.succeeded();
         }
+    }
+
+    /// Has another container created in place of one that could not be started.
+    void recreate(Instant wallClock) {
+        startOver(wallClock, status().run() + 1);
     }
 
     /// Returns when [#advance] is due if nothing happens before.

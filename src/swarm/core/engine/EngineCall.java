@@ -60,6 +60,11 @@ public sealed interface EngineCall {
             List<ContainerFile> files, HostSettings host) {
         /// The network of a container that asks for none.
         public static final String DEFAULT_NETWORK = "default";
+
+        public ContainerRequest withHostPorts(List<PortConfig> ports) {
+            return new ContainerRequest(name, spec, labels, resources, logDriver, ports, address,
+                    network, networks, files, host);
+        }
     }
 
     /// A container's place on a network of the swarm: its address ("" if the engine chooses it),

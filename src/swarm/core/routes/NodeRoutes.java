@@ -4,21 +4,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 
-/// The agent's part of the routes: the node's tables ([Routes]), the waits until the kernel has
-/// them ([KernelWaits]), and the confirmations that the leader waits for ([RouteConfirmations]).
+/// The agent's part of the routes: the node's tables ([Routes]), the ports of its own tasks
+/// ([PortNumbers]), the waits until the kernel has the tables ([KernelWaits]), and the
+/// confirmations that the leader waits for ([RouteConfirmations]).
 public final class NodeRoutes {
     private final Routes routes;
+    private final PortNumbers numbers;
     private final KernelWaits kernel = new KernelWaits();
     private final RouteConfirmations confirmations = new RouteConfirmations();
 
     public NodeRoutes(NodeId node) {
         routes = new Routes(node);
+        numbers = new PortNumbers(node);
     }
 
     /// The tables, for the inputs that change nothing else.
@@ -53,10 +58,39 @@ public final class NodeRoutes {
 
     /// Follows the ports of a task's container. If they have changed, the task waits for the
     /// kernel.
-    public void observe(Task task, TaskState state, Optional<Container> inspected) {
-        if (routes.observe(task, state, inspected)) {
+    public void observe(Task task, TaskStatus status, Optional<Container> inspected) {
+        numbers.observe(task, status, inspected.filter(Container::alive).isPresent());
+        if (routes.observe(task, status.state(), inspected)) {
             kernel.await(task.id());
         }
+    }
+
+    public void onNumbersRestored(PortNumbers.Saved saved) {
+        numbers.restore(saved);
+    }
+
+    /// Returns a task's call. If it creates the container, the ports for other nodes are chosen.
+    public EngineCall withPorts(Task task, EngineCall call) {
+        return call instanceof EngineCall.Create(EngineCall.ContainerRequest request)
+                ? new EngineCall.Create(request.withHostPorts(
+                        numbers.assign(task, request.hostPorts(), routes::isPublished))) : call;
+    }
+
+    /// Takes the answer to a task's call. Returns true if its container could not be started
+    /// because another program has one of the chosen ports, so that the task needs a new container.
+    public boolean onAnswer(Task task, EngineCall call, EngineAnswer answer) {
+        if (!(call instanceof EngineCall.Start)) {
+            return false;
+        }
+        routes.onContainerStarted();
+        return answer instanceof EngineAnswer.Failed failed
+                && numbers.onStartFailed(task, failed.message());
+    }
+
+    /// Drops the container and the ports of a task that the agent no longer has.
+    public void onTaskRemoved(TaskId task) {
+        routes.onTaskRemoved(task);
+        numbers.release(task);
     }
 
     /// Has the networks applied for a task that is `starting`, or ends its wait if it is not.
@@ -72,6 +106,7 @@ public final class NodeRoutes {
     /// Returns the outputs that have become due in this step.
     public List<RouteOutput> tick(long now) {
         List<RouteOutput> out = new ArrayList<>();
+        numbers.tick(out);
         routes.tick(now, out);
         kernel.tick(out);
         return out;

@@ -96,6 +96,10 @@ final class PlannedPorts {
         stale.clear();
     }
 
+    boolean contains(String port) {
+        return ports.containsKey(port);
+    }
+
     SharedMap<TaskId, Backend> forProxy() {
         return proxied;
     }

@@ -22,6 +22,9 @@ public sealed interface RouteOutput {
         }
     }
 
+    /// Save the owners of this node's ports, before any later output is performed.
+    record SaveNumbers(PortNumbers.Saved saved) implements RouteOutput { }
+
     /// Find out which of the peers the tunnel reaches, and answer with `AgentInput.Probed`.
     record Probe(Peer self, List<Peer> peers) implements RouteOutput { }
 

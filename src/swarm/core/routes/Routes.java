@@ -116,7 +116,7 @@ public final class Routes {
     }
 
     /// Has the networks applied again, because the engine may have added a container's interface.
-    public void onContainerStarted() {
+    void onContainerStarted() {
         tablesDue |= !known.networks().isEmpty();
     }
 
@@ -138,8 +138,12 @@ public final class Routes {
         return !now.equals(before);
     }
 
-    /// Drops the container of a task that the agent no longer has.
-    public void onTaskRemoved(TaskId task) {
+    /// Whether this node binds a port, such as `8080/tcp`, for the swarm.
+    boolean isPublished(String port) {
+        return ports.contains(port);
+    }
+
+    void onTaskRemoved(TaskId task) {
         if (local.keySet().remove(task)) {
             onLocalChange(task);
         }

@@ -68,6 +68,10 @@ public final class StateDir implements AutoCloseable {
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";
 
+    /// The service that each port of this node belongs to. It outlasts a membership, as the rules
+    /// of other nodes may.
+    public static final String PORTS = "ports.json";
+
     /// What past memberships have left in the engine.
     public static final String LEFTOVERS = "leftovers.json";
     /// The heap with which the daemon ran out of memory.

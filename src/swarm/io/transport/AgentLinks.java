@@ -128,8 +128,8 @@ public final class AgentLinks {
 
     /// Connections can arrive out of order: an outdated one may replace the current one and close
     /// at once. Messages sent to it are lost, so the replaced link is closed too; the agent
-    /// reconnects and requests all assignments. The replaced link may still deliver a message, after
-    /// which the agent counts as connected, so its end is reported too.
+    /// reconnects and requests all assignments. The replaced link may still deliver a message,
+    /// after which the agent counts as connected, so its end is reported too.
     private synchronized void unregister(AgentId agent, Connection connection) {
         if (callers.remove(agent, connection)) {
             connection.older.ifPresent(older -> older.out.close());

@@ -87,7 +87,7 @@ class OwnershipTest {
                 plain.serviceId(), 2, plain.nodeId(), plain.status(), plain.desiredState(),
                 Optional.empty(), "web", plain.labels(),
                 Optional.of(new EndpointSpec(Optional.empty(), List.of(new PortConfig("", "tcp", 80,
-                        8_080, Optional.of(PortConfig.PublishMode.INGRESS))))),
+                        0, Optional.of(PortConfig.PublishMode.HOST))))),
                 plain.specVersion(), plain.firstVersion()))));
         world.run(2_000);
         host.engine().restartByHand("web.1.t1");

@@ -115,11 +115,12 @@ final class ContainerJson {
                 .asObj();
     }
 
-    /// An address without a port marks the binding as one for the other nodes. A port of mode host
-    /// at an address therefore asks for a free port with 0.
+    /// A range of one port, or an address without a port, marks the binding as one for the other
+    /// nodes. A port of mode host at an address therefore asks for a free port with 0.
     private static Binding binding(String address, PortConfig port) {
         boolean unnamed = port.publishedPort() == 0 && (!port.onHost() || address.isEmpty());
-        return new Binding(address, unnamed ? "" : Long.toString(port.publishedPort()));
+        String number = Long.toString(port.publishedPort());
+        return new Binding(address, unnamed ? "" : port.onHost() ? number : number + "-" + number);
     }
 
     /// Converts `IP name`, the format of a spec, to `name:IP`, that of a container.
@@ -211,8 +212,8 @@ final class ContainerJson {
     }
 
     /// Returns whether a bound port is for the other nodes, which publish it (mode ingress). The
-    /// request for such a port has an address and no port number. It is bound on all interfaces if
-    /// none has this node's address.
+    /// request for such a port is marked, see [#binding]. It is bound on all interfaces if none has
+    /// this node's address.
     private static boolean forNodes(List<Json> bindings, Json.Obj bound) {
         boolean anywhere = ANYWHERE.contains(bound.str("HostIp"));
         List<Json.Obj> all = bindings.stream().map(Json::asObj)
@@ -221,7 +222,8 @@ final class ContainerJson {
         List<String> numbers = all.stream().map(asked -> asked.str("HostPort")).toList();
         boolean requested = all.stream().anyMatch(asked -> asked.str("HostPort").isEmpty()
                 && !asked.str("HostIp").isEmpty());
-        return !numbers.contains(bound.str("HostPort"))
+        String number = bound.str("HostPort");
+        return numbers.contains(number + "-" + number) || !numbers.contains(number)
                 && (requested || !anywhere && !numbers.contains("0"));
     }
 

@@ -1,6 +1,7 @@
 package swarm.io.engine.process;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -268,7 +269,8 @@ public final class ProcessEngine implements Engine {
                 return Optional.of("the process engine does not know the label "
                         + HostSettings.PUBLISH_ADDR + " for a port of mode host");
             }
-            if (port.publishedPort() != 0 && port.publishedPort() != port.targetPort()) {
+            if (port.onHost() && port.publishedPort() != 0
+                    && port.publishedPort() != port.targetPort()) {
                 return Optional.of("the process engine publishes no port by another number: found "
                         + port.publishedPort() + ":" + port.targetPort()
                         + ", expected the port that the program listens on");
@@ -278,18 +280,28 @@ public final class ProcessEngine implements Engine {
     }
 
     /// Returns the ports at which the program can be reached. In mode host it is the port
-    /// that the program listens on. In mode ingress it is a free port, which the program
-    /// gets in its environment.
+    /// that the program listens on. In mode ingress it is the requested port, or else a free
+    /// one, which the program gets in its environment.
     private static List<PortConfig> bound(List<PortConfig> ports) throws IOException {
         TreeMap<Long, Long> free = new TreeMap<>();
         for (PortConfig port : ports) {
-            try (ServerSocket drawn = new ServerSocket(0)) {
-                free.putIfAbsent(port.targetPort(), (long) drawn.getLocalPort());
+            if (!port.onHost()) {
+                free.putIfAbsent(port.targetPort(), freePort((int) port.publishedPort()));
             }
         }
         return ports.stream().map(port -> new PortConfig(port.name(), port.protocol(),
                 port.targetPort(), port.onHost() ? port.targetPort() : free.get(port.targetPort()),
                 port.publishMode())).toList();
+    }
+
+    private static long freePort(int wanted) throws IOException {
+        try (ServerSocket socket = new ServerSocket(wanted)) {
+            return socket.getLocalPort();
+        } catch (BindException inUse) {
+            try (ServerSocket socket = new ServerSocket(0)) {
+                return socket.getLocalPort();
+            }
+        }
     }
 
     /// Starts the task's script, unless it was started already. Waits until the script

@@ -116,6 +116,17 @@ class ContainerJsonTest {
     }
 
     @Test
+    void rangeOfOnePortIsForTheOtherNodes() throws JsonException {
+        Container container = ContainerJson.inspected(Json.parse("""
+                {"HostConfig": {"PortBindings": {"80/tcp": [
+                    {"HostIp": "0.0.0.0", "HostPort": "40001-40001"}]}},
+                 "NetworkSettings": {"Ports": {"80/tcp": [
+                    {"HostIp": "0.0.0.0", "HostPort": "40001"}]}}}""").asObj());
+        assertEquals(List.of(new PortConfig("", "tcp", 80, 40_001,
+                Optional.of(PortConfig.PublishMode.INGRESS))), container.ports());
+    }
+
+    @Test
     void everyStateOfAContainerIsKnown() throws JsonException {
         for (Container.State state : Container.State.values()) {
             String word = state.name().toLowerCase(Locale.ROOT);
