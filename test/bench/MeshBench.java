@@ -71,7 +71,7 @@ final class MeshBench {
         int published = Lab.freePort();
         mesh.set(TestObjects.byTask(List.of(new Backend(new TaskId("t"), "t", "127.0.0.1",
                 List.of(new PortConfig("", "tcp", task, published,
-                        Optional.of(PortConfig.PublishMode.INGRESS)))))));
+                        Optional.of(PortConfig.PublishMode.INGRESS)))))), false);
         Lab.await("the port is open", () -> {
             try (SocketChannel client = dial(published)) {
                 return client.isConnected();

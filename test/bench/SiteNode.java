@@ -74,7 +74,7 @@ final class SiteNode {
     private void apply() {
         for (RouteOutput output : routes.tick(0)) {
             switch (output) {
-                case RouteOutput.SetPorts set -> mesh.set(set.byTask());
+                case RouteOutput.SetPorts set -> mesh.set(set.byTask(), set.kernelOnly());
                 case RouteOutput.SetRoutes set -> overlay.set(set.tables(), () -> save(set));
                 case RouteOutput _ -> { }
             }

@@ -5,8 +5,11 @@
     echo HOST PORT SIZE      sends that many bytes to a server that returns them; prints "whole"
     load PORT HOST...        requests pages at PORT and keeps connections to PORT + 1 busy, until
                              the input ends; prints "begun", and at the end the failures
+    knock PORT HOST...       requests a page of each host 20 times a second, until the input ends;
+                             prints "begun", and at the end the different pages
     capture COMMAND...       runs a command, and prints whether its bytes were seen on eth0
 """
+import select
 import socket
 import subprocess
 import sys
@@ -81,6 +84,25 @@ def load(port, *hosts):
     for thread in threads:
         thread.join()
     print(failures[:10])
+
+
+def knock(port, *hosts):
+    pages = set()
+
+    def ask(host):
+        try:
+            with socket.create_connection((host, int(port)), 0.9) as connection:
+                connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+                answer = connection.makefile("rb").read()
+                pages.update(answer.partition(b"\r\n\r\n")[2].decode().split())
+        except OSError:
+            pass
+
+    print("begun", flush=True)
+    while not select.select([sys.stdin], [], [], 0.05)[0]:
+        for host in hosts:
+            threading.Thread(target=ask, args=(host,), daemon=True).start()
+    print(sorted(pages))
 
 
 def capture(*command):

@@ -100,7 +100,8 @@ final class NetworkOracle {
         return hosts.stream().filter(host -> host.agent().flatMap(agent -> agent.tables)
                         .flatMap(RouteTables::self).filter(its -> its.number() == number)
                         .isPresent())
-                .map(host -> end(hosts, new RouteTables.Destination(host.node, port)))
+                .map(host -> end(hosts, new RouteTables.Destination(host.node, port,
+                        Optional.empty())))
                 .collect(Collectors.joining(" or "));
     }
 

@@ -46,6 +46,7 @@ final class NodeTraffic implements AutoCloseable {
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
         overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
                 problem -> node.problems.accept(Problem.Kind.NETWORKS, problem));
+        mesh.onMissingRule(overlay::repair);
         relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY, problem));
         engineRules = DockerEngine.of(host.engine()).filter(_ -> overlay.usable())

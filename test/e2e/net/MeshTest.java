@@ -87,7 +87,7 @@ class MeshTest {
     }
 
     private static void set(Mesh its, List<Backend> backends) {
-        its.set(TestObjects.byTask(backends));
+        its.set(TestObjects.byTask(backends), false);
     }
 
     private static String request(int port, byte[] words) throws IOException {

@@ -92,8 +92,14 @@ class PortsSlow {
 
     /// Returns the different pages at port 8080 of an address. Each request must succeed.
     private static TreeSet<String> pages(List<String> from, String address) throws IOException {
-        return new TreeSet<>(TestNetwork.sh(from, "for i in $(seq 40); do timeout 20 busybox wget "
+        return inTurn(TestNetwork.sh(from, "for i in $(seq 9); do timeout 20 busybox wget "
                 + "-q -O - http://" + address + ":8080/ || exit 1; done").ok().lines());
+    }
+
+    private static TreeSet<String> inTurn(List<String> pages) {
+        assertEquals(pages.subList(0, pages.size() - HOSTS), pages.subList(HOSTS, pages.size()),
+                "the tasks take turns");
+        return new TreeSet<>(pages);
     }
 
     @Order(2)
@@ -104,6 +110,8 @@ class PortsSlow {
         }
         assertEquals(HOSTS, pages(lab.in(1, "echo"), net.address(1)).size());
         assertEquals(HOSTS, pages(net.on(0), "[::1]").size(), "through the proxy");
+        assertEquals(HOSTS, inTurn(lab.exec(1, "inner",
+                "for i in $(seq 9); do wget -q -O - http://web/; done").ok().lines()).size());
     }
 
     @Order(3)
@@ -130,6 +138,35 @@ class PortsSlow {
         net.sh(0, "iptables -I DOCKER-USER -s " + TrafficLab.CLIENT + " -j DROP");
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:9080"));
         net.sh(0, "iptables -D DOCKER-USER 1");
+    }
+
+    @Order(3)
+    @Test void strangersReachNoTaskByARoute() throws IOException {
+        net.sh(1, "iptables -P FORWARD ACCEPT");
+        TestEngine engine = cluster.engine(1);
+        for (String service : List.of("web", "echo")) {
+            for (String address : engine.docker("inspect", "--format",
+                    "{{range .NetworkSettings.Networks}}{{println .IPAddress}}{{end}}",
+                    engine.container(service)).ok().text().split("\\s+")) {
+                assertEquals("closed", TestNetwork.sh(lab.client, "ip route add " + address
+                        + " via 10.77.0.2; busybox ping -c 1 -W 1 " + address
+                        + " >/dev/null || echo closed").ok().text(), service + " at " + address);
+            }
+        }
+        net.sh(1, "iptables -P FORWARD DROP");
+    }
+
+    /// The proxy would pass by DOCKER-USER.
+    @Order(3)
+    @Test void proxyServesNoStrangerWhileTheRulesAreMissing() throws IOException {
+        net.sh(0, "iptables -P INPUT ACCEPT; iptables -I DOCKER-USER -s " + TrafficLab.CLIENT
+                + " -j DROP; iptables -I DOCKER-USER -p tcp --dport 8081 -j DROP; "
+                + "iptables -t nat -F SWARM-NODE");
+        assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:9080"));
+        Lab.await("the useless rule is named", () -> lab.status().contains("--dport 8081 -j DROP\" "
+                + "does not close published port 8081/tcp"));
+        net.sh(0, "iptables -P INPUT DROP; iptables -D DOCKER-USER 1; iptables -D DOCKER-USER 1");
+        lab.awaitClientSeen("10.77.0.1:9080");
     }
 
     @Order(4)

@@ -64,7 +64,7 @@ class ProxyTest {
 
     private static PublishedPort port(int number, String protocol, int task) {
         return new PublishedPort(number, protocol, Optional.empty(),
-                List.of(new Target("a", new InetSocketAddress(LOOPBACK, task))));
+                List.of(new Target("a", new InetSocketAddress(LOOPBACK, task))), false);
     }
 
     private void awaitBound(int count) throws IOException {
@@ -166,7 +166,7 @@ class ProxyTest {
         proxy(Optional.of(LOOPBACK), TINY_HEAP, 4_096).set(List.of(new PublishedPort(published,
                 "tcp", Optional.empty(), List.of(
                         new Target("silent", (InetSocketAddress) silent.getLocalSocketAddress()),
-                        new Target("a", new InetSocketAddress(LOOPBACK, echo()))))));
+                        new Target("a", new InetSocketAddress(LOOPBACK, echo()))), false)));
         awaitBound(1);
         assertTrue(served("127.0.0.1", published));
         assertTrue(log.getFirst().endsWith("tried last: Connect timed out"), log.toString());
@@ -238,12 +238,12 @@ class ProxyTest {
         PublishedPort all = port(Lab.freePort(), "tcp", echo());
         Proxy proxy = proxy(Optional.empty(), TINY_HEAP, 4_096);
         proxy.set(List.of(new PublishedPort(all.number(), "tcp", Subnet.parse("127.0.0.1/32"),
-                all.targets())));
+                all.targets(), false)));
         awaitBound(1);
         assertTrue(served("127.0.0.1", all.number()));
         assertThrows(ConnectException.class, () -> keep(new Socket("127.0.0.2", all.number())));
         proxy.set(List.of(new PublishedPort(all.number(), "tcp", Subnet.parse("203.0.113.0/24"),
-                all.targets())));
+                all.targets(), false)));
         awaitBound(0);
         assertFalse(served("127.0.0.1", all.number()));
         proxy.set(List.of(all));

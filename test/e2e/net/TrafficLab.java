@@ -96,7 +96,7 @@ public final class TrafficLab implements AutoCloseable {
         return process;
     }
 
-    /// Ends a load of `peer.py`, and returns its failures.
+    /// Ends a load of `peer.py`, and returns its failures, or the pages that `knock` has got.
     static String failures(Process load) throws IOException {
         load.getOutputStream().close();
         return load.inputReader().lines().collect(Collectors.joining("\n"));

@@ -12,7 +12,7 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
     public enum Mode { VIP, DNSRR }
 
     /// Returns the ports to bind on a task's node. Ports of mode host stay as they are. For each
-    /// port that the whole swarm publishes, the engine chooses a port through which the other nodes
+    /// port that the whole swarm publishes, the node chooses a port through which the other nodes
     /// reach the task.
     public List<PortConfig> bound() {
         return ports.stream().map(port -> port.onHost() ? port : new PortConfig("",

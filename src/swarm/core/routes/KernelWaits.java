@@ -3,7 +3,6 @@ package swarm.core.routes;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 
 /// The agent's waits for the kernel to apply the tables of [Routes]. A task starts only when its
@@ -29,13 +28,13 @@ final class KernelWaits {
         waits.put(task, await());
     }
 
-    /// Has the networks applied once a task's container is created: the engine may have created
-    /// their bridges with it.
-    void prepare(Task task, boolean starting) {
+    /// Has the tables applied once the container of a task that `needs` them is created: the engine
+    /// may have created the bridges of its networks with it.
+    void prepare(TaskId task, boolean starting, boolean needs) {
         if (!starting) {
-            waits.remove(task.id());
-        } else if (!waits.containsKey(task.id()) && !task.networks().isEmpty()) {
-            await(task.id());
+            waits.remove(task);
+        } else if (!waits.containsKey(task) && needs) {
+            await(task);
         }
     }
 

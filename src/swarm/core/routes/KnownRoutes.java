@@ -19,7 +19,7 @@ import swarm.core.store.SharedMap;
 /// @param port       the UDP port of the tunnels; 0 before the first message
 /// @param networks   by id
 /// @param local      the running containers on this node that have ports for other nodes
-/// @param answered   the nodes that its tunnel has reached
+/// @param answered   the nodes that its tunnel reaches
 public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         SharedMap<TaskId, Backend> backends, long port, SharedMap<String, NetworkTable> networks,
         List<RouteTables.LocalTask> local, List<NodeId> answered) {

@@ -7,6 +7,7 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.NodeId;
+import swarm.core.model.PortConfig;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskStatus;
@@ -20,6 +21,8 @@ public final class NodeRoutes {
     private final PortNumbers numbers;
     private final KernelWaits kernel = new KernelWaits();
     private final RouteConfirmations confirmations = new RouteConfirmations();
+    /// The wait after which the kernel has taken the open ports over from the proxy; 0 for none.
+    private long handOver;
 
     public NodeRoutes(NodeId node) {
         routes = new Routes(node);
@@ -44,6 +47,9 @@ public final class NodeRoutes {
     /// Ends a wait for the kernel. Returns the confirmations to send to the leader.
     public List<AgentMessage.RoutesApplied> onApplied(long wait) {
         kernel.onApplied(wait);
+        if (handOver > 0 && wait >= handOver) {
+            routes.onHandedOver();
+        }
         return confirmations.onApplied(wait);
     }
 
@@ -71,9 +77,12 @@ public final class NodeRoutes {
 
     /// Returns a task's call. If it creates the container, the ports for other nodes are chosen.
     public EngineCall withPorts(Task task, EngineCall call) {
-        return call instanceof EngineCall.Create(EngineCall.ContainerRequest request)
-                ? new EngineCall.Create(request.withHostPorts(
-                        numbers.assign(task, request.hostPorts(), routes::isPublished))) : call;
+        if (!(call instanceof EngineCall.Create(EngineCall.ContainerRequest request))) {
+            return call;
+        }
+        List<PortConfig> ports = numbers.assign(task, request.hostPorts(), routes::isPublished);
+        routes.onPlanned(task, ports);
+        return new EngineCall.Create(request.withHostPorts(ports));
     }
 
     /// Takes the answer to a task's call. Returns true if its container could not be started
@@ -93,9 +102,10 @@ public final class NodeRoutes {
         numbers.release(task);
     }
 
-    /// Has the networks applied for a task that is `starting`, or ends its wait if it is not.
+    /// Has the tables applied for a task that is `starting`, or ends its wait if it is not.
     public void prepare(Task task, boolean starting) {
-        kernel.prepare(task, starting);
+        kernel.prepare(task.id(), starting,
+                !task.networks().isEmpty() || routes.isPlanned(task.id()));
     }
 
     /// Returns whether the kernel has all that the task needs for its next step.
@@ -108,6 +118,7 @@ public final class NodeRoutes {
         List<RouteOutput> out = new ArrayList<>();
         numbers.tick(out);
         routes.tick(now, out);
+        handOver = !routes.isHandingOver() ? 0 : handOver > 0 ? handOver : kernel.await();
         kernel.tick(out);
         return out;
     }

@@ -21,13 +21,10 @@ final class Paths {
     private static final int REPORTED = 6;
     private static final int NAMES_MAX = 3;
 
-    /// A node has NEVER answered, is UP, or has answered before and is SILENT now.
-    enum State { NEVER, UP, SILENT }
-
     /// The nodes to probe, and those of them that get traffic.
     private List<Peer> watched = List.of();
     private SortedSet<NodeId> used = new TreeSet<>();
-    /// The nodes that have ever answered, and the number of probes in a row that a node has missed.
+    /// The nodes that are up, and the number of probes in a row that a node has missed.
     private final TreeSet<NodeId> answered = new TreeSet<>();
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
     /// The nodes of the probe in progress; empty if there is none.
@@ -60,9 +57,9 @@ final class Paths {
         return dropped;
     }
 
-    State state(NodeId node) {
-        return !answered.contains(node) ? State.NEVER
-                : misses.getOrDefault(node, 0) < SILENT ? State.UP : State.SILENT;
+    /// Whether a node has answered, and has not fallen silent since.
+    boolean isUp(NodeId node) {
+        return answered.contains(node);
     }
 
     /// Returns the nodes to probe now, and records that they are.
@@ -80,12 +77,11 @@ final class Paths {
 
     /// Takes the result of the probe. Returns whether the state of a node has changed.
     boolean onProbed(List<NodeId> answers) {
-        List<State> before = asked.stream().map(peer -> state(peer.node())).toList();
         TreeSet<NodeId> heard = new TreeSet<>(answers);
-        answered.addAll(heard);
+        boolean changed = answered.addAll(heard);
         asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
                 : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
-        boolean changed = !before.equals(asked.stream().map(peer -> state(peer.node())).toList());
+        changed |= answered.removeIf(node -> misses.getOrDefault(node, 0) >= SILENT);
         asked = List.of();
         return changed;
     }

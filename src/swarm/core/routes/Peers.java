@@ -76,6 +76,10 @@ public final class Peers {
         return true;
     }
 
+    boolean forwarding() {
+        return forwarding;
+    }
+
     long version() {
         return version;
     }

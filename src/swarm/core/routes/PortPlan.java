@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
+import swarm.core.model.IpAddress;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
@@ -16,9 +17,9 @@ import swarm.core.model.TaskId;
 
 /// Decides how this node reaches the tasks behind each published port.
 ///
-/// The daemon's proxy gets every port. The kernel takes a port over if it reaches all of its tasks,
-/// apart from those on nodes that have fallen silent. So one task on an older node, or behind a
-/// firewall that blocks the tunnel, leaves the port with the proxy.
+/// The daemon's proxy gets every port. The kernel gets every port too, because the two are guarded
+/// by different rules of the host's firewall. It does not try a second task, so it leaves out the
+/// nodes that do not answer, unless the port has no others.
 ///
 /// @param self   this node, if it has the tunnel and other nodes lead ports into it
 /// @param path   what this node has reported; empty for a node on a loopback address
@@ -35,10 +36,19 @@ record PortPlan(NodeId node, Optional<Peer> self, Optional<DataPath> path,
                     : path.filter(own -> !own.addresses().contains(backend.address()))
                             .map(_ -> backend.at(LOOPBACK, PortConfig::targetPort)).orElse(backend);
         }
-        return peer(backend).map(peer -> backend.at(self.isPresent() && peer.tunnel()
-                && (peer.relayed() || paths.state(peer.node()) == Paths.State.UP)
-                        ? peer.calledBy(self.get().number()) : peer.address(),
-                PortConfig::targetPort)).orElse(backend);
+        return backend.at(isTunnelled(backend) ? peer(backend).orElseThrow()
+                .calledBy(self.orElseThrow().number()) : address(backend), PortConfig::targetPort);
+    }
+
+    /// Whether a task on another node is reached through the tunnel. Otherwise it is reached at the
+    /// node's own address, which may be open although the tunnel's port is closed.
+    private boolean isTunnelled(Backend backend) {
+        return self.isPresent() && peer(backend).filter(Peer::tunnel)
+                .filter(peer -> paths.isUp(peer.node()) || needsTunnel(backend, peers)).isPresent();
+    }
+
+    private String address(Backend backend) {
+        return peer(backend).map(Peer::address).orElse(backend.address());
     }
 
     private Backend inContainer(Backend backend) {
@@ -47,29 +57,38 @@ record PortPlan(NodeId node, Optional<Peer> self, Optional<DataPath> path,
                 port -> inside.getOrDefault(port.targetKey(), 0L));
     }
 
-    /// Returns the ports that the kernel can forward.
+    /// Returns the ports of the backends that the kernel can reach.
     List<RouteTables.Port> forKernel(Collection<Backend> backends) {
-        TreeMap<String, RouteTables.Port> ports = new TreeMap<>();
-        TreeSet<String> proxied = new TreeSet<>();
+        TreeMap<String, RouteTables.Port> answering = new TreeMap<>();
+        TreeMap<String, RouteTables.Port> silent = new TreeMap<>();
         for (Backend backend : backends) {
-            Paths.State state = isLocal(backend) ? Paths.State.UP : peer(backend)
-                    .map(peer -> paths.state(peer.node())).orElse(Paths.State.NEVER);
+            Optional<String> direct = isLocal(backend) || isTunnelled(backend) ? Optional.empty()
+                    : Optional.of(address(backend));
             TreeMap<String, Long> inside = containerPorts(backend.task());
             for (PortConfig its : backend.published()) {
-                RouteTables.Port port = ports.computeIfAbsent(its.publishedKey(),
-                        _ -> new RouteTables.Port(its.publishedPort(), its.protocolOrTcp(),
-                                backend.subnet(), new ArrayList<>()));
-                if (state == Paths.State.NEVER) {
-                    proxied.add(port.name());
-                } else if (state == Paths.State.UP
-                        && (!isLocal(backend) || inside.containsKey(its.targetKey()))) {
-                    port.destinations().add(new RouteTables.Destination(
-                            backend.node().orElse(node), its.targetPort()));
+                if (isLocal(backend) ? inside.containsKey(its.targetKey())
+                        : direct.map(PortPlan::isRoutable).orElse(true)) {
+                    (answers(backend) ? answering : silent).computeIfAbsent(its.publishedKey(),
+                            _ -> new RouteTables.Port(its.publishedPort(), its.protocolOrTcp(),
+                                    backend.subnet(), new ArrayList<>()))
+                            .destinations().add(new RouteTables.Destination(
+                                    backend.node().orElse(node), its.targetPort(), direct));
                 }
             }
         }
-        return ports.values().stream().filter(port -> !port.destinations().isEmpty()
-                && !proxied.contains(port.name())).toList();
+        silent.forEach(answering::putIfAbsent);
+        return List.copyOf(answering.values());
+    }
+
+    /// Whether the kernel can forward a client with an IPv4 address to this address.
+    static boolean isRoutable(String address) {
+        return IpAddress.isV4(address) && !IpAddress.isLoopback(address);
+    }
+
+    /// A node without the tunnel is not probed; the managers withdraw its tasks when it is down.
+    private boolean answers(Backend backend) {
+        return isLocal(backend) || peer(backend).filter(Peer::tunnel)
+                .map(peer -> paths.isUp(peer.node())).orElse(true);
     }
 
     /// Whether the proxy of another node could not reach the task without the tunnel: its node is

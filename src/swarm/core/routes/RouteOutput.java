@@ -9,7 +9,8 @@ import swarm.core.store.SharedMap;
 /// The outputs of [NodeRoutes], which the packages of `net` perform in the given order.
 public sealed interface RouteOutput {
     /// Open exactly the published ports of these tasks, and have the proxy forward them there.
-    record SetPorts(SharedMap<TaskId, Backend> byTask) implements RouteOutput {
+    /// With `kernelOnly` it refuses the clients that the kernel is to forward.
+    record SetPorts(SharedMap<TaskId, Backend> byTask, boolean kernelOnly) implements RouteOutput {
         public List<Backend> backends() {
             return byTask.values();
         }

@@ -27,7 +27,8 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     public static final String RELAY_DEVICE = "swarm1";
 
     /// The ports that the kernel forwards, and the tasks on this node to which other nodes lead.
-    public record Forwarding(List<Port> ports, List<LocalTask> tasks) { }
+    /// `closed` are the ports of tasks, running or about to, that only nodes may use.
+    public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed) { }
 
     /// A published port. With a subnet it is open only at the host's addresses in that.
     public record Port(long number, String protocol, Optional<Subnet> subnet,
@@ -38,8 +39,9 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
         }
     }
 
-    /// A task, by its node and the port that the engine there has chosen for it.
-    public record Destination(NodeId node, long port) { }
+    /// A task, by its node and its port there, see [PortNumbers]. `direct` is the node's address if
+    /// the task is on another node and the tunnel is not used for it.
+    public record Destination(NodeId node, long port, Optional<String> direct) { }
 
     /// A container on this node with ports for the other nodes. In each, `publishedPort` is the
     /// engine's. They are `closed` if hosts outside the swarm may not use them.

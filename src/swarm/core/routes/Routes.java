@@ -8,12 +8,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -39,10 +42,15 @@ public final class Routes {
 
     /// The running containers on this node that have ports for other nodes.
     private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
+    /// The containers that are about to start. They have no address yet.
+    private final SortedMap<TaskId, RouteTables.LocalTask> planned = new TreeMap<>();
 
     /// True if the proxy's ports, or the kernel's tables, are to be output at the end of this step.
     private boolean portsDue;
     private boolean tablesDue;
+    /// True if the proxy refuses the clients that the kernel is to forward. Otherwise they would
+    /// pass by DOCKER-USER whenever a rule is missing.
+    private boolean kernelOnly;
     /// When the tunnel for published ports is removed; NEVER while it is used, 0 if there is none.
     private long tunnelUntil;
 
@@ -120,16 +128,34 @@ public final class Routes {
         tablesDue |= !known.networks().isEmpty();
     }
 
+    /// Has the ports of a container closed to strangers before the engine opens them.
+    void onPlanned(Task task, List<PortConfig> ports) {
+        if (isOwner() && !ports.stream().allMatch(PortConfig::onHost)) {
+            planned.put(task.id(), new RouteTables.LocalTask(task.id(), new PortAddresses("", ""),
+                    ports, isLimited(task)));
+            tablesDue = true;
+        }
+    }
+
+    boolean isPlanned(TaskId task) {
+        return planned.containsKey(task);
+    }
+
+    private static boolean isLimited(Task task) {
+        return task.spec().host().flatMap(HostSettings::publishSubnet).isPresent();
+    }
+
     /// Follows the ports of a task's container. Until it has been inspected after a restart of the
     /// daemon, the saved ports count. Returns whether they have changed.
     boolean observe(Task task, TaskState state, Optional<Container> inspected) {
         Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(task.id()));
-        boolean closed = task.spec().host().flatMap(HostSettings::publishSubnet).isPresent();
+        boolean closed = isLimited(task);
         Optional<RouteTables.LocalTask> now = state.terminal() || !isOwner()
                 ? Optional.empty() : inspected.map(container -> container.addresses()
                         .filter(_ -> container.alive()).map(addresses -> new RouteTables.LocalTask(
                                 task.id(), addresses, container.ports(), closed)))
                         .orElse(before);
+        tablesDue |= (now.isPresent() || state.terminal()) && planned.keySet().remove(task.id());
         if (!now.equals(before)) {
             now.ifPresentOrElse(found -> local.put(task.id(), found),
                     () -> local.remove(task.id()));
@@ -144,6 +170,7 @@ public final class Routes {
     }
 
     void onTaskRemoved(TaskId task) {
+        tablesDue |= planned.keySet().remove(task);
         if (local.keySet().remove(task)) {
             onLocalChange(task);
         }
@@ -157,9 +184,10 @@ public final class Routes {
     /// Outputs what has become due in this step.
     void tick(long now, List<RouteOutput> out) {
         if (portsDue) {
+            kernelOnly = isForwarding() && (kernelOnly || ports.forProxy().isEmpty());
             ports.plan(new PortPlan(node, self().filter(_ -> isTunnelled()), path, known.peers(),
                     local, paths));
-            out.add(new RouteOutput.SetPorts(ports.forProxy()));
+            out.add(new RouteOutput.SetPorts(ports.forProxy(), kernelOnly));
         }
         if (known.port() > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
             out.add(new RouteOutput.SetRoutes(tables(now),
@@ -173,6 +201,21 @@ public final class Routes {
         tablesDue = false;
     }
 
+    /// Whether the proxy still serves ports that the kernel is taking over.
+    boolean isHandingOver() {
+        return isForwarding() && !kernelOnly;
+    }
+
+    /// Ends the proxy's part, because the kernel has the rules.
+    void onHandedOver() {
+        kernelOnly = true;
+        portsDue = true;
+    }
+
+    private boolean isForwarding() {
+        return known.forwarding() && self().isPresent();
+    }
+
     public long deadline() {
         return Math.min(paths.deadline(), tunnelUntil == 0 ? NEVER : tunnelUntil);
     }
@@ -183,7 +226,15 @@ public final class Routes {
         return !isNumbered() ? "" : self.relayed() && !isOwner() && ports.nodes().contains(node)
                 ? "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
                         + "relay needs root and a Docker engine"
-                : paths.problem(self, known.port());
+                : unroutable().orElseGet(() -> paths.problem(self, known.port()));
+    }
+
+    private Optional<String> unroutable() {
+        return known.peers().values().stream().filter(peer -> !peer.tunnel() && isForwarding()
+                        && ports.nodes().contains(peer.node())
+                        && !PortPlan.isRoutable(peer.address())).findFirst()
+                .map(peer -> "cannot forward IPv4 clients to the tasks on " + peer.name() + " at "
+                        + peer.address() + "; run `swarm update --port-forwarding proxy`");
     }
 
     private boolean isOwner() {
@@ -204,18 +255,19 @@ public final class Routes {
     /// A node with a network has the tunnel too, because the probes show whether its port is open.
     private RouteTables tables(long now) {
         boolean tunnelled = isTunnelled();
-        boolean needed = tunnelled || !known.networks().isEmpty()
-                || local.values().stream().anyMatch(RouteTables.LocalTask::closed);
+        List<PortConfig> closed = Stream.concat(local.values().stream(), planned.values().stream())
+                .filter(task -> task.closed() || known.forwarding())
+                .flatMap(task -> task.ports().stream()).filter(port -> !port.onHost()).toList();
+        boolean needed = tunnelled || !known.networks().isEmpty() || !closed.isEmpty();
         tunnelUntil = self().isEmpty() || !needed && now >= tunnelUntil ? 0
                 : needed ? NEVER : Math.min(tunnelUntil, now + LINGER_MS);
         watch(tunnelled);
         List<RouteTables.LocalTask> tasks = local.values().stream().map(task ->
                 new RouteTables.LocalTask(task.task(), task.addresses(), task.ports().stream()
-                        .filter(port -> !port.onHost()).toList(),
-                        task.closed() || known.forwarding())).toList();
+                        .filter(port -> !port.onHost()).toList(), task.closed())).toList();
         List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
         return new RouteTables(node, known.port(), isOwner(), known.peers(),
-                Optional.of(new RouteTables.Forwarding(forwarded, tasks))
+                Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed))
                         .filter(_ -> tunnelUntil > 0), List.copyOf(known.networks().values()));
     }
 

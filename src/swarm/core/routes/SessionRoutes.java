@@ -56,11 +56,13 @@ public final class SessionRoutes {
             peersVersion = publisher.peers.version();
         }
         int before = told.size();
+        // The proxy must not serve a port for a moment when the kernel has its last one removed.
+        int position = publisher.peers.forwarding() ? before : 0;
         if (all) {
-            told.add(publisher.backends.all());
+            told.add(position, publisher.backends.all());
             committed.node(node).ifPresent(row -> told.add(networks.all(row, committed)));
         } else {
-            changes.backends().ifPresent(told::add);
+            changes.backends().ifPresent(backends -> told.add(position, backends));
             Optional.of(node).filter(_ -> changes.peers() || !changes.networks().isEmpty())
                     .flatMap(committed::node)
                     .flatMap(row -> networks.changes(row, committed, changes.networks()))

@@ -64,6 +64,8 @@ public final class Names {
 
     /// By network id.
     private final TreeMap<String, Zone> zones = new TreeMap<>();
+    /// How far the last reply for a list of addresses was rotated, by the first of that list.
+    private final Map<String, Integer> turns = new ConcurrentHashMap<>();
 
     public Names(List<NetworkTable> tables) {
         this(tables, new TreeMap<>());
@@ -128,8 +130,8 @@ public final class Names {
         return !zones(client).isEmpty();
     }
 
-    /// Returns the reply to a client's query; empty if the name is unknown here. The addresses are
-    /// in random order, because many clients use the first one.
+    /// Returns the reply to a client's query; empty if the name is unknown here. The addresses take
+    /// turns at coming first, because many clients use only that one.
     Optional<byte[]> reply(DnsMessage question, String client, int bytesMax,
             RandomGenerator random) {
         if (question.type() == DnsMessage.PTR) {
@@ -140,10 +142,14 @@ public final class Names {
             return Optional.empty();
         }
         List<byte[]> records = new ArrayList<>();
-        for (String address : addresses(client, question.name())) {
+        List<String> addresses = addresses(client, question.name());
+        for (String address : addresses) {
             records.add(InetAddress.ofLiteral(address).getAddress());
         }
-        Collections.shuffle(records, random);
+        if (records.size() > 1 && question.type() == DnsMessage.A) {
+            Collections.rotate(records, -turns.compute(addresses.getFirst(), (_, last) ->
+                    last == null ? random.nextInt(records.size()) : (last + 1) % records.size()));
+        }
         return records.isEmpty() ? Optional.empty() : Optional.of(question.reply(
                 DnsMessage.NO_ERROR, question.type() == DnsMessage.A ? records : List.of(),
                 bytesMax));

@@ -1,7 +1,5 @@
 package swarm.net.kernel;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,12 +11,11 @@ import java.util.stream.Stream;
 /// Writes the rules that spread new connections over the tasks of a service.
 ///
 /// The kernel keeps a UDP client with its task as long as the client sends, even if the task is
-/// gone. So UDP connections get a conntrack zone that changes whenever a task leaves, and are then
-/// led anew. While tasks are only added, the zone stays, and so do the clients.
+/// gone. So UDP connections get a conntrack zone that changes whenever a task leaves or the rules
+/// were lost, and are then routed again. While tasks are only added, the zone stays.
 final class Balancer {
     /// The number of zones besides 0, which all other connections have.
     private static final int ZONES = 0xffff;
-    private static final MathContext DIGITS = new MathContext(9);
     /// A rule that sets a zone, by its address or port.
     private static final Pattern ZONE =
             Pattern.compile("(?:-d|--dport) ([0-9.]+).* --zone-orig ([0-9]+)");
@@ -38,14 +35,13 @@ final class Balancer {
                 .forEach(rule -> zones.put(rule.group(1), Integer.valueOf(rule.group(2))));
     }
 
-    /// Adds rules to a chain of `nat` that choose one of the targets, each with the same
-    /// probability. A rule is reached if those before it did not match: one of three, one of two,
-    /// the last.
+    /// Adds one rule for each target to a chain of `nat`, which choose the targets in turn. A rule
+    /// counts the connections that those before it have left: every third, every second, the rest.
     void choose(String chain, String match, List<String> targets) {
         for (int left = targets.size(); left > 0; left--) {
-            String chance = left == 1 ? "" : "-m statistic --mode random --probability "
-                    + BigDecimal.ONE.divide(BigDecimal.valueOf(left), DIGITS).toPlainString() + " ";
-            rules.chain("nat", chain).add(match + chance + "-j " + targets.get(left - 1));
+            String turn =
+                    left == 1 ? "" : "-m statistic --mode nth --packet 0 --every " + left + " ";
+            rules.chain("nat", chain).add(match + turn + "-j " + targets.get(left - 1));
         }
     }
 
@@ -53,7 +49,8 @@ final class Balancer {
     String zone(String key, String chain) {
         TreeSet<String> now = destinations(rules, chain);
         int first = 1 + Math.floorMod(now.toString().hashCode(), ZONES);
-        int zone = !zones.containsKey(key) ? first : now.containsAll(destinations(before, chain))
+        TreeSet<String> earlier = destinations(before, chain);
+        int zone = !zones.containsKey(key) ? first : !earlier.isEmpty() && now.containsAll(earlier)
                 ? zones.get(key) : 1 + zones.get(key) % ZONES;
         return "CT --zone-orig " + zone;
     }

@@ -15,6 +15,8 @@ final class Firewall {
     private Optional<TreeMap<String, Ruleset>> known = Optional.empty();
     /// The position in `filter FORWARD` after the user's rules in DOCKER-USER, as last read.
     private int forward;
+    /// The user's rules, as last read.
+    private UserRules user = new UserRules("");
 
     /// Has the rules read again when they are needed next.
     void forget() {
@@ -26,11 +28,16 @@ final class Firewall {
         return iptables.problem();
     }
 
+    UserRules user() {
+        return user;
+    }
+
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
             String saved = iptables.save();
             known = Optional.of(Ruleset.parse(saved));
+            user = new UserRules(saved);
             forward = 2 + saved.lines().dropWhile(line -> !line.equals("*filter"))
                     .takeWhile(line -> !line.equals("COMMIT"))
                     .filter(line -> line.startsWith("-A FORWARD ")).toList()

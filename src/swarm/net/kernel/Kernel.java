@@ -15,7 +15,7 @@ import swarm.runtime.Time;
 /// so it does not matter what was there before: after a restart of the daemon, traffic goes on
 /// while it looks. Every ten seconds it compares again, and repairs what others have changed.
 ///
-/// Owned by one thread.
+/// Owned by one thread, but for [#checkNext].
 final class Kernel implements AutoCloseable {
     private final Firewall firewall = new Firewall();
     private final KernelNode node = new KernelNode(firewall);
@@ -24,7 +24,7 @@ final class Kernel implements AutoCloseable {
     private final KernelNetworks networks;
     private final Supplier<Set<String>> bound;
     /// When to compare with the kernel next, in monotonic ms.
-    private long checkAt;
+    private volatile long checkAt;
     /// Whether the kernel may have something of ours.
     private boolean used;
 
@@ -67,7 +67,14 @@ final class Kernel implements AutoCloseable {
         });
         last = last.filter(_ -> failures.isEmpty());
         used = wanted || !failures.isEmpty() || hasDevice();
-        return failures.isEmpty() ? firewall.problem() : failures.getFirst();
+        failures.add(firewall.problem());
+        tables.forwarding().ifPresent(its -> failures.add(firewall.user().problem(its.ports())));
+        return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");
+    }
+
+    /// Has the next `apply` compare with the kernel. May be called by any thread.
+    void checkNext() {
+        checkAt = 0;
     }
 
     private void applyTasks(RouteTables tables, Interfaces interfaces, List<String> failures)

@@ -75,7 +75,8 @@ final class KernelNode {
     void writeRules(RouteTables tables, Set<String> bound) throws IOException {
         firewall.write(PortRules.OWNER, PortRules.of(tables, host.orElseThrow(), bound,
                 firewall.rules(PortRules.OWNER)), true)
-                .orFail("cannot write the firewall rules for published ports");
+                .orFail("cannot write the firewall rules for published ports (they need none after "
+                        + "`swarm update --port-forwarding proxy`)");
     }
 
     private static void write(PortTunnel tunnel, String from, String link) throws IOException {

@@ -98,6 +98,12 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
+    /// Has the kernel compared with the tables now, because another program may have changed it.
+    public synchronized void repair() {
+        kernel.checkNext();
+        apply();
+    }
+
     /// Has the interfaces read again when the state is applied next.
     public synchronized void onEngineChange() {
         look = true;

@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,8 +19,9 @@ import swarm.core.routes.RouteTables;
 /// tunnel to strangers. swarm-net(7) follows a packet through them.
 ///
 /// The node that a client has reached changes only the destination: to the address by which it
-/// calls the task's node, and the engine's port there. The task's node reads the caller from that
-/// address and marks the connection, so that replies go back through the tunnel.
+/// calls the task's node, and the task's port there. The task's node reads the caller from that
+/// address and marks the connection, so that replies go back through the tunnel. Without the tunnel
+/// the destination is the node's own address, and the source is changed too.
 ///
 /// | table | `SWARM-NODE…` | purpose |
 /// |---|---|---|
@@ -27,8 +29,10 @@ import swarm.core.routes.RouteTables;
 /// | nat | `-PORTS-tcp8064` | finds the chain of a port among 64 |
 /// | nat | `-tcp8080` | chooses a task |
 /// | nat | `-INSIDE` | marks connections of this host and its containers |
-/// | nat | `-TASKS`, `-TASK-tcp32768` | leads an engine's port to its container |
+/// | nat | `-TASKS`, `-TASK-tcp40001` | leads an engine's port to its container |
 /// | nat | `-MASQ` | replaces a client's address that means something else on the task's node |
+/// | nat | `-DIRECT` | replaces a client's address on the way without the tunnel |
+/// | mangle | `-ROUTED` | drops the connections that other hosts route to a task's own address |
 /// | mangle | `-NEW`, `-FROM` | marks the caller; closes the engine's ports |
 /// | mangle | `-MARK`, `-OUT` | routes replies by the mark; limits TCP's segments |
 /// | raw | and `-PORTS-udp8064` | sets the zone of UDP clients, see [Balancer] |
@@ -44,6 +48,9 @@ final class PortRules {
     /// The mark of a connection that this host or one of its containers has opened.
     private static final String INSIDE = "0x53000001";
     private static final String IS_INSIDE = "-m connmark --mark " + INSIDE;
+    /// The mark of a connection that goes to another node without the tunnel.
+    private static final String DIRECT = "0x53000002";
+    private static final String IS_DIRECT = "-m connmark --mark " + DIRECT;
     private static final String TUNNEL = PortTunnel.DEVICE;
     private static final String LOOPBACK = "127.0.0.0/8";
     private static final String NEW = "-m conntrack --ctstate NEW";
@@ -84,12 +91,14 @@ final class PortRules {
         PortRules node = new PortRules(tables, host);
         if (tables.forwarding().isPresent() || !tables.networks().isEmpty()) {
             node.admitMembers();
+            node.refuseRouted();
         }
         tables.forwarding().ifPresent(forwarding -> {
             Peer self = tables.self().orElseThrow();
             node.guardTunnel();
             node.routeReplies(self);
             forwarding.tasks().forEach(node::addTask);
+            forwarding.closed().forEach(node::close);
             node.addPorts(self, forwarding.ports().stream()
                     .filter(port -> bound.contains(port.name())).toList(), before);
         });
@@ -114,6 +123,19 @@ final class PortRules {
         }
     }
 
+    /// The engine leaves these to the policy of FORWARD, and accepts those to a published port. Its
+    /// own bridges have other containers too, so there only the tasks with ports are closed.
+    private void refuseRouted() {
+        String tasks = OWNER + "-ROUTED-TASKS";
+        List<String> chain = rules.enter("mangle", "FORWARD",
+                "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT", OWNER + "-ROUTED");
+        chain.add("! -i br-vx+ -o br-vx+ -j DROP");
+        host.outside().forEach(match -> chain.add(match + " -j " + tasks));
+        host.inside().forEach(match -> chain.add(match + " -j RETURN"));
+        chain.add("-j " + tasks);
+        rules.chain("mangle", tasks);
+    }
+
     /// A connection from the tunnel that no task takes is reset, which is also the answer to a
     /// probe.
     private void guardTunnel() {
@@ -124,7 +146,7 @@ final class PortRules {
         rules.enter("filter", "FORWARD", "", OWNER + "-FORWARD").addAll(List.of(
                 "-m conntrack --ctstate DNAT --ctreplsrc " + Peer.PAIRS + " -j ACCEPT",
                 "-i " + TUNNEL + " -m conntrack ! --ctstate DNAT -j DROP",
-                IS_INSIDE + " -j ACCEPT"));
+                IS_INSIDE + " -j ACCEPT", IS_DIRECT + " -j ACCEPT"));
         rules.enter("raw", "PREROUTING", "-d " + LOOPBACK + " -i " + TUNNEL, OWNER + "-IN")
                 .add("-j DROP");
     }
@@ -134,6 +156,7 @@ final class PortRules {
         List<String> masquerade = rules.enter("nat", "POSTROUTING", "-o " + TUNNEL,
                 OWNER + "-MASQ");
         masquerade.add(IS_INSIDE + " -j MASQUERADE");
+        rules.enter("nat", "POSTROUTING", IS_DIRECT, OWNER + "-DIRECT").add("-j MASQUERADE");
         for (Peer peer : tables.tunnelPeers()) {
             from.add("-d " + self.calledBy(peer.number()) + " -j CONNMARK --set-mark "
                     + PortTunnel.mark(peer));
@@ -159,6 +182,8 @@ final class PortRules {
     /// through docker-proxy. Without that, clients on loopback are left to the daemon's proxy.
     private void addTask(RouteTables.LocalTask task) {
         String bound = task.addresses().host();
+        rules.chain("mangle", OWNER + "-ROUTED-TASKS")
+                .add("-d " + task.addresses().container() + " -j DROP");
         for (PortConfig port : task.ports()) {
             String protocol = "-p " + port.protocolOrTcp() + " ";
             String chain = taskChain(port.protocolOrTcp(), port.publishedPort());
@@ -171,10 +196,12 @@ final class PortRules {
                                     : " -j REDIRECT --to-ports ") + port.publishedPort(),
                     protocol + "-j DNAT --to-destination " + task.addresses().container() + ":"
                             + port.targetPort()));
-            if (task.closed()) {
-                rules.chain("mangle", OWNER + "-NEW").add(match + " -j " + membersOnly());
-            }
         }
+    }
+
+    private void close(PortConfig port) {
+        rules.chain("mangle", OWNER + "-NEW").add("-p " + port.protocolOrTcp() + " --dport "
+                + port.publishedPort() + " -j " + membersOnly());
     }
 
     private static String taskChain(String protocol, long port) {
@@ -234,6 +261,7 @@ final class PortRules {
                 }
                 chains.chain("nat", chain).add("-j " + OWNER + "-INSIDE");
                 balancer.choose(chain, "-p " + protocol + " ", targets(self, port));
+                markDirect(port, chains.chain("nat", chain));
                 if (protocol.equals("udp")) {
                     chains.chain("raw", block)
                             .add(match + " -j " + balancer.zone("" + port.number(), chain));
@@ -243,11 +271,30 @@ final class PortRules {
         });
     }
 
+    /// Returns the targets of a port. Those without the tunnel come first, so their rules are last.
     private List<String> targets(Peer self, RouteTables.Port port) {
-        return port.destinations().stream().map(to -> to.node().equals(self.node())
-                ? taskChain(port.protocol(), to.port())
-                : "DNAT --to-destination " + tables.peers().get(to.node()).calledBy(self.number())
-                        + ":" + to.port()).toList();
+        return port.destinations().stream()
+                .sorted(Comparator.comparing(to -> to.direct().isEmpty()))
+                .map(to -> target(self, port.protocol(), to)).toList();
+    }
+
+    private String target(Peer self, String protocol, RouteTables.Destination to) {
+        if (to.direct().isEmpty() && to.node().equals(self.node())) {
+            return taskChain(protocol, to.port());
+        }
+        return "DNAT --to-destination " + to.direct().orElseGet(
+                () -> tables.peers().get(to.node()).calledBy(self.number())) + ":" + to.port();
+    }
+
+    /// Marks the connections that reach the rules for destinations without the tunnel. A packet
+    /// from loopback cannot leave that way, so those clients are left to the proxy.
+    private static void markDirect(RouteTables.Port port, List<String> chain) {
+        int direct = port.destinations().stream().filter(to -> to.direct().isPresent()).toList()
+                .size();
+        if (direct > 0) {
+            chain.add(chain.size() - direct, "-j CONNMARK --set-mark " + DIRECT);
+            chain.addFirst("-s " + LOOPBACK + " -j RETURN");
+        }
     }
 
     /// Returns the chain for UDP packets to this host.

@@ -119,7 +119,7 @@ final class Listener {
         try {
             socket.bind(new InetSocketAddress(address, port.number()), BACKLOG);
             return proxy.register(socket, SelectionKey.OP_ACCEPT,
-                    key -> proxy.tcp.accept(key, balancer));
+                    key -> proxy.tcp.accept(key, port, balancer));
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -143,7 +143,7 @@ final class Listener {
             used = true;
             openExtras();
         }
-        proxy.udp.forward(socket, common().orElse(socket), balancer);
+        proxy.udp.forward(socket, common().orElse(socket), port, balancer);
     }
 
     /// Returns the UDP socket that is bound at all addresses.

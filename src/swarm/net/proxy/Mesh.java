@@ -19,8 +19,9 @@ import swarm.core.store.SharedMap;
 public final class Mesh implements AutoCloseable {
     private final Proxy proxy;
 
-    /// The argument of the last `set`.
+    /// The arguments of the last `set`.
     private SharedMap<TaskId, Backend> backends = SharedMap.empty();
+    private boolean kernelOnly;
 
     /// The tasks behind each port, by its name. No port is empty.
     private final TreeMap<String, TreeMap<TaskId, Way>> ways = new TreeMap<>();
@@ -37,9 +38,18 @@ public final class Mesh implements AutoCloseable {
                 Budget.ofProcess(), log, status -> shut.accept(status.problem()));
     }
 
-    /// Opens exactly the ports of these backends, and leads them there. Called by one thread.
-    public void set(SharedMap<TaskId, Backend> now) {
-        TreeSet<String> changed = new TreeSet<>();
+    /// Sets what to do when a client has arrived that the kernel should have forwarded. It is
+    /// called on the proxy's thread, at most once a second.
+    public void onMissingRule(Runnable repair) {
+        proxy.repair = repair;
+    }
+
+    /// Opens exactly the ports of these backends, and leads them there. See [PublishedPort] for
+    /// `onlyKernel`. Called by one thread.
+    public void set(SharedMap<TaskId, Backend> now, boolean onlyKernel) {
+        TreeSet<String> changed =
+                new TreeSet<>(onlyKernel == kernelOnly ? Set.of() : ways.keySet());
+        kernelOnly = onlyKernel;
         for (SharedMap.Difference<TaskId, Backend> change : now.since(backends)) {
             change.before().ifPresent(backend -> backend.published().forEach(port ->
                     ways.get(port.publishedKey()).remove(change.key())));
@@ -67,7 +77,7 @@ public final class Mesh implements AutoCloseable {
         Collection<Way> all = ways.get(name).values();
         return new PublishedPort(Integer.parseInt(name.split("/")[0]), name.split("/")[1],
                 all.stream().flatMap(way -> way.subnet().stream()).findFirst(),
-                all.stream().map(Way::target).toList());
+                all.stream().map(Way::target).toList(), kernelOnly);
     }
 
     /// Returns the ports that are bound, such as `8080/tcp`, once all that were set are tried.

@@ -2,6 +2,7 @@ package swarm.net.proxy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
@@ -47,6 +48,10 @@ public final class Proxy implements AutoCloseable {
     final UdpProxy udp;
     /// Data on its way from one socket to another. The proxy has no other direct memory.
     final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    /// See [Mesh#onMissingRule].
+    volatile Runnable repair = () -> { };
+    /// When that was called last, in ns of `System.nanoTime`.
+    private long repairedAt = System.nanoTime() - TICK_NS;
     private final Consumer<String> log;
     private final Consumer<Status> changed;
     /// Null until the first port is set and the thread starts.
@@ -199,6 +204,18 @@ public final class Proxy implements AutoCloseable {
             status = now;
             changed.accept(now);
         }
+    }
+
+    /// Whether a port serves this client. The operator's rules in DOCKER-USER do not see the
+    /// proxy's clients, so it must not stand in for a rule that is missing.
+    boolean admits(PublishedPort port, InetAddress client) {
+        boolean admitted = !port.kernelOnly() || client instanceof Inet6Address
+                || client.isLoopbackAddress() || addresses.all().contains(client);
+        if (!admitted && System.nanoTime() - repairedAt >= TICK_NS) {
+            repairedAt = System.nanoTime();
+            repair.run();
+        }
+        return admitted;
     }
 
     /// Has the thread call `handler` whenever the socket is ready for one of the operations.

@@ -44,22 +44,27 @@ final class TcpProxy {
 
     /// Accepts the clients that wait at a port. If the system has no socket for them, the port is
     /// paused until the proxy's next tick.
-    void accept(SelectionKey port, LoadBalancer balancer) {
+    void accept(SelectionKey key, PublishedPort port, LoadBalancer balancer) {
         try {
             for (int i = 0; i < Proxy.TURN_MAX; i++) {
-                SocketChannel socket = ((ServerSocketChannel) port.channel()).accept();
+                SocketChannel socket = ((ServerSocketChannel) key.channel()).accept();
                 if (socket == null) {
                     return;
                 }
-                admit(socket, balancer);
+                admit(socket, port, balancer);
             }
         } catch (IOException e) {
-            port.interestOps(0);
+            key.interestOps(0);
         }
     }
 
-    private void admit(SocketChannel socket, LoadBalancer balancer) throws IOException {
+    private void admit(SocketChannel socket, PublishedPort port, LoadBalancer balancer)
+            throws IOException {
         InetSocketAddress from = (InetSocketAddress) socket.getRemoteAddress();
+        if (!proxy.admits(port, from.getAddress())) {
+            TcpConnection.reset(socket);
+            return;
+        }
         String name = Budget.client(from.getAddress());
         if (proxy.budget.take(name, SOCKETS)) {
             tryNext(new Client(socket, name, balancer, balancer.next().iterator()));

@@ -55,14 +55,17 @@ final class UdpProxy {
 
     /// Forwards the datagrams that wait at a socket of a port. `common` is the port's socket for
     /// all addresses, or the same socket if there is none.
-    void forward(DatagramChannel socket, DatagramChannel common, LoadBalancer balancer) {
+    void forward(DatagramChannel socket, DatagramChannel common, PublishedPort port,
+            LoadBalancer balancer) {
         try {
             for (int i = 0; i < Proxy.TURN_MAX
                     && socket.receive(proxy.buffer.clear()) instanceof InetSocketAddress from;
                     i++) {
                 Source source = new Source(from, socket);
                 Optional<Session> known = find(source).or(() -> find(new Source(from, common)));
-                if (known.isPresent() && balancer.contains(known.get().target)) {
+                if (!proxy.admits(port, from.getAddress())) {
+                    known.ifPresent(this::end);
+                } else if (known.isPresent() && balancer.contains(known.get().target)) {
                     send(known.get(), source);
                 } else {
                     known.ifPresent(this::end);

@@ -58,6 +58,13 @@ class PeersTest extends DispatcherFixture {
                 .map(peer -> peer.number() + " at " + peer.address()).toList());
     }
 
+    @Test void portsAreClosedBeforeTheKernelCeasesToForward() {
+        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        List<Class<?>> kinds = settle().stream().<Class<?>>map(Object::getClass).toList();
+        assertEquals(kinds.indexOf(AgentMessage.PortBackends.class) + 1,
+                kinds.indexOf(AgentMessage.Peers.class));
+    }
+
     @Test void oneRuleGivesTheAddressOfANode() {
         assertEquals("10.1.0.1", host("10.0.0.1", "10.1.0.1", false, "10.0.0.1", "10.1.0.1"),
                 "the advertised address, not the source");

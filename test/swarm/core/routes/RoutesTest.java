@@ -1,6 +1,7 @@
 package swarm.core.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -9,11 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
+import swarm.core.model.HostSettings;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.json.JsonException;
@@ -67,25 +71,26 @@ class RoutesTest {
         }
     }
 
-    private List<NodeId> inKernel() {
+    /// Returns each destination's address if it is reached without the tunnel, or else its node.
+    private List<String> inKernel() {
         return set.orElseThrow().tables().forwarding().orElseThrow().ports().stream()
-                .flatMap(port -> port.destinations().stream()).map(RouteTables.Destination::node)
-                .toList();
+                .flatMap(port -> port.destinations().stream())
+                .map(to -> to.direct().orElse(to.node().text())).toList();
     }
 
     private List<String> inProxy() {
         return proxied.stream().map(Backend::address).toList();
     }
 
-    @Test void portStaysWithTheProxyUntilAllItsNodesHaveAnswered() {
+    @Test void nodeIsLeftOutAndReportedUntilItHasAnswered() {
         send(true, TestObjects.peer(3, false));
         pass(7, N2);
-        assertEquals(List.of(), inKernel());
+        assertEquals(List.of("n2"), inKernel());
         assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());
         assertEquals("cannot reach the containers on node3: no answer from 10.77.0.3 on 4789/udp; "
                 + "open this port between the nodes, see swarm-net(7)", routes.problem());
         pass(2, N2, N3);
-        assertEquals(List.of(N2, N3), inKernel());
+        assertEquals(List.of("n2", "n3"), inKernel());
         assertEquals("", routes.problem());
     }
 
@@ -93,18 +98,74 @@ class RoutesTest {
         send(true, TestObjects.peer(3, false));
         pass(2, N2, N3);
         pass(1, N2);
-        assertEquals(List.of(N2, N3), inKernel());
+        assertEquals(List.of("n2", "n3"), inKernel());
         pass(1, N2);
-        assertEquals(List.of(N2), inKernel());
+        assertEquals(List.of("n2"), inKernel());
         pass(1, N2, N3);
-        assertEquals(List.of(N2, N3), inKernel());
+        assertEquals(List.of("n2", "n3"), inKernel());
     }
 
-    @Test void taskOnAnOlderNodeKeepsItsPortInTheProxy() {
+    @Test void portStaysInTheKernelWhenNoNodeAnswers() {
+        send(true, TestObjects.peer(3, true));
+        pass(2, N2, N3);
+        pass(3);
+        assertEquals(List.of("10.77.0.2", "n3"), inKernel());
+    }
+
+    @Test void taskAtAnIpv6AddressIsReported() {
+        send(true, new Peer(N3, "node3", 3, "fd00::3", "fd00::3", List.of(), 0, false, false,
+                true));
+        pass(2, N2);
+        assertEquals(List.of("n2"), inKernel());
+        assertEquals("cannot forward IPv4 clients to the tasks on node3 at fd00::3; run `swarm "
+                + "update --port-forwarding proxy`", routes.problem());
+    }
+
+    private static List<Boolean> kernelOnly(NodeRoutes node) {
+        return node.tick(0).stream().filter(RouteOutput.SetPorts.class::isInstance)
+                .map(output -> ((RouteOutput.SetPorts) output).kernelOnly()).toList();
+    }
+
+    @Test void proxyLeavesANewPortToTheKernelAtOnceAndAnOpenOneWhenItHasTheRules() {
+        NodeRoutes node = new NodeRoutes(N1);
+        routes = node.tables();
+        routes.onDataPath(new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
+        send(true, TestObjects.peer(3, false));
+        assertEquals(List.of(true), kernelOnly(node));
+        send(false, TestObjects.peer(3, false));
+        assertEquals(List.of(false), kernelOnly(node));
+        send(true, TestObjects.peer(3, false));
+        assertEquals(List.of(false), kernelOnly(node));
+        node.onApplied(1);
+        assertEquals(List.of(true), kernelOnly(node));
+    }
+
+    @Test void portOfALocalTaskIsClosedToStrangersBeforeItsContainerStarts() {
+        NodeRoutes node = new NodeRoutes(N1);
+        routes = node.tables();
+        routes.onDataPath(new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
+        send(true, TestObjects.peer(3, false));
+        Task task = TestObjects.task("t1", "n1", "run");
+        EngineCall.Create create = (EngineCall.Create) node.withPorts(task, new EngineCall.Create(
+                new EngineCall.ContainerRequest("web", task.spec().container(), task.labels(),
+                        Optional.empty(), Optional.empty(),
+                        List.of(new PortConfig("", "tcp", 80, 0, Optional.empty())), "", "",
+                        List.of(), List.of(), HostSettings.NONE)));
+        node.prepare(task, true);
+        assertFalse(node.isApplied(task.id()));
+        pass(1);
+        assertEquals(create.request().hostPorts(),
+                set.orElseThrow().tables().forwarding().orElseThrow().closed());
+        node.onTaskRemoved(task.id());
+        pass(1);
+        assertEquals(List.of(), set.orElseThrow().tables().forwarding().orElseThrow().closed());
+    }
+
+    @Test void taskOnAnOlderNodeIsReachedWithoutTheTunnel() {
         send(true, new Peer(N3, "node3", 0, "10.9.9.9", "10.9.9.9", List.of(), 0, false, false,
                 true));
         pass(2, N2, N3);
-        assertEquals(List.of(), inKernel());
+        assertEquals(List.of("n2", "10.77.0.3"), inKernel());
         assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());
     }
 

@@ -67,6 +67,19 @@ final class NamesTest {
         return found;
     }
 
+    @Test void tasksTakeTurnsAtComingFirst() {
+        names = new Names(List.of(Tables.table(TestObjects.network("front", 1, false),
+                Tables.web(1, CLIENT, 1, ""), Tables.web(2, "10.0.1.12", 1, ""),
+                Tables.web(3, "10.0.1.13", 1, ""))));
+        TreeSet<Byte> first = new TreeSet<>();
+        for (int i = 0; i < 3; i++) {
+            first.add(reply(CLIENT, "web", DnsMessage.A, UDP).orElseThrow()[
+                    query("web", DnsMessage.A).length + 15]);
+            reply(CLIENT, "web", DnsMessage.AAAA, UDP);
+        }
+        assertEquals(3, first.size());
+    }
+
     @Test void serviceMayHaveTheNameOfItsNetwork() {
         names = new Names(List.of(Tables.table(TestObjects.network("web", 1, false),
                 Tables.web(1, CLIENT, 1, "10.0.1.2"))));

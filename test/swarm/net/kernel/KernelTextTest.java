@@ -90,7 +90,7 @@ final class KernelTextTest {
         assertTrue(rules.rules("nat", "SWARM-4097").contains("-d 10.0.1.0/24 -j " + BLOCK));
         assertEquals(List.of("-d 10.0.1.2 -j SWARM-4097-0a000102"), rules.rules("nat", BLOCK));
         assertEquals(List.of(
-                "-m statistic --mode random --probability 0.5 -j DNAT --to-destination 10.0.1.12",
+                "-m statistic --mode nth --packet 0 --every 2 -j DNAT --to-destination 10.0.1.12",
                 "-j DNAT --to-destination 10.0.1.11"), rules.rules("nat", "SWARM-4097-0a000102"));
         assertEquals(List.of("-s 10.0.1.11 -d 10.0.1.11 -j SNAT --to-source 10.0.1.1"),
                 rules.rules("nat", "SWARM-4097-SELF"));
@@ -147,8 +147,13 @@ final class KernelTextTest {
 
     @Test void udpClientsKeepTheirZoneFromAReleaseWithoutBlocks() {
         Ruleset earlier = new Ruleset();
+        earlier.chain("nat", "SWARM-4097-0a000102").add("-j DNAT --to-destination 10.0.1.11");
         earlier.chain("raw", "SWARM-4097").add("-d 10.0.1.2/32 -j CT --zone-orig 77");
         assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 77"),
                 written(rules(table, earlier)).rules("raw", BLOCK));
+        earlier.chain("nat", "SWARM-4097-0a000102").clear();
+        assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 78"),
+                written(rules(table, earlier)).rules("raw", BLOCK),
+                        "but not if the rules were lost");
     }
 }

@@ -1,0 +1,156 @@
+package e2e.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import e2e.Lab;
+import e2e.TestCluster;
+import e2e.TestEngine;
+import e2e.TestNetwork;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// An outside host tries ports of three hosts 20 times a second each, while things fail. The hosts
+/// accept everything in INPUT, and all tasks run on the second.
+///
+/// `public` has port 9080. `closed` has 8080, which the manual's rule closes to that host, and
+/// `private` has 7080 on loopback. Each answers with its name.
+@Tag("soak")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ClosedPortSlow {
+    private static final int HOSTS = 3;
+    private static final String ALL = " 10.77.0.1 10.77.0.2 10.77.0.3";
+    private static final String FRIEND = "10.77.0.100";
+
+    private static TrafficLab lab;
+    private static TestCluster cluster;
+    private static TestNetwork net;
+    /// The prefix that runs a command on a host to which port 8080 is open.
+    private static List<String> friend;
+
+    @BeforeAll static void formSwarm() throws IOException {
+        cluster = TestCluster.onEngines(1, 2);
+        net = cluster.net();
+        lab = new TrafficLab(cluster);
+        friend = net.addStranger(FRIEND);
+        for (int host = 0; host < HOSTS; host++) {
+            net.sh(host, "iptables -I DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -m conntrack "
+                    + "--ctorigdstport 8080 --ctdir ORIGINAL -j DROP");
+        }
+        create("public", "-p 9080:80");
+        lab.awaitTasks(1);
+        create("private", "-p 7080:80 --label swarm.publish-addr=loopback");
+        create("closed", "-p 8080:80");
+        awaitServed();
+    }
+
+    private static void create(String name, String flags) throws IOException {
+        lab.create(name, 1, flags + " --restart-delay 1s --update-monitor 1s --hostname " + name);
+    }
+
+    @AfterAll static void close() throws IOException {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    private static String page(List<String> from, String at) throws IOException {
+        return TestNetwork.sh(from, "timeout 2 busybox wget -q -O - http://" + at + "/").text();
+    }
+
+    private static void awaitPage(String name, List<String> from, String at)
+            throws IOException {
+        Lab.await(name + " answers at " + at, () -> page(from, at).equals(name));
+    }
+
+    private static void awaitServed() throws IOException {
+        for (int host = 0; host < HOSTS; host++) {
+            awaitPage("closed", friend, net.address(host) + ":8080");
+            awaitPage("public", lab.client, net.address(host) + ":9080");
+            awaitPage("private", net.on(host), "127.0.0.1:7080");
+        }
+    }
+
+    @Order(1)
+    @Test void closedPortStaysClosedThroughUpdatesAndRestarts() throws IOException {
+        Process closed = lab.start(lab.client, "knock 8080" + ALL);
+        for (String order : List.of("stop-first", "start-first", "stop-first")) {
+            cluster.node(0).swarm("service", "update", "--force", "--update-order", order, "closed")
+                    .ok();
+        }
+        cluster.node(2).swarm("daemon", "--stop").ok();
+        cluster.start(2);
+        cluster.node(1).kill();
+        cluster.start(1);
+        awaitServed();
+        assertEquals("[]", TrafficLab.failures(closed));
+    }
+
+    @Order(2)
+    @Test void closedPortStaysClosedWithoutTheTunnelAndAfterAReload() throws IOException {
+        Process closed = lab.start(lab.client, "knock 8080" + ALL);
+        net.sh(1, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
+        Lab.await("the status names it", () -> lab.status().contains("10.77.0.2 on 4789/udp"));
+        awaitServed();
+        net.sh(1, "iptables -t raw -D PREROUTING -p udp --dport 4789 -j DROP");
+        for (int host = 0; host < HOSTS; host++) {
+            net.sh(host, "iptables-save | grep -v SWARM | iptables-restore");
+        }
+        for (int host = 0; host < HOSTS; host++) {
+            lab.awaitClientSeen(net.address(host) + ":9080");
+        }
+        assertEquals("[]", TrafficLab.failures(closed));
+    }
+
+    @Order(3)
+    @Test void portsLeadToTheirServicesAfterACrashWithoutAManager() throws IOException {
+        cluster.heartbeat("2s");
+        cluster.node(1).swarm("daemon", "--stop").ok();
+        cluster.start(1);
+        cluster.awaitStates(TreeMap::new);
+        Process closed = lab.start(lab.client, "knock 8080" + ALL);
+        Process open = lab.start(lab.client, "knock 9080" + ALL);
+        cluster.node(0).kill();
+        TestEngine engine = cluster.engine(1);
+        engine.docker("kill", engine.container("public"), engine.container("private"),
+                engine.container("closed")).ok();
+        try {
+            for (int host = 1; host < HOSTS; host++) {
+                awaitPage("public", lab.client, net.address(host) + ":9080");
+                awaitPage("closed", friend, net.address(host) + ":8080");
+            }
+        } finally {
+            cluster.start(0);
+        }
+        awaitServed();
+        assertEquals("[]", TrafficLab.failures(closed));
+        assertEquals("['public']", TrafficLab.failures(open));
+    }
+
+    /// A restarted engine begins again with its first port.
+    @Order(4)
+    @Test void nodeWithOutdatedRulesReachesNoOtherService() throws IOException {
+        lab.docker("service rm private closed").ok();
+        cluster.engine(1).restart();
+        lab.docker("service update -d --force public").ok();
+        Lab.await("the task is replaced", () -> cluster.runningTasks(0).size() == 1
+                && page(lab.client, "10.77.0.3:9080").equals("public"));
+        Process open = lab.start(lab.client, "knock 9080 10.77.0.3");
+        awaitPage("public", lab.client, "10.77.0.3:9080");
+        cluster.node(2).kill();
+        lab.docker("service rm public").ok();
+        cluster.engine(1).restart();
+        create("private", "-p 9080:80 --replicas 3 --label swarm.publish-addr=loopback");
+        lab.awaitTasks(3);
+        awaitPage("private", net.on(0), "127.0.0.1:9080");
+        assertEquals("", page(lab.client, "10.77.0.3:9080"));
+        assertEquals("", TrafficLab.failures(open).replaceAll("public|\\W", ""));
+    }
+}
