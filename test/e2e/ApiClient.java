@@ -3,7 +3,6 @@ package e2e;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
@@ -30,8 +29,11 @@ public final class ApiClient implements AutoCloseable {
 
     /// A client of the socket at `unix://PATH`.
     public ApiClient(String host) {
-        Path socket = Path.of(host.substring("unix://".length()));
-        http = new HttpClient(Endpoint.unix(socket.toString()), TIMEOUTS, 1);
+        this(Endpoint.unix(host.substring("unix://".length())));
+    }
+
+    public ApiClient(Endpoint server) {
+        http = new HttpClient(server, TIMEOUTS, 1);
     }
 
     /// A response: its status and its body.

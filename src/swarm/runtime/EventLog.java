@@ -2,6 +2,7 @@ package swarm.runtime;
 
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,10 +29,12 @@ public final class EventLog implements AutoCloseable {
             new ArrayBlockingQueue<>(LINES_MAX), Thread.ofVirtual().name("log").factory(),
             (_, _) -> missed.increment());
 
-    /// `warnRateLimited` logs nothing before this time, in monotonic ms. `unsaid` is the number
-    /// of lines suppressed since.
-    private long quietUntil = Long.MIN_VALUE;
-    private long unsaid;
+    /// A sentence is not logged again before `until`, in monotonic ms. `unsaid` is the number of
+    /// its lines that were suppressed.
+    private record Quiet(long until, long unsaid) { }
+
+    /// The sentences of `warnRateLimited`. Guarded by this.
+    private final Map<String, Quiet> quiet = new TreeMap<>();
 
     /// `onFailure` is called first with the cause of each warning. Every failure that a thread
     /// survives is reported here, so this is where a process can notice a fatal one.
@@ -64,17 +67,18 @@ public final class EventLog implements AutoCloseable {
                 : reason.getMessage()));
     }
 
-    /// Like `warn`, for events that outsiders can trigger. Logs at most one line per second; the
-    /// next line has the number of suppressed ones.
+    /// Like `warn`, for events that outsiders can trigger. Logs a sentence, which must be one of a
+    /// few, at most once per second; its next line has the number of suppressed ones.
     public synchronized void warnRateLimited(String sentence, Throwable reason) {
-        if (Time.now() < quietUntil) {
+        Quiet last = quiet.getOrDefault(sentence, new Quiet(Long.MIN_VALUE, 0));
+        if (Time.now() < last.until()) {
             onFailure.accept(reason);
-            unsaid++;
+            quiet.put(sentence, new Quiet(last.until(), last.unsaid() + 1));
             return;
         }
-        warn(unsaid == 0 ? sentence : sentence + " (and " + unsaid + " before it)", reason);
-        quietUntil = Time.now() + QUIET_MS;
-        unsaid = 0;
+        warn(sentence + (last.unsaid() == 0 ? "" : " (and " + last.unsaid() + " before it)"),
+                reason);
+        quiet.put(sentence, new Quiet(Time.now() + QUIET_MS, 0));
     }
 
     private void write(String line) {

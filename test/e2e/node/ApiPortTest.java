@@ -69,7 +69,7 @@ class ApiPortTest {
                 + Files.readString(Path.of(files.file("ca.pem"))));
         lab.start(files.flags(address, "--tlscacert", both.toString()));
         assertFalse(getsIn("-tls1_3", lab.state() + "/node.crt", lab.state() + "/node.key"));
-        Lab.await("the reason", () -> lab.logText().contains("was not let in"));
+        Lab.await("the reason", () -> lab.logText().contains("to the API port: "));
         assertTrue(lab.logText().contains("it has the certificate of a node"), lab.logTail());
         assertTrue(getsIn("-tls1_3", files.file("cert.pem"), files.file("key.pem")));
     }

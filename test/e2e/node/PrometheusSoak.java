@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import swarm.http.Endpoint;
 import swarm.json.Json;
 
 /// A real Prometheus scrapes three managers, with the rules of `examples/alerts.yml`. Only their
@@ -107,7 +108,7 @@ class PrometheusSoak {
                 .directory(dir.toFile()).redirectErrorStream(true).redirectOutput(log.toFile())
                 .start();
         Lab.await("Prometheus runs", () -> Files.readString(log).contains("Server is ready"));
-        prometheus = new ApiClient("tcp://" + address);
+        prometheus = new ApiClient(Endpoint.parse("tcp://" + address));
         return server;
     }
 

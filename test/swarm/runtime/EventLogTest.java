@@ -53,9 +53,11 @@ final class EventLogTest {
             for (int i = 0; i < 1_000; i++) {
                 log.warnRateLimited("a connection", new IllegalStateException("cause " + i));
             }
+            log.warnRateLimited("another port", new IllegalStateException("cause"));
         }
         List<String> lines = output.toString().lines().toList();
         assertTrue(lines.getFirst().endsWith(" a connection: cause 0"), lines.getFirst());
+        assertTrue(lines.getLast().endsWith(" another port: cause"), lines.getLast());
         assertTrue(lines.size() < 1_000, lines.size() + " lines");
     }
 }
