@@ -89,11 +89,6 @@ public final class DockerNetworks implements AutoCloseable {
     /// Makes a network that is not there yet; returns the failure if it cannot be made. One of the
     /// same name that was removed from the swarm goes as soon as its containers have.
     public Optional<EngineAnswer.Failed> ensure(Network network) throws IOException {
-        return isCopy(find(network.name()), network) ? Optional.empty() : make(network);
-    }
-
-    /// One at a time, because an engine may make two networks of one name at the same moment.
-    private synchronized Optional<EngineAnswer.Failed> make(Network network) throws IOException {
         Json.Obj there = find(network.name());
         if (isCopy(there, network)) {
             return Optional.empty();
@@ -116,14 +111,19 @@ public final class DockerNetworks implements AutoCloseable {
             }
         }
         EngineResponse made = api.post(CALL, "/networks/create", bridge(network));
-        // Another daemon of a test lab may have needed it at the same moment.
+        // Another container may have needed it at the same moment.
         return made.status() == 201 || isCopy(find(network.name()), network) ? Optional.empty()
                 : Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
                         "network " + network.name() + ": " + made.message()));
     }
 
     /// An engine refuses labels beside `ConfigFrom`, so the settings of that network are copied.
-    private Optional<EngineAnswer.Failed> makeLocal(Network network) throws IOException {
+    /// One at a time: without a subnet, an engine may make two networks of one name at once.
+    private synchronized Optional<EngineAnswer.Failed> makeLocal(Network network)
+            throws IOException {
+        if (isCopy(find(network.name()), network)) {
+            return Optional.empty();
+        }
         String source = network.spec().nodeLocal().orElseThrow().configFrom();
         Json.Obj config = source.isEmpty() ? Json.obj() : find(source);
         if (!source.isEmpty() && !config.bool("ConfigOnly")) {
