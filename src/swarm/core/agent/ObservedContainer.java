@@ -23,12 +23,19 @@ final class ObservedContainer {
     /// True if the name belongs to a container of another owner.
     private boolean foreign;
 
+    /// False while the kernel does not route other nodes to the container's ports.
+    private boolean routed = true;
+
     ObservedContainer(boolean doubted) {
         this.isStale = doubted;
     }
 
     void markStale() {
         isStale = true;
+    }
+
+    void setRouted(boolean now) {
+        routed = now;
     }
 
     void onInspecting() {
@@ -117,6 +124,15 @@ final class ObservedContainer {
                 ? Optional.of("No such container: " + name)
                 : Optional.of("the container was restarted, and has other ports now")
                         .filter(_ -> its.pid() != container.pid() && !samePorts));
+    }
+
+    /// True if a live container can be reached, and no longer waits for its first health check.
+    boolean serves() {
+        return routed && !health(Container.Health.STARTING);
+    }
+
+    boolean hasHealthCheck() {
+        return shown.flatMap(Container::health).isPresent();
     }
 
     boolean leaving() {

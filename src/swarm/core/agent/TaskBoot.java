@@ -49,9 +49,10 @@ final class TaskBoot {
         return present.filter(boot -> assigned || boot.equals(last)).isPresent();
     }
 
-    /// Whether there has been a boot since the task last ran.
-    boolean interrupted() {
-        return present.filter(boot -> !last.isEmpty() && !boot.equals(last)).isPresent();
+    /// Returns the error of a task whose container has ended, if there was a boot since it ran.
+    Optional<String> interruption() {
+        return present.filter(boot -> !last.isEmpty() && !boot.equals(last))
+                .map(_ -> "the container has ended, and its host or engine was stopped");
     }
 
     /// Records that the task runs in the present boot, or may start in it.

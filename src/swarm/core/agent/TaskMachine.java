@@ -14,11 +14,12 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.runtime.Backoff;
 
-/// Runs one task on its node, one legal step at a time. [#advance] takes the steps that need no
-/// engine call, and [#nextCall] returns the call that leads to the next step. States, messages and
-/// errors are those of Docker. Only inspections are trusted: a call without an answer, an event and
-/// a restart of the agent each cause one. Once an inspection has shown that the container is our
-/// own, calls refer to it by its id.
+/// Runs one task on its node: makes the engine calls of its [TaskRun], repeats those that fail,
+/// stops and removes the container, and begins another run if no manager answers.
+///
+/// Only inspections are trusted: a call without an answer, an event and a restart of the agent each
+/// cause one. Once an inspection has shown that the container is our own, calls refer to it by its
+/// id.
 ///
 /// Invariants: (run, state) only increases; at most one call is in progress; a container does not
 /// keep running if its task has ended or is to end. (swarmkit agent/exec/controller.go,
@@ -29,9 +30,6 @@ final class TaskMachine {
 
     /// How long a lost engine is awaited for a task that has not started, or for a job's result.
     private static final long ENGINE_WAIT_MS = 5_000;
-
-    private static final String INTERRUPTED = "the container has ended, and its host or engine "
-            + "was stopped";
 
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
@@ -46,20 +44,11 @@ final class TaskMachine {
     /// Replaced by [#onHost].
     private AgentConfig self;
 
-    /// False while other nodes could not reach the container's ports. Set by [#onHost].
-    private boolean reachable = true;
-
     /// The last assignment from a manager. Replaced by [#assign].
     private Task task;
 
-    /// Replaced at the start of each run.
-    private Preparation preparation = new Preparation();
-
-    /// Why the engine could not start the container; empty if it did not fail.
-    private Optional<String> startError = Optional.empty();
-
-    /// True if the health check failed in this run. The container is then stopped.
-    private boolean unhealthy;
+    /// Replaced by [#startOver].
+    private TaskRun run;
 
     /// True if the task is no longer assigned. Its container is removed, and then this machine.
     private boolean forgotten;
@@ -79,6 +68,7 @@ final class TaskMachine {
         this.observed = new ObservedContainer(doubted);
         this.restarts = new LocalRestarts(status().run(), now);
         this.boot = new TaskBoot(savedTask.boot());
+        this.run = new TaskRun(observed, boot);
     }
 
     Task task() {
@@ -126,7 +116,7 @@ final class TaskMachine {
     /// the container. The task is not RUNNING before it does.
     void onHost(AgentConfig config, Optional<String> presentBoot, boolean routed) {
         self = config;
-        reachable = routed;
+        observed.setRouted(routed);
         if (boot.onEngine(presentBoot)) {
             onContainerEvent();
         }
@@ -183,7 +173,7 @@ final class TaskMachine {
             return;
         }
         if (task.shouldStop()) {
-            move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
+            enter(status().reached(wallClock, TaskState.SHUTDOWN), now);
         } else if (ran) {
             end(wallClock, TaskState.FAILED,
                     "the container has ended, and its engine is lost: " + loss.why(), now);
@@ -251,6 +241,7 @@ final class TaskMachine {
             moved = !forgotten
                     && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
         }
+        pollIfChanging(now);
         boolean awaitsResult = !state().terminal()
                 && (observed.ended() || observed.leaving());
         if (settled() && (observed.alive() || boot.confirmed() && !awaitsResult)) {
@@ -280,7 +271,7 @@ final class TaskMachine {
             return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName())));
         }
         if (observed.alive() && mustEnd()) {
-            boolean leaves = task.shouldStop() && !unhealthy && !stopDelay.over(now);
+            boolean leaves = task.shouldStop() && !run.unhealthy && !stopDelay.over(now);
             return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
                     task.spec().container().graceNs()));
         }
@@ -289,17 +280,7 @@ final class TaskMachine {
         if (forgotten || leftOver) {
             return observed.id().map(EngineCall.Remove::new);
         }
-        if (mustEnd()) {
-            return Optional.empty();
-        }
-        return switch (state()) {
-            case PREPARING -> preparation.nextCall(task).filter(_ -> observed.id().isEmpty());
-            case STARTING -> observed.ended() || observed.alive() || observed.leaving()
-                    || !boot.confirmed() ? Optional.empty()
-                    : observed.id().map(EngineCall.Start::new);
-            case NEW, PENDING, ASSIGNED, ACCEPTED, READY, RUNNING, COMPLETE, SHUTDOWN, FAILED,
-                    REJECTED, REMOVE, ORPHANED -> Optional.empty();
-        };
+        return mustEnd() ? Optional.empty() : run.nextCall(task, state());
     }
 
     /// Records that the call from [#nextCall] was made.
@@ -357,89 +338,22 @@ final class TaskMachine {
     }
 
     private boolean mustEnd() {
-        return forgotten || task.shouldStop() || unhealthy || state().terminal();
+        return forgotten || task.shouldStop() || run.unhealthy || state().terminal();
     }
 
     private boolean step(long now, Instant wallClock) {
-        TaskState state = state();
-        if (state.terminal()) {
-            return false;
-        }
-        if (task.shouldStop()) {
-            return settled() && !observed.alive()
-                    && move(wallClock, TaskState.SHUTDOWN, "shutdown", now);
-        }
-        return switch (state) {
-            case NEW, PENDING, ASSIGNED ->
-                    move(status().timestamp(), TaskState.ACCEPTED, "accepted", now);
-            case ACCEPTED -> move(wallClock, TaskState.PREPARING, "preparing", now);
-            case PREPARING -> settled() && finishPreparing(wallClock, now);
-            case READY -> task.desiredState().after(TaskState.READY)
-                    && move(wallClock, TaskState.STARTING, "starting", now);
-            case STARTING -> settled() && finishStarting(wallClock, now);
-            case RUNNING -> settled() && finishRunning(wallClock, now);
-            case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> false;
-        };
+        Optional<TaskStatus> next = run.nextStatus(task, status(), settled(), wallClock);
+        return next.isPresent() && enter(next.get(), now);
     }
 
-    private boolean finishPreparing(Instant wallClock, long now) {
-        if (observed.foreign()) {
-            return end(wallClock, TaskState.REJECTED, "the container name \"" + task.containerName()
-                    + "\" is in use by a container that is not this node's", now);
+    /// Plans an inspection if the next step depends on a change that the engine may not report.
+    private void pollIfChanging(long now) {
+        boolean changing = state() == TaskState.STARTING && observed.alive()
+                ? observed.health(Container.Health.STARTING)
+                : state().after(TaskState.READY) && observed.leaving();
+        if (changing && settled() && !forgotten && !task.shouldStop() && !state().terminal()) {
+            pollAt = Math.min(pollAt, now + POLL_MS);
         }
-        return observed.id().isPresent() && !observed.ofOtherRun(status().run())
-                && move(wallClock, TaskState.READY, "prepared", now);
-    }
-
-    /// Leaves the state STARTING when possible. Without a health check, a container that has
-    /// already ended counts as having been running, as in Docker.
-    private boolean finishStarting(Instant wallClock, long now) {
-        if (startError.isPresent() && !observed.alive()) {
-            return enter(status().withState(wallClock, TaskState.FAILED, status().message())
-                    .withStartError(startError.get()), now);
-        }
-        if (observed.id().isEmpty()) {
-            return failAsMissing(wallClock, now);
-        }
-        boolean checked = observed.shown().flatMap(Container::health).isPresent();
-        if (observed.alive()) {
-            boolean waits = observed.health(Container.Health.STARTING);
-            pollIf(waits, now);
-            return !waits && !unhealthy && reachable
-                    && move(wallClock, TaskState.RUNNING, "started", now);
-        }
-        pollIf(observed.leaving(), now);
-        if (observed.ended() && checked && observed.failure(unhealthy).isPresent()) {
-            return finishRunning(wallClock, now);
-        }
-        return observed.ended() && move(wallClock, TaskState.RUNNING, "started", now);
-    }
-
-    private boolean finishRunning(Instant wallClock, long now) {
-        Optional<String> replaced = observed.contradiction(status(), task.containerName())
-                .or(() -> observed.contradiction(task.status(), task.containerName()));
-        if (replaced.isPresent()) {
-            return end(wallClock, TaskState.FAILED, replaced.get(), now);
-        }
-        pollIf(observed.leaving(), now);
-        if (observed.alive() || observed.leaving()) {
-            return false;
-        }
-        if (!observed.ended()) {
-            return failAsMissing(wallClock, now);
-        }
-        return observed.failure(unhealthy)
-                .or(() -> Optional.of(INTERRUPTED).filter(_ -> boot.interrupted()))
-                .map(err -> end(wallClock, TaskState.FAILED, err, now)).orElseGet(() ->
-                        boot.known() && move(wallClock, TaskState.COMPLETE, "finished", now));
-    }
-
-    private boolean failAsMissing(Instant wallClock, long now) {
-        return end(wallClock, TaskState.FAILED, "No such container: " + task.containerName(), now);
-    }
-
-    private void pollIf(boolean changing, long now) {
-        pollAt = changing ? Math.min(pollAt, now + POLL_MS) : pollAt;
     }
 
     /// Plans the container once its image and its files are present. Returns true if the plan
@@ -447,11 +361,11 @@ final class TaskMachine {
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
         if (state() != TaskState.PREPARING || task.shouldStop()
-                || !preparation.awaitsPlan() || !held.completeFor(task)) {
+                || !run.preparation.awaitsPlan() || !held.completeFor(task)) {
             return false;
         }
         try {
-            preparation.onPlan(ContainerPlan.of(task, status().run(), self, platform, held));
+            run.preparation.onPlan(ContainerPlan.of(task, status().run(), self, platform, held));
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
@@ -465,13 +379,13 @@ final class TaskMachine {
             startOver(wallClock, ContainerLabels.run(container));
         }
         if (!state().before(TaskState.STARTING) && !state().terminal()) {
-            unhealthy |= observed.health(Container.Health.UNHEALTHY) && observed.alive();
+            run.unhealthy |= observed.health(Container.Health.UNHEALTHY) && observed.alive();
         }
     }
 
     private void onDone(EngineCall made) {
         switch (made) {
-            case EngineCall.EnsureImage _ -> preparation.onImage();
+            case EngineCall.EnsureImage _ -> run.preparation.onImage();
             case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
             case EngineCall.Remove _ -> observed.onRemoved();
             case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
@@ -500,7 +414,7 @@ final class TaskMachine {
                 if (unknown) {
                     retry(now);
                 } else {
-                    startError = Optional.of(failed.message());
+                    run.startError = Optional.of(failed.message());
                     observed.markStale();
                 }
             }
@@ -522,19 +436,13 @@ final class TaskMachine {
     }
 
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
-    private void startOver(Instant wallClock, long run) {
-        statuses.beginRun(run, wallClock);
-        preparation = new Preparation();
-        startError = Optional.empty();
-        unhealthy = false;
+    private void startOver(Instant wallClock, long number) {
+        statuses.beginRun(number, wallClock);
+        run = new TaskRun(observed, boot);
     }
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
-        return enter(status().withState(wallClock, state, status().message()).withErr(err), now);
-    }
-
-    private boolean move(Instant at, TaskState state, String message, long now) {
-        return enter(status().withState(at, state, message), now);
+        return enter(status().ended(wallClock, state, err), now);
     }
 
     private boolean enter(TaskStatus next, long now) {

@@ -2,6 +2,7 @@ package swarm.core.model;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import swarm.json.Internal;
 import swarm.json.JsonName;
@@ -54,6 +55,22 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
     public TaskStatus withState(Instant timestamp, TaskState state, String message) {
         return new TaskStatus(timestamp, state, message, "", containerStatus, portStatus, run,
                 appliedAt, Optional.empty());
+    }
+
+    /// Returns the status after an ordinary step on the task's node, with Docker's message.
+    public TaskStatus reached(Instant at, TaskState next) {
+        return withState(at, next, switch (next) {
+            case READY -> "prepared";
+            case RUNNING -> "started";
+            case COMPLETE -> "finished";
+            case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, STARTING, SHUTDOWN, FAILED, REJECTED,
+                    REMOVE, ORPHANED -> next.name().toLowerCase(Locale.ROOT);
+        });
+    }
+
+    /// Returns the status after an error. The message still tells how far the task came.
+    public TaskStatus ended(Instant at, TaskState end, String error) {
+        return withState(at, end, message).withErr(error);
     }
 
     /// Returns a copy with an error, as `service ps` shows it.

@@ -1,0 +1,113 @@
+package swarm.core.agent;
+
+import java.time.Instant;
+import java.util.Optional;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+
+/// One run of a task on its node, from ASSIGNED to its end. [TaskMachine] repeats two questions:
+/// [#nextStatus], which the agent reports to the leader, and [#nextCall], which it sends to the
+/// engine. Neither needs a manager, so tasks keep running while there is no leader. States,
+/// messages and errors are Docker's. (swarmkit agent/exec/controller.go)
+final class TaskRun {
+    private final ObservedContainer container;
+    private final TaskBoot boot;
+    final Preparation preparation = new Preparation();
+    /// Why the engine could not start the container; empty if it did not fail.
+    Optional<String> startError = Optional.empty();
+    /// True once the health check has failed. The container is then stopped.
+    boolean unhealthy;
+
+    TaskRun(ObservedContainer container, TaskBoot boot) {
+        this.container = container;
+        this.boot = boot;
+    }
+
+    /// Returns the task's next status; empty if it must wait. `inspected`: `container` is current.
+    Optional<TaskStatus> nextStatus(Task task, TaskStatus status, boolean inspected, Instant now) {
+        if (task.shouldStop() && !status.state().terminal()) {
+            return when(inspected && !container.alive(), status, TaskState.SHUTDOWN, now);
+        }
+        return switch (status.state()) {
+            case NEW, PENDING, ASSIGNED -> to(status, TaskState.ACCEPTED, status.timestamp());
+            case ACCEPTED -> to(status, TaskState.PREPARING, now);
+            case PREPARING -> inspected ? afterPreparing(task, status, now) : Optional.empty();
+            case READY -> when(task.desiredState().after(TaskState.READY), status,
+                    TaskState.STARTING, now);
+            case STARTING -> inspected ? afterStarting(task, status, now) : Optional.empty();
+            case RUNNING -> inspected ? afterRunning(task, status, now) : Optional.empty();
+            case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> Optional.empty();
+        };
+    }
+
+    /// Returns the call that ends this state: pull and create while PREPARING, then start.
+    Optional<EngineCall> nextCall(Task task, TaskState state) {
+        if (state == TaskState.PREPARING && container.id().isEmpty()) {
+            return preparation.nextCall(task);
+        }
+        boolean started = container.alive() || container.ended() || container.leaving();
+        return state == TaskState.STARTING && !started && boot.confirmed()
+                ? container.id().map(EngineCall.Start::new) : Optional.empty();
+    }
+
+    private Optional<TaskStatus> afterPreparing(Task task, TaskStatus status, Instant now) {
+        if (container.foreign()) {
+            return Optional.of(status.ended(now, TaskState.REJECTED, "the container name \""
+                    + task.containerName() + "\" is in use by a container that is not this "
+                    + "node's"));
+        }
+        boolean created = container.id().isPresent() && !container.ofOtherRun(status.run());
+        return when(created, status, TaskState.READY, now);
+    }
+
+    /// Without a health check, a container that has already ended counts as having run.
+    private Optional<TaskStatus> afterStarting(Task task, TaskStatus status, Instant now) {
+        if (startError.isPresent() && !container.alive()) {
+            return Optional.of(status.withState(now, TaskState.FAILED, status.message())
+                    .withStartError(startError.get()));
+        }
+        if (container.alive()) {
+            return when(container.serves() && !unhealthy, status, TaskState.RUNNING, now);
+        }
+        if (container.id().isEmpty()) {
+            return failed(status, "No such container: " + task.containerName(), now);
+        }
+        if (container.ended() && container.hasHealthCheck()
+                && container.failure(unhealthy).isPresent()) {
+            return afterRunning(task, status, now);
+        }
+        return when(container.ended(), status, TaskState.RUNNING, now);
+    }
+
+    private Optional<TaskStatus> afterRunning(Task task, TaskStatus status, Instant now) {
+        Optional<String> replaced = container.contradiction(status, task.containerName())
+                .or(() -> container.contradiction(task.status(), task.containerName()));
+        if (replaced.isPresent()) {
+            return failed(status, replaced.get(), now);
+        }
+        if (container.alive() || container.leaving()) {
+            return Optional.empty();
+        }
+        if (!container.ended()) {
+            return failed(status, "No such container: " + task.containerName(), now);
+        }
+        Optional<String> failure = container.failure(unhealthy).or(boot::interruption);
+        return failure.isPresent() ? failed(status, failure.get(), now)
+                : when(boot.known(), status, TaskState.COMPLETE, now);
+    }
+
+    private static Optional<TaskStatus> failed(TaskStatus status, String err, Instant now) {
+        return Optional.of(status.ended(now, TaskState.FAILED, err));
+    }
+
+    private static Optional<TaskStatus> when(boolean due, TaskStatus status, TaskState next,
+            Instant now) {
+        return due ? to(status, next, now) : Optional.empty();
+    }
+
+    private static Optional<TaskStatus> to(TaskStatus status, TaskState next, Instant now) {
+        return Optional.of(status.reached(now, next));
+    }
+}
