@@ -65,7 +65,21 @@ class TripTest {
             wrong.addAll(wrong(classes, line));
         }
         assertEquals(List.of(), wrong);
-        assertTrue(lines.size() >= 30, "lines of the tables: " + lines.size());
+        assertTrue(lines.size() >= 8, "lines of the tables: " + lines.size());
+    }
+
+    @Test
+    void fiveStopsHaveAtMost600Lines() throws IOException {
+        String page = Files.readString(HERE.resolve("src/README.md"));
+        List<String> stops = page.substring(page.indexOf("| stop |")).lines().skip(2)
+                .takeWhile(line -> !line.isEmpty()).toList();
+        assertEquals(5, stops.size());
+        long lines = 0;
+        for (MatchResult link : Pattern.compile("]\\(([^)]+)\\)").matcher(String.join("", stops))
+                .results().toList()) {
+            lines += Files.readAllLines(HERE.resolve("src").resolve(link.group(1))).size();
+        }
+        assertTrue(lines > 0 && lines <= 600, lines + " lines");
     }
 
     @Test

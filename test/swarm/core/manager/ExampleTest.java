@@ -6,18 +6,25 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import sim.SimEngine;
+import swarm.core.agent.Agent;
+import swarm.core.agent.AgentConfig;
+import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentOutput;
+import swarm.core.agent.SavedTasks;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiRouter;
 import swarm.core.api.Route;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.model.TaskStatus;
+import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Entry;
 import swarm.core.store.Change;
@@ -26,22 +33,25 @@ import swarm.core.store.Transaction;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
-/// Checks the worked example of src/README.md: the request shown there, given to a manager,
-/// produces the log entries shown there, except for ids and times.
+/// Checks the worked example of src/README.md: the request shown there, given to a manager with
+/// a real agent and a simulated engine, produces the log entries shown there, except for ids.
 final class ExampleTest {
     private static final Path README =
             Path.of(System.getProperty("test.dir")).getParent().resolve("src/README.md");
     private static final String REQUEST = "POST /services/create ";
     private final SingleManager singleManager = new SingleManager(10_000);
+    private final SimEngine engine = new SimEngine(new Random(1));
+    private final Agent agent = new Agent(new AgentConfig(SingleManager.NODE, "c", "node1",
+            "127.0.0.1", "127.0.0.1", false, TlsInfo.NONE), SavedTasks.NONE, new Random(2),
+            singleManager.now);
 
     @Test void exampleOfTheReadmeIsCorrect() throws IOException, JsonException {
         String readme = Files.readString(README);
         int begin = readme.indexOf(REQUEST);
         String example = readme.substring(begin, readme.indexOf("```", begin));
         String body = example.substring(REQUEST.length(), example.indexOf("\n\n"));
-        AgentMessage.Register here = new AgentMessage.Register(
-                singleManager.manager.committed().nodes().getFirst().description());
-        receive(here);
+        step(new AgentInput.LinkUp());
+        run(1_000);
         int before = singleManager.log.size();
         ApiRequest request = ApiRequest.of("POST", "/services/create",
                 new TreeMap<>(Map.of("content-type", "application/json")))
@@ -51,35 +61,39 @@ final class ExampleTest {
             throw new AssertionError("the example is refused: " + route);
         }
         singleManager.write(1, "", write.operation());
-        singleManager.run(1_000);
-        for (TaskState state : List.of(TaskState.ACCEPTED, TaskState.PREPARING, TaskState.READY,
-                TaskState.STARTING, TaskState.RUNNING)) {
-            report(state);
-        }
+        run(5_000);
         List<String> entries = new ArrayList<>();
         for (Entry entry : singleManager.log.subList(before, singleManager.log.size())) {
             entries.addAll(lines(entry));
         }
         assertEquals(plain(example.substring(example.indexOf("\n\n") + 2)),
-                plain(String.join("\n", entries) + "\n"));
+                plain(String.join("\n", entries)), String.join("\n", entries));
     }
 
-    private void receive(AgentMessage.ToManager message) {
-        singleManager.step(new ManagerInput.FromAgent(SingleManager.AGENT, "127.0.0.1", message));
-        singleManager.run(200);
+    private void run(long ms) {
+        for (long end = singleManager.now + ms; singleManager.now < end; singleManager.run(1)) {
+            List<ManagerOutput> outputs = List.copyOf(singleManager.visible);
+            singleManager.visible.clear();
+            for (ManagerOutput output : outputs) {
+                if (output instanceof ManagerOutput.SendToAgent send) {
+                    step(new AgentInput.FromManager(send.message()));
+                }
+            }
+            engine.run(singleManager.now).forEach(this::step);
+            step(new AgentInput.Tick());
+        }
     }
 
-    /// Reports the next state of the task, as its agent does.
-    private void report(TaskState state) {
-        Task task = singleManager.manager.committed().tasks().getFirst();
-        String session = singleManager.visible.stream().flatMap(output ->
-                output instanceof ManagerOutput.SendToAgent sendToAgent
-                && sendToAgent.message() instanceof AgentMessage.Session heard
-                ? Optional.of(heard.session()).stream() : Optional.<String>empty().stream())
-                .findFirst().orElseThrow();
-        TaskStatus status = TaskStatus.of(task.createdAt(), state, "");
-        receive(new AgentMessage.UpdateTaskStatus(session, state.ordinal(),
-                List.of(new AgentMessage.StatusReport(task.id(), status))));
+    private void step(AgentInput input) {
+        for (AgentOutput output : agent.step(singleManager.now, Instant.EPOCH, input)) {
+            if (output instanceof AgentOutput.ToManager(AgentMessage.ToManager message)) {
+                singleManager.step(
+                        new ManagerInput.FromAgent(SingleManager.AGENT, "127.0.0.1", message));
+            }
+            if (output instanceof AgentOutput.Call call) {
+                engine.call(call.callId(), call.call(), singleManager.now);
+            }
+        }
     }
 
     /// Returns the log's lines of an entry: a service as it is stored, a task as its state.
