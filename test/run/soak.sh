@@ -32,6 +32,10 @@ part() {
     echo "$name: $result"
 }
 
+if ! sh test/e2e/debian.sh fetch; then
+    echo "debian-13: FAILED, its files could not be fetched"
+    touch $logs/failed
+fi
 part soak-tests $((seconds * 55 / 100)) e2e KIND=soak
 if sh test/e2e/engine.sh fetch sid; then
     (
