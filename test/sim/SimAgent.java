@@ -79,7 +79,7 @@ final class SimAgent {
                 .map(other -> other.node)
                 .filter(node -> peers.stream().anyMatch(peer -> peer.node().equals(node))).toList();
         host.later(answered.size() < peers.size() ? PROBE_US : 1_000,
-                () -> step(new AgentInput.Probed(answered)));
+                () -> step(new AgentInput.Probed(answered, List.of())));
     }
 
     /// The agent's thread gets no turn from now on, or again.

@@ -17,6 +17,7 @@ import swarm.core.routes.RouteOutput;
 import swarm.io.disk.StateDir;
 import swarm.io.engine.Engine;
 import swarm.io.transport.ManagerLink;
+import swarm.net.kernel.Prober;
 import swarm.node.membership.NodeContext;
 import swarm.runtime.Mailbox;
 import swarm.runtime.RetriedWrite;
@@ -230,8 +231,8 @@ final class AgentLoop implements AutoCloseable {
     }
 
     private void perform(RouteOutput.Probe probe) {
-        mailbox.put(new AgentInput.Probed(
-                node.traffic().overlay.probe(probe.self(), probe.peers())));
+        Prober.Result result = node.traffic().overlay.probe(probe.self(), probe.peers());
+        mailbox.put(new AgentInput.Probed(result.answered(), result.filtered()));
     }
 
     private void perform(RouteOutput.AwaitNetworks await) {

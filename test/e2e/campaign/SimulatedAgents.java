@@ -282,7 +282,8 @@ public final class SimulatedAgents implements AutoCloseable {
                         inputs.add(new AgentInput.NetworksApplied(number));
                     }
                     case AgentOutput.Traffic(RouteOutput.Probe probe) -> inputs.add(
-                            new AgentInput.Probed(probe.peers().stream().map(Peer::node).toList()));
+                            new AgentInput.Probed(probe.peers().stream().map(Peer::node).toList(),
+                                    List.of()));
                     case AgentOutput.Traffic _, AgentOutput.ReportAttached _,
                             AgentOutput.ReleaseAddresses _ -> { }
                     case AgentOutput.Save _ -> { }

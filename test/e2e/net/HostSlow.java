@@ -128,6 +128,22 @@ class HostSlow {
 
     @Tag("soak")
     @Order(4)
+    @Test void statusBlamesTheTunnelsPortOnlyIfItIsClosed() throws IOException {
+        net.sh(1, "nft add table inet own; "
+                + "nft add chain inet own in '{ type filter hook input priority -1; }'; "
+                + "nft add rule inet own in iifname swarm0 ct state new drop");
+        Lab.await("the status names the interface", () -> lab.status().contains("on node2: the "
+                + "tunnel is open, but a firewall"));
+        assertFalse(lab.status().contains("4789"), lab.status());
+        net.sh(1, "nft add rule inet own in iifname eth0 udp dport 4789 drop");
+        Lab.await("the status names the port", () -> lab.status().contains("on node2: no answer "
+                + "from 10.77.0.2 on 4789/udp"));
+        net.sh(1, "nft delete table inet own");
+        Lab.await("the status is clean", () -> !lab.status().contains("cannot reach"));
+    }
+
+    @Tag("soak")
+    @Order(5)
     @Test void nodeThatLosesTheEnginesRulesIsNamedAndKeepsItsTasks() throws IOException {
         String container = cluster.engine(0).container("idle");
         net.sh(0, "nft flush ruleset");
@@ -142,7 +158,7 @@ class HostSlow {
         Lab.await("the status is clean", () -> !lab.status().contains("firewall"));
     }
 
-    @Order(5)
+    @Order(6)
     @Test void leaveRemovesEverything() throws IOException {
         cluster.node(1).swarm("leave").ok();
         assertEquals("", net.sh(1, "(nft list ruleset; ip link; ip rule; ip route show table all) "

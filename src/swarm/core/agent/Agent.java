@@ -170,7 +170,8 @@ public final class Agent {
                     call -> onAnswer(call, callFinished, now, wallClock, out));
             case AgentInput.NetworksApplied(long number) -> routes.onApplied(number)
                     .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
-            case AgentInput.Probed(List<NodeId> answered) -> routes.tables().onProbed(answered);
+            case AgentInput.Probed probed ->
+                routes.tables().onProbed(probed.answered(), probed.filtered());
             case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved);
             case AgentInput.NumbersRestored restored -> routes.onNumbersRestored(restored.saved());
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);

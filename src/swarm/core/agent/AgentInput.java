@@ -34,8 +34,9 @@ public sealed interface AgentInput {
     /// The answer to [AgentOutput.AwaitNetworks].
     record NetworksApplied(long number) implements AgentInput { }
 
-    /// The answer to [AgentOutput.Probe].
-    record Probed(List<NodeId> answered) implements AgentInput { }
+    /// The answer to [AgentOutput.Probe]. The `filtered` nodes did not answer, although the tunnel
+    /// carries packets to them and back.
+    record Probed(List<NodeId> answered, List<NodeId> filtered) implements AgentInput { }
 
     /// The host's addresses and MTU as they are now.
     record DataPathRead(DataPath path) implements AgentInput { }

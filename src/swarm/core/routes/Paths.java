@@ -29,6 +29,8 @@ final class Paths {
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
     /// The nodes of the probe in progress; empty if there is none.
     private List<Peer> asked = List.of();
+    /// The nodes that missed the last probe although the tunnel reaches them.
+    private List<NodeId> filtered = List.of();
     /// When the next probe is due, and the next one of all nodes.
     private long dueAt;
     private long allDueAt;
@@ -86,6 +88,10 @@ final class Paths {
         return changed;
     }
 
+    void setFiltered(List<NodeId> nodes) {
+        filtered = nodes;
+    }
+
     long deadline() {
         return watched.isEmpty() || !asked.isEmpty() ? Long.MAX_VALUE : dueAt;
     }
@@ -102,7 +108,11 @@ final class Paths {
         return "cannot reach the containers on " + failed.stream().limit(NAMES_MAX).map(Peer::name)
                 .collect(Collectors.joining(", "))
                 + (failed.size() > NAMES_MAX ? " and " + (failed.size() - NAMES_MAX) + " more" : "")
-                + (self.relayed() || first.relayed()
+                + (filtered.contains(first.node())
+                        ? ": the tunnel is open, but a firewall or a routing rule drops its "
+                                + "packets; accept those from the interface swarm0, see "
+                                + "swarm-net(7)"
+                        : self.relayed() || first.relayed()
                         ? " through the relay; both nodes must reach one manager's port"
                         : ": no answer from " + first.address() + " on " + port + "/udp; open this "
                                 + "port between the nodes, see swarm-net(7)");

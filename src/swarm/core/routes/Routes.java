@@ -89,7 +89,8 @@ public final class Routes {
         portsDue = true;
     }
 
-    public void onProbed(List<NodeId> answered) {
+    public void onProbed(List<NodeId> answered, List<NodeId> filtered) {
+        paths.setFiltered(filtered);
         if (paths.onProbed(answered)) {
             planAll();
         }

@@ -159,8 +159,8 @@ public final class Overlay implements AutoCloseable {
         await("", 0);
     }
 
-    /// Returns those of the peers that answer through the tunnel, once the kernel has it.
-    public List<NodeId> probe(Peer self, List<Peer> peers) {
+    /// Probes the peers through the tunnel, once the kernel has it.
+    public Prober.Result probe(Peer self, List<Peer> peers) {
         awaitRequests();
         return Prober.probe(self, peers);
     }

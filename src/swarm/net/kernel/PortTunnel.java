@@ -54,7 +54,7 @@ record PortTunnel(RouteTables tables, Peer self) {
         return tunnel;
     }
 
-    private static String mac(Peer peer) {
+    static String mac(Peer peer) {
         return TaskNetwork.macAddress(peer.calledBy(0));
     }
 

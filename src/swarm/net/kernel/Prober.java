@@ -10,24 +10,33 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.runtime.Time;
 
 /// Finds out which nodes the tunnel for published ports reaches. A node's kernel resets a
 /// connection to port 1 of its address there, whether or not its daemon runs.
-final class Prober {
+///
+/// A node that stays silent is also asked by ARP, which passes neither the firewall nor the routing
+/// rules inside the tunnel. If it answers that, the tunnel's port is not the cause.
+public final class Prober {
     private static final int PORT = 1;
     /// How long to wait after each attempt. TCP itself would repeat only after a second.
     private static final List<Long> WAITS_MS = List.of(200L, 300L, 500L);
 
     private final TreeSet<NodeId> answered = new TreeSet<>();
+    private final List<NodeId> filtered = new ArrayList<>();
     private final List<SocketChannel> sockets = new ArrayList<>();
+
+    /// The peers that have answered, and those that have answered only ARP.
+    public record Result(List<NodeId> answered, List<NodeId> filtered) { }
 
     private Prober() { }
 
-    /// Returns those of the peers that answer within a second.
-    static List<NodeId> probe(Peer self, List<Peer> peers) {
+    /// Probes the peers for at most a second.
+    static Result probe(Peer self, List<Peer> peers) {
         Prober prober = new Prober();
         try (Selector selector = Selector.open()) {
             try {
@@ -40,12 +49,15 @@ final class Prober {
         } catch (IOException noSockets) {
             // Nothing is known of the remaining peers, which counts as silence.
         }
-        return List.copyOf(prober.answered);
+        return new Result(List.copyOf(prober.answered), prober.filtered);
     }
 
     private void run(Selector selector, Peer self, List<Peer> peers) throws IOException {
         long end = Time.now();
         for (long waitMs : WAITS_MS) {
+            if (waitMs == WAITS_MS.getLast()) {
+                sendArp(silent(peers));
+            }
             for (Peer peer : peers) {
                 if (!answered.contains(peer.node())) {
                     connect(selector, self, peer);
@@ -59,6 +71,28 @@ final class Prober {
                 return;
             }
         }
+        readArp(silent(peers));
+    }
+
+    /// Returns the peers that should have answered.
+    private List<Peer> silent(List<Peer> peers) {
+        return peers.stream().filter(peer -> peer.ready() && !answered.contains(peer.node()))
+                .toList();
+    }
+
+    /// The kernel sends a request when a neighbour enters the state `probe`.
+    private static void sendArp(List<Peer> peers) throws IOException {
+        Command.batch("ip", peers.stream().flatMap(peer -> Stream.of("stale", "probe").map(state ->
+                "neigh replace " + peer.calledBy(0) + " lladdr " + PortTunnel.mac(peer) + " dev "
+                        + PortTunnel.DEVICE + " nud " + state + "\n"))
+                .collect(Collectors.joining()));
+    }
+
+    private void readArp(List<Peer> peers) throws IOException {
+        Tunnel reachable = Tunnel.parse(peers.isEmpty() ? "" : Command.output("ip", "-4", "neigh",
+                "show", "dev", PortTunnel.DEVICE, "nud", "reachable"), "");
+        peers.stream().filter(peer -> reachable.neighbours().containsKey(peer.calledBy(0)))
+                .forEach(peer -> filtered.add(peer.node()));
     }
 
     /// The socket is bound to the tunnel's address, so that nothing is sent if there is no tunnel.

@@ -64,7 +64,8 @@ class RoutesTest {
                     case RouteOutput.SetPorts ports -> proxied = ports.backends();
                     case RouteOutput.SetRoutes tables -> set = Optional.of(tables);
                     case RouteOutput.Probe probe -> routes.onProbed(probe.peers().stream()
-                            .map(Peer::node).filter(List.of(answering)::contains).toList());
+                            .map(Peer::node).filter(List.of(answering)::contains).toList(),
+                            List.of());
                     case RouteOutput _ -> { }
                 }
             }
