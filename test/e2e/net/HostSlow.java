@@ -112,6 +112,7 @@ class HostSlow {
         cluster.node(1).kill();
         net.sh(1, """
                 set -e
+                iptables -D FORWARD -j SWARM-NODE-FORWARD; iptables -I FORWARD -j SWARM-NODE-FORWARD
                 iptables-save | grep -E '^[*]|^COMMIT|^-A [A-Z]+ .*-j SWARM' | sed 's/^-A/-I/' \\
                         | iptables-restore --noflush
                 nft add rule ip nat POSTROUTING ip saddr 198.51.100.0/24 masquerade
@@ -121,6 +122,8 @@ class HostSlow {
         cluster.start(1);
         lab.awaitClientSeen("10.77.0.2:8080");
         Lab.await("each jump is there once", () -> net.sh(1, OUR_JUMPS).equals(before));
+        assertTrue(net.sh(1, "nft list chain ip filter FORWARD")
+                .matches("(?s).*jump DOCKER-USER.*jump SWARM-NODE-FORWARD.*"));
         lab.docker("service update -d --publish-add 8081:80 web").ok();
         lab.awaitClientSeen("10.77.0.2:8081");
         assertEquals(before, net.sh(1, OUR_JUMPS));

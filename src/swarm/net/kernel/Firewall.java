@@ -1,8 +1,10 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Our rules in this machine's firewall. They are read again every ten seconds and after a failure,
 /// because other programs flush, reload and restore the firewall. Owned by one thread.
@@ -15,6 +17,8 @@ final class Firewall {
     private Optional<TreeMap<String, Ruleset>> known = Optional.empty();
     /// The position in `filter FORWARD` after the user's rules in DOCKER-USER, as last read.
     private int forward;
+    /// The rules before that position.
+    private List<String> beforeUser = List.of();
     /// The user's rules, as last read.
     private UserRules user = new UserRules("");
 
@@ -38,10 +42,11 @@ final class Firewall {
             String saved = iptables.save();
             known = Optional.of(Ruleset.parse(saved));
             user = new UserRules(saved);
-            forward = 2 + saved.lines().dropWhile(line -> !line.equals("*filter"))
+            List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
                     .takeWhile(line -> !line.equals("COMMIT"))
-                    .filter(line -> line.startsWith("-A FORWARD ")).toList()
-                    .indexOf("-A FORWARD -j DOCKER-USER");
+                    .filter(line -> line.startsWith("-A FORWARD ")).toList();
+            forward = 2 + chain.indexOf("-A FORWARD -j DOCKER-USER");
+            beforeUser = chain.subList(0, forward - 1);
         }
         return known.get().getOrDefault(owner, new Ruleset());
     }
@@ -49,6 +54,9 @@ final class Firewall {
     /// Replaces the rules of an owner. With `afterUser`, forwarded packets enter them only when
     /// they have passed DOCKER-USER.
     Command.Result write(String owner, Ruleset wanted, boolean afterUser) throws IOException {
+        if (afterUser) {
+            removeJumpsBeforeUser(owner);
+        }
         String changes = wanted.changes(rules(owner), 1);
         if (afterUser && changes.contains("-I FORWARD ")) {
             // Positions have moved since they were read.
@@ -62,5 +70,18 @@ final class Firewall {
         all.put(owner, wanted);
         known = Optional.of(all).filter(_ -> done.succeeded());
         return done;
+    }
+
+    /// Removes an owner's jumps that come before DOCKER-USER. A release that could not read the
+    /// table has put them there.
+    private void removeJumpsBeforeUser(String owner) throws IOException {
+        rules(owner);
+        String deletions = beforeUser.stream().filter(rule -> rule.contains(" -j " + owner))
+                .map(rule -> rule.replaceFirst("-A", "-D") + "\n").collect(Collectors.joining());
+        if (!deletions.isEmpty()) {
+            forget();
+            iptables.restore("*filter\n" + deletions + "COMMIT\n")
+                    .orFail("cannot remove a firewall rule");
+        }
     }
 }
