@@ -146,6 +146,8 @@ class ClosedPortSlow {
         awaitPage("public", lab.client, "10.77.0.3:9080");
         cluster.node(2).kill();
         lab.docker("service rm public").ok();
+        Lab.await("its container has ended", () ->
+                cluster.engine(1).docker("ps", "-q").ok().text().isEmpty());
         cluster.engine(1).restart();
         create("private", "-p 9080:80 --replicas 3 --label swarm.publish-addr=loopback");
         lab.awaitTasks(3);
