@@ -50,8 +50,8 @@ final class DataOracle {
     /// When a task was first seen running, and how often clocks had leapt by then.
     private record Run(Task task, long sinceUs, int leaps) { }
 
+    final DataUser.Plan plan;
     private final ClusterWorld world;
-    private final DataUser.Plan plan;
     private final WriterOracle writers;
     private final TreeMap<Long, Settled> slots = new TreeMap<>();
     /// The slots as they were before the update that has set a constraint.

@@ -58,8 +58,7 @@ final class DataUser {
             create("db", Mount.VOLUME, "forever", Long.MAX_VALUE);
         }
         if (random.nextBoolean()) {
-            create("cache", Mount.VOLUME, "2s", 0);
-            rejectLater();
+            rejectLater(create("cache", Mount.VOLUME, "2s", 0).plan);
         } else {
             exitWithoutData(create("rows", Mount.VOLUME, "1s", 0));
         }
@@ -92,13 +91,17 @@ final class DataUser {
     }
 
     /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
-    private void rejectLater() {
+    /// But a start-first update keeps the healthy task there, until the user has mended the host.
+    private void rejectLater(Plan plan) {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
                 world.hosts().forEach(host -> host.engine.refused.clear());
                 hostOf("cache").engine.refused.add("cache");
+            } else if (plan.overlaps()) {
+                world.hosts().stream().filter(host -> !host.engine.running("cache.").isEmpty())
+                        .forEach(host -> host.engine.refused.clear());
             }
-            rejectLater();
+            rejectLater(plan);
         });
     }
 

@@ -113,7 +113,8 @@ final class Site {
 
     private static Json.Obj service(int stack, int service, String secretId) {
         String name = name(stack) + "_" + service;
-        Json.Obj spec = Users.spec(name, Users.replicas(service == 0 ? 3 : 1), "run", "any");
+        Json.Obj spec = Users.spec(name, Users.replicas(service == 0 ? 3 : 1), "run", "any")
+                .with("UpdateConfig", Users.updateConfig(1, "continue", false));
         spec = Users.withContainer(spec, "Secrets", list(Json.obj().with("SecretID", secretId)
                 .with("SecretName", name(stack))
                 .with("File", Json.obj().with("Name", "key").with("UID", "0").with("GID", "0"))));
