@@ -7,7 +7,9 @@ import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +30,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
+import swarm.net.dns.DnsServer;
 import swarm.net.kernel.Overlay;
 
 /// What the kernel gets for the swarm's networks. The test makes the bridges in place of an engine.
@@ -323,6 +326,25 @@ class OverlayTest {
                         + "its own", overlay, second);
             }
             awaitProblem("", overlay, second);
+        }
+    }
+
+    /// The engine gives packets that leave a network the address of the host, also on loopback.
+    @Test
+    void daemonAnswersTheProbeOfAnotherOnItsMachine() throws IOException, InterruptedException {
+        String rule = " POSTROUTING -t nat -s " + front.subnet() + " ! -o " + front.bridge()
+                + " -j MASQUERADE";
+        run("ip addr add 192.0.2.7/32 dev lo; iptables -A" + rule);
+        try (DatagramSocket other = new DatagramSocket()) {
+            apply(front);
+            other.setSoTimeout((int) Lab.PATIENCE_S * 1_000);
+            other.send(new DatagramPacket(DnsServer.PROBE, DnsServer.PROBE.length,
+                    InetAddress.ofLiteral(front.gateway()), DnsServer.PORT));
+            DatagramPacket echo = new DatagramPacket(new byte[100], 100);
+            other.receive(echo);
+            assertEquals(DnsServer.PROBE.length, echo.getLength());
+        } finally {
+            run("ip addr del 192.0.2.7/32 dev lo; iptables -D" + rule);
         }
     }
 

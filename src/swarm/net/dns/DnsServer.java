@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import swarm.runtime.HostInterface;
 
 /// The DNS server of one network, at the gateway's address. A container asks the engine's resolver,
 /// 127.0.0.11, which forwards to this one what it does not know. The source address is the
@@ -139,7 +140,9 @@ public final class DnsServer implements AutoCloseable {
                 new DatagramPacket(message, message.length, packet.getSocketAddress())));
         Names known = names.get();
         if (Arrays.equals(bytes, PROBE)) {
-            if (packet.getAddress().equals(address)) {
+            // Another daemon on this machine. The engine's masquerading may change its source.
+            if (packet.getAddress().equals(address)
+                    || !known.serves(client) && HostInterface.anyHas(packet.getAddress())) {
                 reply.accept(bytes);
             } else {
                 probed = true;
