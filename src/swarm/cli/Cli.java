@@ -19,13 +19,15 @@ public final class Cli {
         info|Show this node and its engine (runs docker)|
         network|Manage networks (runs docker)|COMMAND
         node|Manage nodes|COMMAND
+        raft|Show this manager's part in the consensus, and its log|COMMAND
         secret|Manage secrets (like configs, but never readable through the API)|COMMAND
         service|Manage services|COMMAND
         stack|Manage stacks, the services of Compose files (runs docker)|COMMAND
         swarm|Manage the swarm (the word \"swarm\" may be omitted)|COMMAND
         version|Show the version|
         """;
-    static final List<String> GROUP_NAMES = List.of("config", "node", "secret", "service", "swarm");
+    static final List<String> GROUP_NAMES =
+            List.of("config", "node", "raft", "secret", "service", "swarm");
     /// The commands that are left to Docker's client.
     private static final List<String> OF_DOCKER =
             List.of("events", "exec", "info", "network", "stack");
@@ -95,6 +97,7 @@ public final class Cli {
     static String commands(String group) {
         return switch (group) {
             case "node" -> NodeCommands.COMMANDS;
+            case "raft" -> RaftCommands.COMMANDS;
             case "service" -> ServiceCommands.COMMANDS;
             case "secret", "config" -> SecretCommands.COMMANDS;
             default -> SwarmCommands.COMMANDS;
@@ -134,6 +137,7 @@ public final class Cli {
         CommandContext context = new CommandContext(args, environment);
         switch (group) {
             case "node" -> NodeCommands.run(name, context);
+            case "raft" -> RaftCommands.run(name, context);
             case "service" -> ServiceCommands.run(name, context);
             case "secret", "config" -> SecretCommands.run(group, name, context);
             default -> SwarmCommands.run(name, context);

@@ -23,6 +23,7 @@ import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.raft.MemberId;
 import swarm.core.store.View;
+import swarm.http.HttpException;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
 import swarm.io.transport.AgentLinks;
@@ -336,6 +337,19 @@ public final class LocalManager implements AutoCloseable {
     public ManagerOutput.Reply staleRead() {
         return loop.clients().ask(ManagerInput.StaleRead::new, Time.now() + STALE_READ_MS,
                 ApiResponse.error(503, MUTE));
+    }
+
+    /// Returns raft's state on this manager, with the first few entries from an index on.
+    ///
+    /// @throws HttpException if the manager does not answer
+    public ManagerOutput.RaftView inspectRaft(long from) throws HttpException {
+        return switch (ask(token -> new ManagerInput.InspectRaft(token, from), Time.now(),
+                ApiResponse.error(503, MUTE))) {
+            case ManagerOutput.RaftView raft -> raft;
+            case ManagerOutput.NoLeader full -> throw new HttpException(503,
+                    full.answer().message());
+            case ManagerOutput.Reply _ -> throw new HttpException(503, MUTE);
+        };
     }
 
     /// Sends a client the output of tasks. Returns `Answer` with status 200 at the end, `Answer`

@@ -293,7 +293,8 @@ final class ManagerLoop implements AutoCloseable {
     }
 
     private void onEvent(RaftEvent event) {
-        context.log().event((Record) event);
+        context.log().event((Record) event,
+                fields -> manager.names().named(fields, context.node().addresses::of));
         switch (event) {
             case RaftEvent.ConfigurationChanged changed ->
                 context.raft().setMembers(changed.configuration());

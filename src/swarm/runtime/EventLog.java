@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -45,8 +46,13 @@ public final class EventLog implements AutoCloseable {
 
     /// Logs an event of a state machine.
     public void event(Record event) {
+        event(event, UnaryOperator.identity());
+    }
+
+    /// Logs an event whose fields are first made `readable`.
+    public void event(Record event, UnaryOperator<Json> readable) {
         StringBuilder line = new StringBuilder(event.getClass().getSimpleName());
-        if (RecordCodec.toJson(event, JsonView.LOG) instanceof Json.Obj fields) {
+        if (readable.apply(RecordCodec.toJson(event, JsonView.LOG)) instanceof Json.Obj fields) {
             for (Map.Entry<String, Json> field : fields.members().entrySet()) {
                 line.append(' ').append(field.getKey()).append('=').append(field.getValue().text());
             }

@@ -37,6 +37,7 @@ class CompletionTest {
         assertEquals("update", bash("swarm", "--host", "unix:///x", "service", "up"));
         assertEquals("--replicas --replicas-max-per-node",
                 bash("swarm", "service", "update", "--repl"));
+        assertEquals("--follow", bash("swarm", "raft", "log", "--f"));
         assertEquals("join join-token", bash("swarm", "jo"));
         assertEquals("--rotate", bash("swarm", "join-token", "manager", "--ro"));
         assertTrue(bash("swarm", "").contains("service"));

@@ -289,7 +289,7 @@ class CallsTest {
 
     @Test
     void everyCommandHasHelp() throws CommandException {
-        for (String group : List.of("config", "node", "service", "swarm")) {
+        for (String group : Cli.GROUP_NAMES) {
             String commands = Cli.commands(group);
             for (String line : commands.split("\n")) {
                 if (!Character.isLetter(line.charAt(0))) {

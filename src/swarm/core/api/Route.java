@@ -49,8 +49,8 @@ public sealed interface Route {
     /// Not about the swarm: passed to the engine unchanged.
     record PassThrough() implements Route { }
 
-    /// The endpoints about the daemon and its engine.
-    enum LocalEndpoint { PING, VERSION, INFO }
+    /// The endpoints about the daemon, its engine and its own copy of raft's state.
+    enum LocalEndpoint { PING, VERSION, INFO, RAFT_STATUS, RAFT_LOG }
 
     /// A request to join, leave or unlock.
     sealed interface MembershipCommand { }

@@ -32,6 +32,8 @@ final class SwarmApi {
                             view.cluster().map(Cluster::unlockKey).orElse(""))));
             case "GET swarm/backup" -> new Route.Backup(new Route.Read((view, _) ->
                     ApiResponse.json(200, Json.Num.of(view.index()))));
+            case "GET swarm/raft" -> new Route.Local(Route.LocalEndpoint.RAFT_STATUS);
+            case "GET swarm/raft/log" -> new Route.Local(Route.LocalEndpoint.RAFT_LOG);
             case "POST swarm/restore" -> restore(request);
             case "POST swarm/init" -> init(request);
             case "POST swarm/join" -> RequestBody.read(request, Route.Join.class, join ->

@@ -44,6 +44,8 @@ public final class Manager {
     private static final long LEADING_CHECK_MS = 50;
     /// The token of requests to raft that no client waits for. The clients' begin at 1.
     private static final long NO_CLIENT = 0;
+    /// Bounds the work for one look at the log, and that of the client's thread which decodes it.
+    private static final int INSPECTED_BYTES_MAX = 64 << 10;
 
     /// The ids of this manager: its node and its raft member.
     public record Self(NodeId node, MemberId member) { }
@@ -59,6 +61,8 @@ public final class Manager {
     private final List<Long> staleReads = new ArrayList<>();
     /// The state after every committed and applied entry.
     private View committed;
+    /// The members' names as of `committed`, and those in the log at the start.
+    private MemberNames names;
     /// Present while raft leads and has committed an entry in its own term.
     private Optional<Leadership> leading = Optional.empty();
     /// The last index of the newest snapshot, whether it is finished, in progress or failed. The
@@ -77,6 +81,7 @@ public final class Manager {
         this.clients = new ClientRequests(raft, quorum, releases, this::output);
         this.random = random;
         this.committed = snapshot;
+        this.names = MemberNames.recovered(snapshot, recoveredState.tail());
         this.snapshotIndex = recoveredState.snapshot().index();
     }
 
@@ -101,6 +106,9 @@ public final class Manager {
                     answerStaleReads(moment);
                 }
             }
+            case ManagerInput.InspectRaft(long token, long from) ->
+                output(new ManagerOutput.RaftView(token, raft.status(now),
+                        raft.entries(from, INSPECTED_BYTES_MAX), committed, names));
             case ManagerInput.TransferLeadership transfer -> transferLeadership(moment, transfer);
             case ManagerInput.Installed in -> onInstalled(moment, in);
             case ManagerInput.FromAgent said -> leading.ifPresentOrElse(
@@ -170,6 +178,10 @@ public final class Manager {
     /// Returns raft's members as this manager knows them: the voters and the learners.
     public Configuration configuration() {
         return raft.configuration();
+    }
+
+    public MemberNames names() {
+        return names;
     }
 
     private void onTick(Moment moment) {
@@ -243,6 +255,7 @@ public final class Manager {
             Invariant.check(view.index() > committed.index(), "what is committed stays so");
             applyQueue.clear();
             committed = view;
+            names = names.with(view);
             snapshotIndex = view.index();
         });
         toRaft(moment, new RaftInput.SnapshotInstalled(in.meta(), in.view().isPresent()));
@@ -289,6 +302,7 @@ public final class Manager {
                     .flatMap(l -> l.committed(entry.index(), entry.term()))
                     .orElseGet(() -> Store.replay(committed, entry.index(), entry.data()));
             committed = applied.view();
+            applied.events().forEach(event -> names = names.with(event.object()));
             leading.ifPresent(leadership -> leadership.onCommitted(applied.events()));
             output(new ManagerOutput.Applied(applied));
             applied.outcomes().forEach(outcome -> reportRefusal(entry.index(), outcome));

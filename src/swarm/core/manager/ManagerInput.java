@@ -33,6 +33,9 @@ public sealed interface ManagerInput {
     /// once, together with the status of the quorum.
     record StaleRead(long token) implements ManagerInput { }
 
+    /// A client's look at raft's state, and at the first few entries from the index `from` on.
+    record InspectRaft(long token, long from) implements ManagerInput { }
+
     /// Transfer the leadership to another manager. Does nothing if this manager does not
     /// lead or is the only voter.
     record TransferLeadership(long token) implements ManagerInput { }

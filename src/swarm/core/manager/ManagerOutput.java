@@ -1,11 +1,14 @@
 package swarm.core.manager;
 
+import java.util.List;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.QuorumStatus;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.raft.Entry;
 import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
+import swarm.core.raft.RaftStatus;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Store;
 import swarm.core.store.View;
@@ -30,6 +33,10 @@ public sealed interface ManagerOutput {
 
     /// The view that answers a client's read.
     record ReadView(long token, View view, QuorumStatus quorum) implements Reply { }
+
+    /// The answer to [ManagerInput.InspectRaft]. `view` is the committed state.
+    record RaftView(long token, RaftStatus status, List<Entry> entries, View view,
+            MemberNames names) implements Reply { }
 
     /// Another manager leads, and this manager has not performed the client's read or write. The
     /// request must be sent to the leader, a write with the same request id.

@@ -57,6 +57,10 @@ final class Candidate implements Role {
         }
     }
 
+    boolean asksForPreVotes() {
+        return phase == Phase.PRE_VOTE;
+    }
+
     @Override public long deadline() {
         return electionDeadlineMs;
     }

@@ -245,6 +245,15 @@ public final class Raft {
         return state.log.between(index + 1, lastIndex());
     }
 
+    /// Returns the entries from `index` on that the log still has, up to about `bytesMax` of data.
+    public List<Entry> entries(long index, int bytesMax) {
+        return state.log.from(Math.max(index, state.log.base().index() + 1), bytesMax);
+    }
+
+    public RaftStatus status(long now) {
+        return RaftStatus.of(state, now);
+    }
+
     /// The latest configuration in the log, which is in force whether
     /// committed or not. (Ongaro §4.1)
     public Configuration configuration() {

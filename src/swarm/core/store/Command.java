@@ -10,6 +10,11 @@ import swarm.json.RecordCodec;
 /// proposed them. All times, ids and random values are in the command, so that every
 /// manager replays the same ones.
 public record Command(Instant at, List<Transaction> transactions) {
+    /// Returns the changes of all transactions, in order.
+    public List<Change> changes() {
+        return transactions.stream().flatMap(one -> one.changes().stream()).toList();
+    }
+
     /// Returns the bytes of the log entry.
     public byte[] toBytes() {
         return RecordCodec.toBytes(this, JsonView.LOG);

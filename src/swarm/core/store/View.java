@@ -244,7 +244,7 @@ public final class View {
     }
 
     /// Returns an object by kind and id.
-    Optional<StoredObject> find(StoredObject.Kind kind, String key) {
+    public Optional<StoredObject> find(StoredObject.Kind kind, String key) {
         return tables.of(kind).find(key);
     }
 

@@ -39,7 +39,8 @@ public final class ProxiedRequest {
             case ManagerOutput.Answer answer -> new RpcReply.Result(answer.answer());
             case ManagerOutput.NoLeader none -> refusal(none.answer());
             case ManagerOutput.NotLeader notLeader -> new RpcReply.NotLeader(notLeader.addr());
-            case ManagerOutput.ReadView _ -> throw new IllegalStateException("a view is no answer");
+            case ManagerOutput.ReadView _, ManagerOutput.RaftView _ ->
+                throw new IllegalStateException("a view is no answer");
         };
     }
 

@@ -117,7 +117,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case Route.Backup backup -> backup(exchange, request, backup.index());
             case Route.Logs logs -> logs(exchange, logs.target());
             case Route.Events events -> events(exchange, events.query());
-            case Route.Local local -> local(exchange, local.kind());
+            case Route.Local local -> local(exchange, request, local.kind());
             case Route.PassThrough _ ->
                 respond(exchange, gateway.ask(exchange.request(), request.body()));
         }
@@ -137,13 +137,23 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                 .map(Lifecycle.Suspended::reason).orElse(Messages.NOT_A_MANAGER));
     }
 
-    private void local(Exchange exchange, Route.LocalEndpoint endpoint) throws IOException {
+    private void local(Exchange exchange, ApiRequest request, Route.LocalEndpoint endpoint)
+            throws IOException {
         switch (endpoint) {
             case PING -> ping(exchange);
             case VERSION -> respond(exchange,
                     ApiResponse.json(200, SystemInfo.version(gateway.version())));
             case INFO -> respond(exchange, ApiResponse.json(200, info()));
+            case RAFT_STATUS -> respond(exchange, raft().status());
+            case RAFT_LOG -> raft().log(exchange, request, common());
         }
+    }
+
+    private RaftEndpoints raft() throws HttpException {
+        Optional<SwarmNode> member = lifecycle.member();
+        return new RaftEndpoints(member.flatMap(SwarmNode::manager).orElseThrow(() ->
+                new HttpException(503, member.isEmpty() ? notInSwarm().message()
+                        : Messages.WORKER)));
     }
 
     private void ping(Exchange exchange) throws IOException {

@@ -133,7 +133,8 @@ public sealed interface RpcDecision {
         return switch (answer) {
             case ManagerOutput.Answer done -> new RpcReply.Result(done.answer());
             case ManagerOutput.NotLeader notLeader -> new RpcReply.NotLeader(notLeader.addr());
-            case ManagerOutput.NoLeader _, ManagerOutput.ReadView _ -> new RpcReply.NotLeader("");
+            case ManagerOutput.NoLeader _, ManagerOutput.ReadView _, ManagerOutput.RaftView _ ->
+                new RpcReply.NotLeader("");
         };
     }
 

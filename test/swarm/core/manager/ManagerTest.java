@@ -70,7 +70,7 @@ final class ManagerTest {
             case ManagerOutput.NoLeader none -> none.answer().status();
             case ManagerOutput.ReadView _ -> 200;
             case ManagerOutput.FromRaft _, ManagerOutput.SendToAgent _,
-                    ManagerOutput.TakeSnapshot _,
+                    ManagerOutput.TakeSnapshot _, ManagerOutput.RaftView _,
                     ManagerOutput.Applied _, ManagerOutput.Event _,
                     ManagerOutput.NotLeader _ -> 0;
         }).orElse(0);

@@ -108,7 +108,7 @@ final class SingleManager {
             case ManagerOutput.ReadView read -> read.token() == token;
             case ManagerOutput.NoLeader none -> none.token() == token;
             case ManagerOutput.FromRaft _, ManagerOutput.SendToAgent _,
-                    ManagerOutput.TakeSnapshot _,
+                    ManagerOutput.TakeSnapshot _, ManagerOutput.RaftView _,
                     ManagerOutput.Applied _, ManagerOutput.Event _,
                     ManagerOutput.NotLeader _ -> false;
         }).findFirst();

@@ -17,7 +17,6 @@ import swarm.core.model.NodeId;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
 import swarm.core.raft.RaftEvent;
-import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
@@ -124,7 +123,7 @@ final class TestManager {
                 mailbox.add(cut.taken());
             }
             case ManagerOutput.Answer _, ManagerOutput.ReadView _, ManagerOutput.NotLeader _,
-                    ManagerOutput.NoLeader _, ManagerOutput.Applied _,
+                    ManagerOutput.NoLeader _, ManagerOutput.Applied _, ManagerOutput.RaftView _,
                     ManagerOutput.SendToAgent _, ManagerOutput.Event _ -> outputs.add(output);
         }
     }
@@ -192,10 +191,7 @@ final class TestManager {
     /// Returns the output for a client's token, if there is one.
     Optional<ManagerOutput> answer(long token) {
         return outputs.stream().filter(output -> switch (output) {
-            case ManagerOutput.Answer answer -> answer.token() == token;
-            case ManagerOutput.ReadView read -> read.token() == token;
-            case ManagerOutput.NoLeader none -> none.token() == token;
-            case ManagerOutput.NotLeader other -> other.token() == token;
+            case ManagerOutput.Reply reply -> reply.token() == token;
             case ManagerOutput.FromRaft _, ManagerOutput.SendToAgent _,
                     ManagerOutput.TakeSnapshot _,
                     ManagerOutput.Applied _, ManagerOutput.Event _ -> false;

@@ -1,0 +1,107 @@
+package swarm.cli;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import swarm.http.Headers;
+import swarm.json.Json;
+
+/// `swarm raft`: the state and the log of the manager that answers, with or without a leader.
+final class RaftCommands {
+    static final String COMMANDS = """
+        log|Show the entries of this manager's log|
+        -f, --follow|Go on showing new entries
+        --no-trunc|Show all changes of a large entry
+        -n, --tail uint|Show only the last entries
+        status|Show this manager's term, role, vote and indexes|
+        --format string|Format with a Go template, or "json"
+        """;
+    /// The changes of one entry that are shown; an entry may have hundreds.
+    private static final int CHANGES_MAX = 3;
+    private static final String FOLLOWERS =
+            "Node=FOLLOWER,MatchIndex=MATCH,NextIndex=NEXT,Mode=MODE,SilentMs=LAST HEARD";
+
+    private RaftCommands() {
+    }
+
+    static void run(String name, CommandContext context) throws CommandException {
+        if (name.equals("log")) {
+            log(context);
+            return;
+        }
+        Json.Obj raft = context.get("/swarm/raft");
+        context.print(context.args.has("format")
+                ? ListFormatter.of(context.args.text("format"), "Node=NODE", List.of(raft))
+                : status(raft));
+    }
+
+    private static String status(Json.Obj raft) throws CommandException {
+        List<Json.Obj> followers = new ArrayList<>();
+        for (Json item : raft.arr("Followers")) {
+            Json.Obj follower = item.asObj();
+            followers.add(follower.with("MatchIndex", "" + follower.num("MatchIndex"))
+                    .with("NextIndex", "" + follower.num("NextIndex"))
+                    .with("SilentMs", follower.num("SilentMs") + " ms ago"));
+        }
+        followers.sort((a, b) -> ListFormatter.compare(a.str("Node"), b.str("Node")));
+        return field("Node", raft.str("Node")) + field("Role", raft.str("Role"))
+                + field("Term", "" + raft.num("Term")) + field("Voted for", raft.str("VotedFor"))
+                + field("Leader", raft.str("Leader"))
+                + field("Voters", names(raft.arr("Voters")))
+                + field("Learners", names(raft.arr("Learners")))
+                + field("First index", "" + raft.num("FirstIndex"))
+                + field("Last index", "" + raft.num("LastIndex"))
+                + field("Committed", "" + raft.num("CommitIndex"))
+                + (followers.isEmpty() ? "" : "\n" + ListFormatter.of("", FOLLOWERS, followers));
+    }
+
+    private static String field(String name, String value) {
+        return padded(name + ":", 13) + (value.isEmpty() ? "none" : Text.line(value)) + "\n";
+    }
+
+    private static String names(List<Json> members) {
+        return String.join(", ", members.stream().map(Json::asStr).toList());
+    }
+
+    private static void log(CommandContext context) throws CommandException {
+        Args args = context.args;
+        String path = "/swarm/raft/log?follow=" + args.isSet("follow")
+                + (args.has("tail") ? "&tail=" + args.last("tail").asNum() : "");
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(
+                context.ask("GET", path, Json.NULL, Headers.NONE).body(),
+                StandardCharsets.UTF_8))) {
+            context.print(row("INDEX", "TERM", "TIME", "CHANGES"));
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                context.print(entry(Json.parseOrNull(line.getBytes(StandardCharsets.UTF_8)).asObj(),
+                        args.isSet("no-trunc") ? Integer.MAX_VALUE : CHANGES_MAX));
+            }
+        } catch (IOException broken) {
+            throw CommandException.of("connection to the daemon lost: " + broken.getMessage());
+        }
+    }
+
+    private static String entry(Json.Obj entry, int changesMax) throws CommandException {
+        if (!entry.str("message").isEmpty()) {
+            throw CommandException.of("cannot read the log further: " + entry.str("message"));
+        }
+        List<String> changes = entry.arr("Changes").stream().map(Json::asStr).toList();
+        int shown = Math.min(changesMax, changes.size());
+        String time = entry.str("Time").replaceFirst("(\\.\\d{3})\\d+", "$1");
+        return row("" + entry.num("Index"), "" + entry.num("Term"), time.isEmpty() ? "-" : time,
+                (entry.bool("Committed") ? "" : "uncommitted: ")
+                + (changes.isEmpty() ? "nothing" : String.join("; ", changes.subList(0, shown)))
+                + (shown < changes.size() ? "; and " + (changes.size() - shown) + " more" : ""));
+    }
+
+    /// The columns have fixed widths, because later entries are not known yet.
+    private static String row(String index, String term, String time, String changes) {
+        return padded(index, 8) + padded(term, 6) + padded(time, 26) + Text.line(changes) + "\n";
+    }
+
+    private static String padded(String cell, int width) {
+        return cell + " ".repeat(Math.max(1, width - cell.length()));
+    }
+}

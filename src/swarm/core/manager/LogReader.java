@@ -1,0 +1,94 @@
+package swarm.core.manager;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.raft.Configuration;
+import swarm.core.raft.Entry;
+import swarm.core.raft.RaftStatus;
+import swarm.core.store.Command;
+import swarm.json.Json;
+
+/// Reads a manager's log for one client of `swarm raft log`. The caller asks the manager for the
+/// entries [#from] an index, passes the reply to [#read], and repeats this. The reader decodes the
+/// entries, on the caller's thread; the manager only hands out references to a few of them.
+///
+/// An entry that is not committed yet is returned as such. When its index is committed, the entry
+/// that then has the index is returned too: the same one, or that of a later leader.
+public final class LogReader {
+    private final ChangeText text;
+    /// The first index to return. Earlier entries are read only for the names in them.
+    private final long start;
+    /// The last index to return; Long.MAX_VALUE for a client that follows the log.
+    private final long end;
+    /// The first index that was not read as committed, and the first that was not read at all.
+    private long nextCommitted;
+    private long next;
+    /// The entries between these two, as they were returned. `text` takes each entry only once.
+    private final TreeMap<Long, Json.Obj> uncommitted = new TreeMap<>();
+    /// The manager's status in its last reply.
+    private RaftStatus status;
+
+    /// Creates a reader for the last `tail` entries of the log in this reply. With `follow` it
+    /// reads all later ones too.
+    public LogReader(ManagerOutput.RaftView first, long tail, boolean follow) {
+        status = first.status();
+        text = new ChangeText(first.view());
+        start = status.lastIndex() - tail + 1;
+        end = follow ? Long.MAX_VALUE : status.lastIndex();
+    }
+
+    /// Returns the index to ask for next.
+    public long from() {
+        return nextCommitted <= status.commitIndex() ? nextCommitted : next;
+    }
+
+    /// Whether all entries are returned. The log may have been truncated since the first reply.
+    public boolean done() {
+        return end < Long.MAX_VALUE && next > Math.min(end, status.lastIndex());
+    }
+
+    /// Returns the new entries of a reply, as the API shows them.
+    public List<Json.Obj> read(ManagerOutput.RaftView reply) {
+        status = reply.status();
+        nextCommitted = Math.max(nextCommitted, status.firstIndex());
+        next = Math.max(next, nextCommitted);
+        List<Json.Obj> shown = new ArrayList<>();
+        for (Entry entry : reply.entries()) {
+            boolean committed = entry.index() <= status.commitIndex();
+            if (entry.index() == (committed ? nextCommitted : next)) {
+                nextCommitted += committed ? 1 : 0;
+                next = Math.max(next, entry.index() + 1);
+                if (uncommitted.getOrDefault(entry.index(), Json.obj()).num("Term")
+                        != entry.term()) {
+                    uncommitted.put(entry.index(), describe(entry, reply.names()));
+                }
+                shown.add(uncommitted.get(entry.index()).with("Committed", committed));
+            }
+        }
+        uncommitted.headMap(nextCommitted).clear();
+        shown.removeIf(entry -> entry.num("Index") < start || entry.num("Index") > end);
+        return shown;
+    }
+
+    private Json.Obj describe(Entry entry, MemberNames names) {
+        Optional<Command> command = entry.kind() == Entry.Kind.COMMAND
+                ? MemberNames.command(entry) : Optional.empty();
+        List<String> changes = switch (entry.kind()) {
+            case NOOP -> List.of("a new leader begins its term");
+            case CONFIGURATION -> List.of(members(Configuration.decode(entry.data()), names));
+            case COMMAND -> command.map(known -> known.changes().stream().map(text::of).toList())
+                    .orElse(List.of("a command that this version cannot read"));
+        };
+        return Json.obj().with("Index", entry.index()).with("Term", entry.term())
+                .with("Time", command.map(known -> known.at().toString()).orElse(""))
+                .with("Changes", Json.arr(changes));
+    }
+
+    private static String members(Configuration members, MemberNames names) {
+        return "voters " + String.join(", ", names.of(members.voters()))
+                + (members.learners().isEmpty() ? ""
+                : "; learners " + String.join(", ", names.of(members.learners())));
+    }
+}
