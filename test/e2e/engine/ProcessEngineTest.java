@@ -409,7 +409,8 @@ class ProcessEngineTest {
 
     @Test
     void unsupportedOptionsAreRefused() {
-        PortConfig moved = new PortConfig("", "tcp", 80, 8080, Optional.empty());
+        PortConfig moved =
+                new PortConfig("", "tcp", 80, 8080, Optional.of(PortConfig.PublishMode.HOST));
         EngineCall.ContainerRequest request = new EngineCall.ContainerRequest("one",
                 Specs.spec(List.of(), "", "true"), new TreeMap<>(), Optional.empty(),
                 Optional.empty(), List.of(moved), "", "default", List.of(),
