@@ -45,7 +45,7 @@ final class StatusCommand {
             return;
         }
         context.print(text(args, state, rows));
-        if (args.isSet("check") && !StatusProblems.of(state).isEmpty()) {
+        if (args.isSet("check") && !StatusProblems.of(state).stream().allMatch(Problem::advice)) {
             throw CommandException.silent(1);
         }
     }

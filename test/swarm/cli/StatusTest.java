@@ -362,6 +362,26 @@ class StatusTest {
     }
 
     @Test
+    void checkPassesWithAdviceOnTheNumberOfManagers() {
+        have(1, 2);
+        script("", "");
+        assertEquals(0, world.run("status", "--check"));
+        assertTrue(world.out.toString().contains("node1 is the only manager"));
+        nodes.clear();
+        have(2, 1);
+        Json.Obj info = Json.obj().with("Swarm", typed(Json.obj().with("ControlAvailable", true),
+                Problem.Kind.EVEN_MANAGERS.of("two managers")));
+        script("", "");
+        world.respondWith("GET /info", 200, info);
+        assertEquals(0, world.run("status", "--check"));
+        assertTrue(world.out.toString().contains("two managers"));
+        lose(3, "down", "heartbeat failure");
+        script("", "");
+        world.respondWith("GET /info", 200, info);
+        assertEquals(1, world.run("status", "--check"));
+    }
+
+    @Test
     void workerIsCheckedByItsOwnProblems() {
         Json.Obj worker = Json.obj().with("NodeID", "w").with("LocalNodeState", "active");
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", worker),

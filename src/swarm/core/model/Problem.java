@@ -121,6 +121,11 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return kind.equals(other.word());
     }
 
+    /// Whether nothing has failed, so that no monitor should alert.
+    public boolean advice() {
+        return is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
+    }
+
     /// Returns a copy with another subject.
     public Problem withSubject(String subject) {
         return new Problem(kind, subject, cause, remedy);
