@@ -71,7 +71,9 @@ final class Import {
 
     /// Imports everything that it can, and returns the problems.
     private List<String> all() throws CommandException {
-        nodes();
+        List<Json.Obj> present = context.list(Export.ALL_SERVICES);
+        List<String> names = items("service").stream().map(Import::name).toList();
+        nodes(present.stream().map(Import::name).anyMatch(names::contains));
         networks();
         for (String kind : List.of("secret", "config")) {
             for (Json.Obj spec : missing(kind, context.list("/" + kind + "s"))) {
@@ -79,14 +81,15 @@ final class Import {
             }
         }
         ImportedService specs = new ImportedService(context, content, ids, this::warn);
-        for (Json.Obj service : missing("service", context.list(Export.ALL_SERVICES))) {
+        for (Json.Obj service : missing("service", present)) {
             attempt("service", service, () -> specs.create(service, intoDocker));
         }
         return problems;
     }
 
-    /// A host that was down is needed only by the services that refer to it.
-    private void nodes() throws CommandException {
+    /// A host that was down is needed only by the services that refer to it. If the import is
+    /// `repeated`, services depend on what was set since, so a node only gets the labels it lacks.
+    private void nodes(boolean repeated) throws CommandException {
         TreeMap<String, Json.Obj> joined = Export.byHostname(context.list("/nodes"));
         for (Json.Obj old : items("node")) {
             String host = old.str("Hostname");
@@ -103,19 +106,27 @@ final class Import {
                 warn("node " + host + " was a " + old.str("Role") + ", and is a "
                         + node.obj("Spec").str("Role"));
             }
-            if (!labelled(node.obj("Spec"), old).equals(node.obj("Spec"))) {
-                context.update("/nodes/", node.str("ID"), "", spec -> labelled(spec, old));
+            String availability = node.obj("Spec").str("Availability");
+            if (repeated && !availability.equals(old.str("Availability"))) {
+                warn("node " + host + " keeps its availability " + availability + "; the file has "
+                        + old.str("Availability"));
+            }
+            if (!restored(node.obj("Spec"), old, repeated).equals(node.obj("Spec"))) {
+                context.update("/nodes/", node.str("ID"), "", now -> restored(now, old, repeated));
                 context.print(shown ? "Updated node " + host + "\n" : "");
             }
         }
     }
 
-    private static Json.Obj labelled(Json.Obj spec, Json.Obj old) {
+    private static Json.Obj restored(Json.Obj spec, Json.Obj old, boolean repeated) {
         Json.Obj labels = spec.obj("Labels");
         for (String label : old.obj("Labels").members().keySet()) {
-            labels = labels.with(label, old.obj("Labels").str(label));
+            if (!repeated || labels.find(label).isEmpty()) {
+                labels = labels.with(label, old.obj("Labels").str(label));
+            }
         }
-        return spec.with("Labels", labels).with("Availability", old.str("Availability"));
+        return spec.with("Labels", labels)
+                .with("Availability", (repeated ? spec : old).str("Availability"));
     }
 
     /// A network keeps its subnet if it can. The others come last, or the swarm might give them the

@@ -142,6 +142,20 @@ class MoveTest {
         assertEquals(List.of("db.1 c", "web.1 b"), places(next));
     }
 
+    @Test void secondImportKeepsWhatWasSetOnNodesSince() {
+        export();
+        next.join("c");
+        assertEquals(0, importOpened(), err());
+        next.leader.setStatus(next.id("a"), Node.Availability.ACTIVE);
+        next.leader.setStatus(next.id("c"), Node.Availability.DRAIN);
+        next.leader.label(next.id("b"), "zone", "west");
+        List<Node> nodes = next.leader.view.nodes();
+        assertEquals(0, importOpened(), err());
+        assertEquals(nodes.stream().map(Node::spec).toList(),
+                next.leader.view.nodes().stream().map(Node::spec).toList());
+        assertSaid("node a keeps its availability active; the file has pause");
+    }
+
     @Test void subnetInUseIsReplacedAndDockerGetsAConstraint() {
         export();
         next.ofDocker().join("c");
