@@ -9,10 +9,12 @@ import swarm.core.model.TaskStatus;
 
 /// One run of a task on its node, from ASSIGNED to its end. [TaskMachine] repeats two questions:
 /// [#nextStatus], which the agent reports to the leader, and [#nextCall], which it sends to the
-/// engine. Neither needs a manager, so tasks keep running while there is no leader. States,
-/// messages and errors are Docker's. (swarmkit agent/exec/controller.go)
+/// engine. Neither needs a manager, so tasks keep running while there is no leader. The agent
+/// asks the other managers for the new leader, and reports to it. States, messages and errors are
+/// Docker's. (swarmkit agent/exec/controller.go)
 final class TaskRun {
     private final ObservedContainer container;
+    /// After a reboot of the host, the task starts only once a manager has assigned it again.
     private final TaskBoot boot;
     final Preparation preparation = new Preparation();
     /// Why the engine could not start the container; empty if it did not fail.
@@ -102,6 +104,7 @@ final class TaskRun {
         return Optional.of(status.ended(now, TaskState.FAILED, err));
     }
 
+    /// Returns the status with the state `next` if that is `due`; otherwise empty.
     private static Optional<TaskStatus> when(boolean due, TaskStatus status, TaskState next,
             Instant now) {
         return due ? to(status, next, now) : Optional.empty();

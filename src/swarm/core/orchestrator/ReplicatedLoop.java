@@ -24,8 +24,9 @@ public final class ReplicatedLoop extends ServiceLoop {
         return service.spec().modeOrReplicated() instanceof ServiceMode.Replicated;
     }
 
-    /// Replaces the slot's task if it has ended, or if its node is down or drained. The slot is
-    /// live if it has a wanted task, or if its last one has finished for good.
+    /// Replaces the slot's task if it has ended, or if its node is down or drained. Then notes
+    /// whether the slot is live, that is, counts as a replica: it has a task that should run, or
+    /// one that has ended and is not to be restarted.
     @Override List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
             Moment moment) {
         List<Task> tasks = slots.tasks(slot, view);
@@ -37,7 +38,8 @@ public final class ReplicatedLoop extends ServiceLoop {
         return changes;
     }
 
-    /// Creates a task for each missing slot, or removes the slots that are too many.
+    /// Creates a task for each missing slot, or removes the slots that are too many. Returns at
+    /// most `room` changes. With the right number, it removes the tasks of slots that are not live.
     @Override List<Transaction> scale(Service service, ReplicaSlots slots, int room, View view,
             Moment moment) {
         ServiceMode.Replicated mode = (ServiceMode.Replicated) service.spec().modeOrReplicated();

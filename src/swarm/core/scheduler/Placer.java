@@ -31,8 +31,8 @@ final class Placer {
         this.nodes = nodes;
     }
 
-    /// Adds the task's assignment to the batch, or returns why the task must wait. A task of a
-    /// global service was created for one node, and is only confirmed.
+    /// Adds the task's assignment to the batch, or returns why the task stays PENDING until the
+    /// swarm changes. A task of a global service was created for one node, and is only confirmed.
     Optional<Refusal> place(Task task, List<Filter> filters, Batch batch) {
         Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task);
         Collection<NodeInfo> candidates = nodes.values();
