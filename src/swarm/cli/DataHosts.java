@@ -86,9 +86,9 @@ final class DataHosts {
     private static Optional<ServiceSpec> withLocalData(Json.Obj json) {
         try {
             ServiceSpec spec = RecordCodec.fromJson(ServiceSpec.class, json, JsonView.API);
-            return Optional.of(spec).filter(_ ->
-                    spec.modeOrReplicated() instanceof ServiceMode.Replicated
-                    && Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL);
+            boolean local = spec.modeOrReplicated() instanceof ServiceMode.Replicated
+                    && Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL;
+            return local ? Optional.of(spec) : Optional.empty();
         } catch (JsonException unsupported) {
             return Optional.empty();
         }

@@ -62,7 +62,7 @@ final class Export {
 
     /// Returns the content of a sealed file if it is an export.
     static Optional<Json.Obj> parse(byte[] content) {
-        return Optional.of(Json.parseOrNull(content).asObj()).filter(its -> its.num(FORMAT) > 0);
+        return Optional.of(Json.parseOrNull(content).asObj()).filter(json -> json.num(FORMAT) > 0);
     }
 
     static String hostname(Json.Obj node) {
@@ -154,22 +154,30 @@ final class Export {
     }
 
     private Json configs() throws CommandException {
-        return new Json.Arr(context.list("/configs").stream().<Json>map(its -> its.obj("Spec"))
-                .toList());
+        return new Json.Arr(context.list("/configs").stream()
+                .<Json>map(config -> config.obj("Spec")).toList());
     }
 
     /// A plugin's secret has no content in the swarm. Docker's tasks get a template only expanded.
     private Json secrets() throws CommandException {
         List<Json.Obj> secrets = context.list("/secrets");
-        List<Json.Obj> plain = secrets.stream().filter(its -> its.obj("Spec").obj("Driver")
-                .isEmpty() && its.obj("Spec").obj("Templating").isEmpty()).toList();
+        List<Json.Obj> plain = secrets.stream().filter(secret -> secret.obj("Spec").obj("Driver")
+                .isEmpty() && secret.obj("Spec").obj("Templating").isEmpty()).toList();
         TreeMap<String, byte[]> contents = state.isPresent() || plain.isEmpty() ? new TreeMap<>()
                 : new SecretReader(context).read(plain);
         state.ifPresent(view -> view.dependencies(StoredObject.Kind.SECRET)
                 .forEach(secret -> contents.put(secret.id(), secret.spec().data())));
-        return new Json.Arr(secrets.stream().<Json>map(its -> !contents.containsKey(its.str("ID"))
-                ? its.obj("Spec") : its.obj("Spec").with("Data",
-                        Base64.getEncoder().encodeToString(contents.get(its.str("ID"))))).toList());
+        return new Json.Arr(secrets.stream().map(secret -> specOf(secret, contents)).toList());
+    }
+
+    /// Returns a secret's spec, with its content if that is known.
+    private static Json specOf(Json.Obj secret, TreeMap<String, byte[]> contents) {
+        Json.Obj spec = secret.obj("Spec");
+        if (!contents.containsKey(secret.str("ID"))) {
+            return spec;
+        }
+        byte[] content = contents.get(secret.str("ID"));
+        return spec.with("Data", Base64.getEncoder().encodeToString(content));
     }
 
     private static String counts(Json.Obj content) {

@@ -90,10 +90,15 @@ final class RaftCommands {
         List<String> changes = entry.arr("Changes").stream().map(Json::asStr).toList();
         int shown = Math.min(changesMax, changes.size());
         String time = entry.str("Time").replaceFirst("(\\.\\d{3})\\d+", "$1");
+        String text = changes.isEmpty() ? "nothing" : String.join("; ", changes.subList(0, shown));
+        if (shown < changes.size()) {
+            text += "; and " + (changes.size() - shown) + " more";
+        }
+        if (!entry.bool("Committed")) {
+            text = "uncommitted: " + text;
+        }
         return row("" + entry.num("Index"), "" + entry.num("Term"), time.isEmpty() ? "-" : time,
-                (entry.bool("Committed") ? "" : "uncommitted: ")
-                + (changes.isEmpty() ? "nothing" : String.join("; ", changes.subList(0, shown)))
-                + (shown < changes.size() ? "; and " + (changes.size() - shown) + " more" : ""));
+                text);
     }
 
     /// The columns have fixed widths, because later entries are not known yet.

@@ -48,8 +48,11 @@ final class EngineRulesMonitor implements AutoCloseable {
                 reported = found;
             }
             last = found;
-            Time.pause(bridge.isEmpty() ? UNUSED_MS
-                    : found.equals(reported) ? CHECK_MS : CONFIRM_MS);
+            if (bridge.isEmpty()) {
+                Time.pause(UNUSED_MS);
+            } else {
+                Time.pause(found.equals(reported) ? CHECK_MS : CONFIRM_MS);
+            }
         }
     }
 
@@ -74,10 +77,13 @@ final class EngineRulesMonitor implements AutoCloseable {
     }
 
     private static Optional<Problem.Kind> diagnose(EngineBridge bridge) throws IOException {
-        return EngineRules.gone(bridge.device(), bridge.nftables())
-                ? Optional.of(Problem.Kind.ENGINE_RULES)
-                : EngineRules.unknownToFirewalld(bridge.device())
-                        ? Optional.of(Problem.Kind.FIREWALLD) : Optional.empty();
+        if (EngineRules.gone(bridge.device(), bridge.nftables())) {
+            return Optional.of(Problem.Kind.ENGINE_RULES);
+        }
+        if (EngineRules.unknownToFirewalld(bridge.device())) {
+            return Optional.of(Problem.Kind.FIREWALLD);
+        }
+        return Optional.empty();
     }
 
     @Override public void close() {

@@ -236,8 +236,8 @@ public final class Agent {
             }
             case AgentMessage.NotLeader not when session.asked(not.session()) ->
                 session.notLeading(not.leader(), now, out);
-            case AgentMessage.RoleAndManagers said when session.holds(said.session()) ->
-                out.add(new AgentOutput.RoleAndManagers(said.role(), said.managers()));
+            case AgentMessage.RoleAndManagers update when session.holds(update.session()) ->
+                out.add(new AgentOutput.RoleAndManagers(update.role(), update.managers()));
             case AgentMessage.HeartbeatAck heard when session.holds(heard.session()) ->
                 session.heard(heard, now);
             case AgentMessage.TaskStatusAck stored when session.holds(stored.session()) ->
@@ -327,7 +327,7 @@ public final class Agent {
     private void assign(Task task, long now) {
         boolean begun = task.state().after(TaskState.ASSIGNED);
         if (!machines.ids().contains(task.id())) {
-            String boot = watch.boot().filter(_ -> !begun).orElse("");
+            String boot = begun ? "" : watch.boot().orElse("");
             machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status(), boot),
                     begun, now));
         }
@@ -383,7 +383,7 @@ public final class Agent {
         for (Container container : containers) {
             String task = container.labels().getOrDefault(Container.TASK, "");
             Optional<TaskMachine> machine = machines.wake(new TaskId(task));
-            if (machine.filter(its -> its.owns(container)).isPresent()) {
+            if (machine.filter(candidate -> candidate.owns(container)).isPresent()) {
                 byTask.put(task, container);
             }
             boolean stray = machine.isEmpty() && container.isTask();

@@ -41,13 +41,14 @@ final class AttachedAddresses {
     private long settledAt = Long.MIN_VALUE;
 
     void onAddressed(List<NetworkEndpoint> sent, long now) {
-        List<String> ids = sent.stream().map(its -> its.task().text()).distinct().toList();
+        List<String> ids = sent.stream().map(endpoint -> endpoint.task().text()).distinct()
+                .toList();
         checkAt = endpoints.containsAll(sent) ? checkAt : now;
         endpoints = sent;
         addressed = ids;
         ids.forEach(id -> createdBy.putIfAbsent(id, now + CREATE_MS));
         sent.stream().filter(NetworkEndpoint::created)
-                .forEach(its -> createdBy.merge(its.task().text(), now, Math::min));
+                .forEach(endpoint -> createdBy.merge(endpoint.task().text(), now, Math::min));
         prune(now);
     }
 
@@ -64,8 +65,8 @@ final class AttachedAddresses {
     }
 
     private void prune(long now) {
-        createdBy.entrySet().removeIf(its -> its.getValue() < now - CREATE_MS
-                && !addressed.contains(its.getKey()));
+        createdBy.entrySet().removeIf(entry -> entry.getValue() < now - CREATE_MS
+                && !addressed.contains(entry.getKey()));
     }
 
     /// Returns the call that is due, and records that it is made.

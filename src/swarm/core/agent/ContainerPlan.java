@@ -66,11 +66,12 @@ final class ContainerPlan {
     /// engine's names would hide those of the node's DNS server, so it gets them only without that.
     private static List<EngineCall.Endpoint> endpoints(Task task, boolean dns) {
         boolean named = !dns || task.networks().isEmpty();
-        Stream<EngineCall.Endpoint> local = task.spec().networks().stream().flatMap(its ->
-                its.nodeLocal().stream().map(spec ->
-                        endpoint(task, Network.nodeLocal(its.target(), spec), "", named)));
-        return Stream.concat(task.networks().stream()
-                .map(its -> endpoint(task, its.network(), its.address(), named)), local).toList();
+        Stream<EngineCall.Endpoint> local = task.spec().networks().stream().flatMap(attachment ->
+                attachment.nodeLocal().stream().map(spec ->
+                        endpoint(task, Network.nodeLocal(attachment.target(), spec), "", named)));
+        Stream<EngineCall.Endpoint> overlays = task.networks().stream()
+                .map(attached -> endpoint(task, attached.network(), attached.address(), named));
+        return Stream.concat(overlays, local).toList();
     }
 
     /// If the endpoint is `named`, the engine answers the service's names, plain and as
@@ -78,11 +79,11 @@ final class ContainerPlan {
     private static EngineCall.Endpoint endpoint(Task task, Network network, String address,
             boolean named) {
         List<NetworkAttachment> wanted = task.spec().networks().stream()
-                .filter(its -> its.target().equals(network.id())).toList();
+                .filter(attachment -> attachment.target().equals(network.id())).toList();
         TreeMap<String, String> options = new TreeMap<>();
-        wanted.forEach(its -> options.putAll(its.driverOpts()));
+        wanted.forEach(attachment -> options.putAll(attachment.driverOpts()));
         List<String> aliases = new ArrayList<>(List.of(task.serviceName()));
-        wanted.forEach(its -> aliases.addAll(its.aliases()));
+        wanted.forEach(attachment -> aliases.addAll(attachment.aliases()));
         List.copyOf(aliases).forEach(name -> aliases.add("tasks." + name));
         return new EngineCall.Endpoint(network, address,
                 named ? aliases.stream().distinct().toList() : List.of(), options);
@@ -93,11 +94,11 @@ final class ContainerPlan {
     /// `bridge`. (Docker puts it on `ingress`.)
     private static String ownNetwork(Task task, List<EngineCall.Endpoint> shared) {
         boolean inside = !shared.isEmpty()
-                && shared.stream().noneMatch(its -> publishes(its.network()))
+                && shared.stream().noneMatch(endpoint -> publishes(endpoint.network()))
                 && !task.endpoint().orElse(EndpointSpec.DEFAULTS).bound().isEmpty();
         return task.spec().networks().stream().map(NetworkAttachment::target)
                 .filter(target -> shared.stream()
-                        .noneMatch(its -> its.network().id().equals(target)))
+                        .noneMatch(endpoint -> endpoint.network().id().equals(target)))
                 .findFirst().orElse(inside ? BRIDGE : ContainerRequest.DEFAULT_NETWORK);
     }
 

@@ -212,7 +212,7 @@ final class EngineMonitor {
                     new AgentEvent.EngineFound(found.engine().engineVersion())));
         }
         described = Optional.of(found);
-        boot = Optional.of(found.boot()).filter(_ -> !describingBeforeGap);
+        boot = describingBeforeGap ? Optional.empty() : Optional.of(found.boot());
         loss = Optional.empty();
         probeAt = NEVER;
     }

@@ -256,7 +256,7 @@ final class ManagerSession {
     void refused(String reason, boolean again, long now) {
         long waitMs = refusals.nextDelayMs() - RETRY_MS;
         long mostMs = id.isEmpty() ? waitMs : Math.min(waitMs, periodMs);
-        refusal = Optional.of(reason).filter(_ -> id.isEmpty() || !again);
+        refusal = id.isEmpty() || !again ? Optional.of(reason) : Optional.empty();
         id = "";
         mislinked = false;
         beatAt = NEVER;

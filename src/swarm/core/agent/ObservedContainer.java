@@ -111,19 +111,22 @@ final class ObservedContainer {
     }
 
     /// Returns why the running container is not the one that was reported as running; empty if it
-    /// is. Clients are led to the reported ports, and a run is reported as running only once. An
+    /// is. Clients are sent to the reported ports, and a run is reported as running only once. An
     /// agent creates a second container if it has lost both the first one and its last statuses.
     Optional<String> contradiction(TaskStatus reported, String name) {
-        if (!alive() || reported.state() != TaskState.RUNNING || ofOtherRun(reported.run())) {
+        if (!alive() || reported.state() != TaskState.RUNNING || ofOtherRun(reported.run())
+                || reported.containerStatus().isEmpty()) {
             return Optional.empty();
         }
         Container container = shown.orElseThrow();
+        TaskStatus.ContainerStatus known = reported.containerStatus().get();
+        if (!known.containerId().equals(container.id())) {
+            return Optional.of("No such container: " + name);
+        }
         boolean samePorts = container.ports().containsAll(reported.portStatus().inner())
                 && container.ports().containsAll(reported.portStatus().ports());
-        return reported.containerStatus().flatMap(its -> !its.containerId().equals(container.id())
-                ? Optional.of("No such container: " + name)
-                : Optional.of("the container was restarted, and has other ports now")
-                        .filter(_ -> its.pid() != container.pid() && !samePorts));
+        return known.pid() == container.pid() || samePorts ? Optional.empty()
+                : Optional.of("the container was restarted, and has other ports now");
     }
 
     /// True if a live container can be reached, and no longer waits for its first health check.

@@ -72,7 +72,8 @@ final class PendingCalls {
     }
 
     boolean anyInspection() {
-        return pending.values().stream().anyMatch(its -> its.call() instanceof EngineCall.Inspect);
+        return pending.values().stream()
+                .anyMatch(open -> open.call() instanceof EngineCall.Inspect);
     }
 
     private static Lane lane(EngineCall call) {

@@ -5,7 +5,7 @@ import static swarm.runtime.Deadline.NEVER;
 /// Decides when the container of a task that should stop is stopped. A task that serves clients
 /// first waits until no node routes to it, and for the requests in progress.
 final class StopDelay {
-    /// How long a task that should stop runs on after the last node has ceased to lead clients to
+    /// How long a task that should stop runs on after the last node has stopped routing clients to
     /// it, so that it answers the requests in progress. Departs: Docker waits two seconds in all,
     /// whatever the other nodes have applied.
     private static final long LEAVE_MS = 1_000;

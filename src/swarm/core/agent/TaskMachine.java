@@ -112,8 +112,8 @@ final class TaskMachine {
         return observed.shown();
     }
 
-    /// Takes the node's present addresses, its boot, and whether its kernel leads other nodes to
-    /// the container. The task is not RUNNING before it does.
+    /// Takes the node's present addresses, its boot, and whether its kernel forwards the traffic of
+    /// other nodes to the container. The task is not RUNNING until the kernel does.
     void onHost(AgentConfig config, Optional<String> presentBoot, boolean routed) {
         self = config;
         observed.setRouted(routed);
@@ -217,7 +217,7 @@ final class TaskMachine {
     }
 
     /// Sets the time at which a task that should stop does. `routed` tells whether some node may
-    /// still lead clients to it. Called before each [#advance].
+    /// still route clients to it. Called before each [#advance].
     void planStop(boolean routed, long now) {
         if (task.shouldStop()) {
             boolean found = !status().portStatus().inner().isEmpty() || !task.networks().isEmpty();
@@ -256,10 +256,11 @@ final class TaskMachine {
 
     /// Abandons a pull, which can take hours, if the task is to end; returns the call's number.
     Optional<Long> abandonPull() {
-        Optional<Long> pull = call.filter(EngineCall.EnsureImage.class::isInstance)
-                .filter(_ -> mustEnd()).map(_ -> callId);
-        call = pull.isPresent() ? Optional.empty() : call;
-        return pull;
+        if (call.filter(EngineCall.EnsureImage.class::isInstance).isEmpty() || !mustEnd()) {
+            return Optional.empty();
+        }
+        call = Optional.empty();
+        return Optional.of(callId);
     }
 
     /// Returns the call that leads to the next step, if one can be made now.
@@ -272,8 +273,8 @@ final class TaskMachine {
         }
         if (observed.alive() && mustEnd()) {
             boolean leaves = task.shouldStop() && !run.unhealthy && !stopDelay.over(now);
-            return observed.id().filter(_ -> !leaves).map(id -> new EngineCall.Stop(id,
-                    task.spec().container().graceNs()));
+            return leaves ? Optional.empty() : observed.id()
+                    .map(id -> new EngineCall.Stop(id, task.spec().container().graceNs()));
         }
         boolean leftOver = state() == TaskState.PREPARING
                 && observed.ofOtherRun(status().run());

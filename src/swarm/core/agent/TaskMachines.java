@@ -96,10 +96,13 @@ final class TaskMachines {
                 .orElse(NEVER);
     }
 
-    /// Returns what it means for the tasks if the node is `alone`, without a manager that answers.
+    /// Returns the problem of a node that is `alone`, without a manager that answers.
     List<Problem> problemsIf(boolean alone) {
-        return !alone ? List.of() : List.of(Problem.Kind.NO_MANAGER.of("no leader answers this node"
-                + (all().stream().anyMatch(TaskMachine::awaitsManager)
-                ? ", and after a boot its tasks wait until one assigns them again" : "")));
+        if (!alone) {
+            return List.of();
+        }
+        String waiting = all().stream().anyMatch(TaskMachine::awaitsManager)
+                ? ", and after a boot its tasks wait until one assigns them again" : "";
+        return List.of(Problem.Kind.NO_MANAGER.of("no leader answers this node" + waiting));
     }
 }

@@ -43,7 +43,7 @@ final class UnassignedContainers {
     void onListed(List<Container> containers) {
         SortedMap<String, String> names = new TreeMap<>();
         containers.stream().filter(Container::alive)
-                .forEach(its -> names.put(its.id(), its.name()));
+                .forEach(container -> names.put(container.id(), container.name()));
         running = Optional.of(names);
     }
 

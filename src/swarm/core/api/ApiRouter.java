@@ -98,8 +98,8 @@ public final class ApiRouter {
     /// swarm manager, and its error is about that when a client asks for an object that spans the
     /// swarm (a cluster volume).
     public static Optional<ApiResponse> replaceEngineError(byte[] engineError) {
-        String said = new String(engineError, StandardCharsets.UTF_8);
-        return said.contains("not a swarm manager") || said.contains("swarm is not active")
+        String message = new String(engineError, StandardCharsets.UTF_8);
+        return message.contains("not a swarm manager") || message.contains("swarm is not active")
                 ? Optional.of(Messages.notCarried("an object of the whole swarm (a cluster "
                         + "volume)")) : Optional.empty();
     }

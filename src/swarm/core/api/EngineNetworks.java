@@ -21,9 +21,13 @@ public final class EngineNetworks {
     /// The answer to `GET /networks`: the swarm's and those that only the engine has. A node that
     /// cannot read the swarm's passes the answer of [#joined]. Each is missing if its list is.
     public static ApiResponse list(ApiResponse ofSwarm, ApiResponse ofEngine) {
-        return ofSwarm.status() == 400 ? ofSwarm
-                : ofEngine.status() == 400 || ofSwarm.status() != 200 ? ofEngine
-                : ofSwarm.with(JsonList.extended(ofSwarm.content(), own(ofEngine).toList()));
+        if (ofSwarm.status() == 400) {
+            return ofSwarm;
+        }
+        if (ofEngine.status() == 400 || ofSwarm.status() != 200) {
+            return ofEngine;
+        }
+        return ofSwarm.with(JsonList.extended(ofSwarm.content(), own(ofEngine).toList()));
     }
 
     /// The swarm's networks that a node takes part in, from the engine's list of their bridges.

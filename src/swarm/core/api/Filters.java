@@ -99,10 +99,10 @@ record Filters(SortedMap<String, List<String>> values) {
             return table.all().stream();
         }
         TreeMap<String, T> found = new TreeMap<>();
-        Stream<T> matches = !of("id").isEmpty()
-                ? of("id").stream().flatMap(prefix -> table.withIdPrefix(prefix).stream())
-                : of(of("name").isEmpty() ? "names" : "name").stream()
-                        .flatMap(name -> mayBeNamed(table, name));
+        List<String> names = of("name").isEmpty() ? of("names") : of("name");
+        Stream<T> matches = of("id").isEmpty()
+                ? names.stream().flatMap(name -> mayBeNamed(table, name))
+                : of("id").stream().flatMap(prefix -> table.withIdPrefix(prefix).stream());
         matches.forEach(object -> found.put(object.key(), object));
         return found.values().stream();
     }
@@ -130,15 +130,17 @@ record Filters(SortedMap<String, List<String>> values) {
     boolean part(String filter, String text) {
         return of(filter).isEmpty() || of(filter).stream().anyMatch(value -> {
             String part = unanchored(value);
-            return value.startsWith("^") && value.endsWith("$") ? text.equals(part)
-                    : value.startsWith("^") ? text.startsWith(part)
-                    : value.endsWith("$") ? text.endsWith(part) : text.contains(part);
+            if (value.startsWith("^")) {
+                return value.endsWith("$") ? text.equals(part) : text.startsWith(part);
+            }
+            return value.endsWith("$") ? text.endsWith(part) : text.contains(part);
         });
     }
 
     private static String unanchored(String value) {
-        return value.substring(value.startsWith("^") ? 1 : 0,
-                value.length() - (value.endsWith("$") ? 1 : 0));
+        int start = value.startsWith("^") ? 1 : 0;
+        int end = value.endsWith("$") ? value.length() - 1 : value.length();
+        return value.substring(start, end);
     }
 
     /// Whether a word is one of the filter's values; true if the filter is not used.

@@ -65,8 +65,11 @@ final class IngressNetwork {
     static Json.Obj shown(View view, Task task, Json.Obj json) {
         boolean attached = task.state() == TaskState.RUNNING && task.networks().isEmpty()
                 && view.service(task.serviceId()).filter(Service::onlyPublishes).isPresent();
-        return task.nodeId().filter(_ -> attached).flatMap(view::node)
-                .flatMap(IngressNetwork::address).map(address -> json.with("NetworksAttachments",
+        if (!attached) {
+            return json;
+        }
+        return task.nodeId().flatMap(view::node).flatMap(IngressNetwork::address)
+                .map(address -> json.with("NetworksAttachments",
                         new Json.Arr(List.of(attachment(address))))).orElse(json);
     }
 
@@ -86,7 +89,9 @@ final class IngressNetwork {
     /// Clients reject the whole answer if an address is malformed.
     private static Optional<String> address(Node node) {
         String address = node.status().addr();
-        return Subnet.parse(address + "/32").map(Subnet::toString)
-                .or(() -> Optional.of(address + "/128").filter(_ -> address.matches("[0-9a-f:]+")));
+        if (address.matches("[0-9a-f:]+")) {
+            return Optional.of(address + "/128");
+        }
+        return Subnet.parse(address + "/32").map(Subnet::toString);
     }
 }

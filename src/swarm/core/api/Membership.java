@@ -32,8 +32,8 @@ public final class Membership {
     /// The node that sends a request. `joinedMs` is when it asked to join, by its own clock.
     public record Requester(NodeId id, long joinedMs) {
         /// Whether this request is stale: the node has left or joined again since.
-        private boolean isGone(Node row) {
-            return row.joinedMs() > joinedMs || row.joinedMs() == joinedMs && row.left();
+        private boolean isGone(Node node) {
+            return node.joinedMs() > joinedMs || node.joinedMs() == joinedMs && node.left();
         }
     }
 
@@ -42,8 +42,10 @@ public final class Membership {
         Optional<Cluster.JoinTokens> tokens = view.cluster().map(Cluster::joinTokens);
         boolean worker = tokens.filter(all -> same(all.worker(), token)).isPresent();
         boolean manager = tokens.filter(all -> same(all.manager(), token)).isPresent();
-        return manager ? Optional.of(Node.Role.MANAGER)
-                : worker ? Optional.of(Node.Role.WORKER) : Optional.empty();
+        if (manager) {
+            return Optional.of(Node.Role.MANAGER);
+        }
+        return worker ? Optional.of(Node.Role.WORKER) : Optional.empty();
     }
 
     /// Returns an error if the clocks of two machines differ too much. They would reject
@@ -108,11 +110,11 @@ public final class Membership {
                                 + "that node is down"));
             }
             Node before = old.orElseGet(() -> fresh(id, host(addr), moment.wallClock()));
-            Node row = nodeRecord(before, Node.Role.MANAGER, token.isPresent() ? availability
+            Node manager = nodeRecord(before, Node.Role.MANAGER, token.isPresent() ? availability
                     : before.spec().availability(), host(addr));
             List<Change> changes = new ArrayList<>();
             holder.ifPresent(node -> changes.add(new Change.Update(withoutRaft(node))));
-            changes.add(put(row.withManager(Optional.of(raftMember))
+            changes.add(put(manager.withManager(Optional.of(raftMember))
                     .withJoinedMs(requester.joinedMs())));
             return new WriteResult.Propose(changes, ApiResponse.empty(200));
         };
@@ -126,7 +128,7 @@ public final class Membership {
         return (latestView, _) -> {
             NodeId id = requester.id();
             Optional<Node> node = latestView.node(id);
-            if (node.filter(row -> row.joinedMs() <= requester.joinedMs()).isEmpty()) {
+            if (node.filter(stored -> stored.joinedMs() <= requester.joinedMs()).isEmpty()) {
                 return new WriteResult.Propose(List.of(), ApiResponse.empty(200));
             }
             Node worker = withRole(node.get(), Node.Role.WORKER);
@@ -165,11 +167,11 @@ public final class Membership {
                 && node.spec().role() == Node.Role.MANAGER);
     }
 
-    private static WriteResult staleRequest(Node row, Requester requester) {
+    private static WriteResult staleRequest(Node node, Requester requester) {
         return new WriteResult.Refuse(
-                GrpcCode.FAILED_PRECONDITION.error("node " + row.id()
+                GrpcCode.FAILED_PRECONDITION.error("node " + node.id()
                         + " has joined since this request (joined "
-                        + Instant.ofEpochMilli(row.joinedMs()) + ", request from "
+                        + Instant.ofEpochMilli(node.joinedMs()) + ", request from "
                         + Instant.ofEpochMilli(requester.joinedMs())
                         + "); if its clock was set back, correct it, then join again"));
     }

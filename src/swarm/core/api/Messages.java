@@ -79,25 +79,40 @@ public final class Messages {
     /// Warns that an even number of managers tolerates no more losses than one manager less.
     /// Empty for an odd number.
     static List<String> evenManagers(int managers) {
+        if (managers == 0 || managers % 2 == 1) {
+            return List.of();
+        }
         int lost = (managers - 1) / 2;
-        return managers == 0 || managers % 2 == 1 ? List.of() : List.of(managers
-                + " managers tolerate " + (lost == 0 ? "no failure" : lost == 1 ? "1 failure"
-                        : lost + " failures") + ", the same as " + (managers - 1)
-                + ". Use an odd number.");
+        String failures = switch (lost) {
+            case 0 -> "no failure";
+            case 1 -> "1 failure";
+            default -> lost + " failures";
+        };
+        return List.of(managers + " managers tolerate " + failures + ", the same as "
+                + (managers - 1) + ". Use an odd number.");
     }
 
     /// For `leave` without force on one of `managers` managers, if `reachable` answer.
     public static String leavingManager(int managers, long reachable) {
-        boolean quorum = reachable > (managers - 1) / 2;
-        return managers <= 1 ? LAST_MANAGER : "You are attempting to leave the swarm on a node "
-                + "that is participating as a manager, one of " + managers + ". "
-                + (!quorum ? "Of the others only " + reachable + (reachable == 1 ? " is" : " are")
-                        + " reachable: without a Raft quorum your swarm will be inaccessible. "
-                        + "Start the daemons of the others first; " + ALONE
-                : "The swarm goes on with " + (managers == 2 ? "one manager"
-                        : managers - 1 + " managers")
-                + (managers == 3 ? ", neither of which may then be lost" : ""))
+        if (managers <= 1) {
+            return LAST_MANAGER;
+        }
+        return "You are attempting to leave the swarm on a node that is participating as a "
+                + "manager, one of " + managers + ". " + afterLeaving(managers - 1, reachable)
                 + ". Use `--force` to ignore this message.";
+    }
+
+    private static String afterLeaving(int others, long reachable) {
+        if (reachable <= others / 2) {
+            return "Of the others only " + reachable + (reachable == 1 ? " is" : " are")
+                    + " reachable: without a Raft quorum your swarm will be inaccessible. "
+                    + "Start the daemons of the others first; " + ALONE;
+        }
+        return "The swarm goes on with " + switch (others) {
+            case 1 -> "one manager";
+            case 2 -> "2 managers, neither of which may then be lost";
+            default -> others + " managers";
+        };
     }
 
     /// Returns the error if a rule is broken; otherwise empty.

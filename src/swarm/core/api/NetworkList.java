@@ -30,7 +30,7 @@ public record NetworkList(Filters filters) implements Query {
                         .filter(network -> filters.of("dangling").isEmpty()
                                 || dangling(NetworkApi.user(network, view).isEmpty()))
                         .map(NetworkApi::json),
-                IngressNetwork.listed(view).filter(_ -> dangling(false)).stream());
+                dangling(false) ? IngressNetwork.listed(view).stream() : Stream.empty());
     }
 
     /// Whether the filter `dangling` selects a network that is unused, or one that is not.

@@ -50,10 +50,13 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
     /// Returns the time that `until` stands for: a time before `now`, or a point in time.
     private static Optional<Instant> before(String until, Instant now) {
         try {
-            return Optional.of(until.matches("\\d{1,12}")
-                    ? Instant.ofEpochSecond(Long.parseLong(until))
-                    : until.contains("T") ? OffsetDateTime.parse(until).toInstant()
-                    : now.minus(Duration.parse("PT" + until.toUpperCase(Locale.ROOT))));
+            if (until.matches("\\d{1,12}")) {
+                return Optional.of(Instant.ofEpochSecond(Long.parseLong(until)));
+            }
+            if (until.contains("T")) {
+                return Optional.of(OffsetDateTime.parse(until).toInstant());
+            }
+            return Optional.of(now.minus(Duration.parse("PT" + until.toUpperCase(Locale.ROOT))));
         } catch (DateTimeException | ArithmeticException malformed) {
             return Optional.empty();
         }

@@ -72,7 +72,7 @@ final class NetworkWrites {
         Network.Spec spec() {
             return new Network.Spec(name, labels, driverWithOptions(), internal, attachable,
                     NetworkApi.SWARM, isOverlay() && options.containsKey(Network.ENCRYPTED_OPTION),
-                    Optional.of(new Network.NodeLocal(source())).filter(_ -> !isOverlay()));
+                    isOverlay() ? Optional.empty() : Optional.of(new Network.NodeLocal(source())));
         }
     }
 
@@ -92,10 +92,13 @@ final class NetworkWrites {
     static Route create(ApiRequest request) {
         return RequestBody.read(request, Kind.class, kind -> kind.ofTheSwarm()
                 ? RequestBody.read(request, Wanted.class, NetworkWrites::create)
-                : new Route.Stale((view, _) -> view.networkTable().named(kind.name()).stream()
-                        .anyMatch(its -> its.name().equals(kind.name()))
-                        ? Messages.networkExists(kind.name())
-                        : Messages.notFound("network", kind.name())));
+                : new Route.Stale((view, _) -> checkName(kind.name(), view)));
+    }
+
+    private static ApiResponse checkName(String name, View view) {
+        boolean taken = view.networkTable().named(name).stream()
+                .anyMatch(network -> network.name().equals(name));
+        return taken ? Messages.networkExists(name) : Messages.notFound("network", name);
     }
 
     private static Route create(Wanted wanted) {
@@ -108,21 +111,10 @@ final class NetworkWrites {
     /// The error for the first rule that a request breaks by itself.
     private static Optional<ApiResponse> broken(Wanted wanted) {
         Range range = wanted.range();
-        String ipam = wanted.ipam().map(AddressManagement::driver).orElse("");
-        String unsupported = List.of("host", "null").contains(wanted.driver())
-                ? "a network of the swarm with the driver \"" + wanted.driver() + "\""
-                : wanted.isOverlay() && !wanted.source().isEmpty()
-                        ? "an overlay network with --config-from"
-                : wanted.ingress() ? "an ingress network (--ingress)"
-                : wanted.enableIPv6() ? "IPv6 on a network of the swarm (--ipv6)"
-                : wanted.ipam().filter(given -> given.config().size() > 1).isPresent()
-                        ? "a network of the swarm with several subnets"
-                : !ipam.isEmpty() && !ipam.equals(DEFAULT) ? "the address driver \"" + ipam + "\""
-                : "";
         return ServiceValidation.name(wanted.name())
                 .or(() -> when(wanted.name().isEmpty(), "name must be provided"))
                 .map(GrpcCode.INVALID_ARGUMENT::error)
-                .or(() -> when(!unsupported.isEmpty(), Messages.notCarried(unsupported)))
+                .or(() -> unsupported(wanted).map(Messages::notCarried))
                 .or(() -> when(!wanted.enableIPv4().orElse(true), ApiResponse.error(400,
                         "IPv4 cannot be disabled in a Swarm scoped network")))
                 .or(() -> when(PREDEFINED.contains(wanted.name()), ApiResponse.error(403,
@@ -135,6 +127,21 @@ final class NetworkWrites {
                         broken(option, wanted.options().get(option)).stream()).findFirst())
                 .or(() -> (range.subnet() + range.ipRange() + range.gateway()).isEmpty()
                         ? Optional.empty() : broken(range));
+    }
+
+    /// Returns the first feature of a request that is not supported.
+    private static Optional<String> unsupported(Wanted wanted) {
+        String ipam = wanted.ipam().map(AddressManagement::driver).orElse("");
+        return when(List.of("host", "null").contains(wanted.driver()),
+                "a network of the swarm with the driver \"" + wanted.driver() + "\"")
+                .or(() -> when(wanted.isOverlay() && !wanted.source().isEmpty(),
+                        "an overlay network with --config-from"))
+                .or(() -> when(wanted.ingress(), "an ingress network (--ingress)"))
+                .or(() -> when(wanted.enableIPv6(), "IPv6 on a network of the swarm (--ipv6)"))
+                .or(() -> when(wanted.ipam().filter(given -> given.config().size() > 1).isPresent(),
+                        "a network of the swarm with several subnets"))
+                .or(() -> when(!ipam.isEmpty() && !ipam.equals(DEFAULT),
+                        "the address driver \"" + ipam + "\""));
     }
 
     private static Optional<ApiResponse> broken(String option, String value) {
@@ -154,20 +161,29 @@ final class NetworkWrites {
             return Optional.of(ApiResponse.error(500, "Invalid subnet " + range.subnet()
                     + " : invalid CIDR address: " + range.subnet()));
         }
-        String wrong = !subnet.get().toString().equals(range.subnet()) ? "it should be "
-                        + subnet.get()
-                : subnet.get().bits() > SUBNET_BITS_MAX || subnet.get().bits() < SUBNET_BITS_MIN
-                        ? "the prefix must have " + SUBNET_BITS_MIN + " to " + SUBNET_BITS_MAX
-                                + " bits"
-                : subnet.get().reserved().isPresent() ? "the addresses "
-                        + subnet.get().reserved().get() + " are reserved; choose another --subnet"
-                : !range.ipRange().isEmpty() && Subnet.parse(range.ipRange()).filter(part ->
-                        part.bits() >= subnet.get().bits() && part.overlaps(subnet.get())).isEmpty()
-                        ? "the --ip-range " + range.ipRange() + " is not a part of it"
-                : !range.gateway().isEmpty() && !subnet.get().hasHost(range.gateway())
-                        ? "it has no host " + range.gateway() + " for the gateway" : "";
-        return when(!wrong.isEmpty(), ApiResponse.error(400,
-                "invalid network config:\ninvalid subnet " + range.subnet() + ": " + wrong));
+        return flaw(subnet.get(), range).map(flaw -> ApiResponse.error(400,
+                "invalid network config:\ninvalid subnet " + range.subnet() + ": " + flaw));
+    }
+
+    /// Returns what is wrong with a range whose subnet could be parsed.
+    private static Optional<String> flaw(Subnet subnet, Range range) {
+        if (!subnet.toString().equals(range.subnet())) {
+            return Optional.of("it should be " + subnet);
+        }
+        if (subnet.bits() > SUBNET_BITS_MAX || subnet.bits() < SUBNET_BITS_MIN) {
+            return Optional.of("the prefix must have " + SUBNET_BITS_MIN + " to " + SUBNET_BITS_MAX
+                    + " bits");
+        }
+        if (subnet.reserved().isPresent()) {
+            return Optional.of("the addresses " + subnet.reserved().get()
+                    + " are reserved; choose another --subnet");
+        }
+        if (!range.ipRange().isEmpty() && Subnet.parse(range.ipRange())
+                .filter(part -> part.bits() >= subnet.bits() && part.overlaps(subnet)).isEmpty()) {
+            return Optional.of("the --ip-range " + range.ipRange() + " is not a part of it");
+        }
+        return when(!range.gateway().isEmpty() && !subnet.hasHost(range.gateway()),
+                "it has no host " + range.gateway() + " for the gateway");
     }
 
     /// The error if the name, the tunnel's number or the subnet is in use. Departs: Docker takes
@@ -186,10 +202,10 @@ final class NetworkWrites {
         }
         Optional<Subnet> subnet = Subnet.parse(wanted.range().subnet());
         return subnet.flatMap(asked -> latestView.allocations().networkIn(asked)
-                        .map(its -> "network " + its.name() + " (" + its.subnet() + ")")
+                        .map(network -> "network " + network.name() + " (" + network.subnet() + ")")
                         .or(() -> allocator.nodeSubnets().stream()
                                 .filter(asked::overlaps).findFirst()
-                                .map(its -> its + ", which a node of the swarm is in")))
+                                .map(used -> used + ", which a node of the swarm is in")))
                 .map(other -> ApiResponse.error(400, "cannot create network " + wanted.name()
                         + ": subnet " + subnet.get() + " overlaps " + other
                         + "; choose another --subnet"));

@@ -64,18 +64,28 @@ enum SecretConfigApi {
     }
 
     private Optional<ApiResponse> validate(View latestView, Dependency.Spec spec) {
-        String wrong = spec.name().isEmpty() ? "name must be provided"
-                : !spec.name().matches(NAME) ? "invalid name, only 64 [a-zA-Z0-9-_.] characters "
-                        + "allowed, and the start and end character must be [a-zA-Z0-9]"
-                : spec.data().length == 0 || spec.data().length >= bytesMax
-                ? Messages.lowerCase(kind)
-                        + " data must be larger than 0 and less than " + bytesMax + " bytes" : "";
-        if (!wrong.isEmpty()) {
-            return Optional.of(GrpcCode.INVALID_ARGUMENT.error(wrong));
+        Optional<String> flaw = flaw(spec);
+        if (flaw.isPresent()) {
+            return flaw.map(GrpcCode.INVALID_ARGUMENT::error);
         }
         return latestView.dependencyTable(kind).named(spec.name()).stream().findFirst()
                 .map(_ -> GrpcCode.ALREADY_EXISTS.error(Messages.lowerCase(kind) + " " + spec.name()
                         + " already exists"));
+    }
+
+    private Optional<String> flaw(Dependency.Spec spec) {
+        if (spec.name().isEmpty()) {
+            return Optional.of("name must be provided");
+        }
+        if (!spec.name().matches(NAME)) {
+            return Optional.of("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the "
+                    + "start and end character must be [a-zA-Z0-9]");
+        }
+        if (spec.data().length == 0 || spec.data().length >= bytesMax) {
+            return Optional.of(Messages.lowerCase(kind)
+                    + " data must be larger than 0 and less than " + bytesMax + " bytes");
+        }
+        return Optional.empty();
     }
 
     private WriteResult create(Dependency.Spec spec, Moment moment) {
@@ -115,10 +125,10 @@ enum SecretConfigApi {
     private WriteResult remove(View latestView, Dependency some, Moment moment) {
         List<String> names = latestView.servicesUsing(some).stream()
                 .map(service -> service.spec().name()).toList();
+        String noun = names.size() == 1 ? "service" : "services";
         Optional<String> users = names.isEmpty()
                 ? Rollback.user(some, latestView, moment.wallClock())
-                : Optional.of("the following service" + (names.size() == 1 ? ": " : "s: ")
-                        + String.join(", ", names));
+                : Optional.of("the following " + noun + ": " + String.join(", ", names));
         return users.isEmpty()
                 ? new WriteResult.Propose(List.of(Change.Delete.of(some)), ApiResponse.empty(204))
                 : new WriteResult.Refuse(GrpcCode.INVALID_ARGUMENT.error(Messages.lowerCase(kind)

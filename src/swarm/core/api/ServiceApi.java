@@ -94,8 +94,10 @@ final class ServiceApi {
     private static Json shown(Json.Obj spec) {
         Json.Obj template = spec.obj("TaskTemplate");
         Json.Obj shown = template.without("Networks").with("Runtime", "container");
-        return spec.with("TaskTemplate", template.find("Networks")
-                .filter(_ -> spec.arr("Networks").isEmpty())
-                .map(networks -> shown.with("Networks", networks)).orElse(shown));
+        Optional<Json> networks = template.find("Networks");
+        if (networks.isPresent() && spec.arr("Networks").isEmpty()) {
+            shown = shown.with("Networks", networks.get());
+        }
+        return spec.with("TaskTemplate", shown);
     }
 }

@@ -53,10 +53,10 @@ final class ServiceImport {
         List<DataSlot> all = wanted.dataSlots();
         return when(all.stream().map(DataSlot::slot).filter(slot -> slot > 0).distinct().count()
                 < all.size(), "invalid DataSlots: each needs a Slot of its own, above 0")
-                .or(() -> all.stream().filter(its -> node(its, latestView).isEmpty()).findFirst()
-                        .map(its -> "node " + its.node() + " not found"))
+                .or(() -> all.stream().filter(data -> node(data, latestView).isEmpty()).findFirst()
+                        .map(data -> "node " + data.node() + " not found"))
                 .or(() -> running(wanted, service).stream()
-                        .map(its -> node(its, latestView).orElseThrow())
+                        .map(data -> node(data, latestView).orElseThrow())
                         .filter(node -> !service.spec().taskTemplate().allows(node)).findFirst()
                         .map(node -> "its constraints exclude " + node.description().hostname()
                                 + ", which has its data; give that node the role and the labels "
@@ -68,11 +68,11 @@ final class ServiceImport {
     private static List<Change> changes(Wanted wanted, Service service, View latestView,
             Moment moment) {
         List<Change> changes = new ArrayList<>(List.of(new Change.Create(service)));
-        wanted.dataSlots().forEach(its -> changes.add(locate(its, service, latestView)));
+        wanted.dataSlots().forEach(data -> changes.add(locate(data, service, latestView)));
         List<DataSlot> running = running(wanted, service);
-        if (running.stream().anyMatch(its -> its.slot() > running.size())) {
-            running.forEach(its ->
-                    changes.add(NewTask.first(its.slot(), service, latestView, moment)));
+        if (running.stream().anyMatch(data -> data.slot() > running.size())) {
+            running.forEach(data ->
+                    changes.add(NewTask.first(data.slot(), service, latestView, moment)));
         }
         return changes;
     }

@@ -16,30 +16,42 @@ final class ServiceNetworks {
     /// The spec with the ids of the swarm's networks in place of their names.
     static ServiceSpec identified(View latestView, ServiceSpec spec) {
         List<NetworkAttachment> networks = spec.taskTemplate().networks().stream()
-                .map(its -> its.to(ofTheSwarm(latestView, its))).toList();
+                .map(attachment -> attachment.to(ofTheSwarm(latestView, attachment))).toList();
         return spec.withNetworks(networks);
     }
 
-    private static Optional<Network> ofTheSwarm(View latestView, NetworkAttachment its) {
-        return latestView.network(its.target())
-                .or(() -> latestView.networkTable().named(its.target()).stream()
-                        .filter(network -> network.name().equals(its.target())).findFirst());
+    private static Optional<Network> ofTheSwarm(View latestView, NetworkAttachment attachment) {
+        return latestView.network(attachment.target())
+                .or(() -> latestView.networkTable().named(attachment.target()).stream()
+                        .filter(network -> network.name().equals(attachment.target())).findFirst());
     }
 
     /// Returns the error for the first rule that the spec breaks; empty if it is valid.
     static Optional<ApiResponse> broken(View latestView, ServiceSpec spec) {
         List<NetworkAttachment> all = spec.taskTemplate().networks();
         List<NetworkAttachment> own = all.stream()
-                .filter(its -> ofTheSwarm(latestView, its).isEmpty()).toList();
-        String unsupported = own.size() > 1
-                ? "attaching a service to more than one network of the nodes themselves"
-                : own.size() < all.size() && own.stream()
-                        .anyMatch(its -> its.target().equals(NetworkAttachment.HOST))
-                        ? "attaching a service to the network \"host\" and to others"
-                : own.stream().anyMatch(its -> !its.aliases().isEmpty())
-                        ? "the field Aliases, for a network of the nodes themselves,"
-                : own.stream().anyMatch(its -> !its.driverOpts().isEmpty())
-                        ? "the field DriverOpts, for a network of the nodes themselves," : "";
-        return Optional.of(unsupported).filter(text -> !text.isEmpty()).map(Messages::notCarried);
+                .filter(attachment -> ofTheSwarm(latestView, attachment).isEmpty()).toList();
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        if (own.size() > 1) {
+            return unsupported("attaching a service to more than one network of the nodes "
+                    + "themselves");
+        }
+        NetworkAttachment attachment = own.getFirst();
+        if (all.size() > 1 && attachment.target().equals(NetworkAttachment.HOST)) {
+            return unsupported("attaching a service to the network \"host\" and to others");
+        }
+        if (!attachment.aliases().isEmpty()) {
+            return unsupported("the field Aliases, for a network of the nodes themselves,");
+        }
+        if (!attachment.driverOpts().isEmpty()) {
+            return unsupported("the field DriverOpts, for a network of the nodes themselves,");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<ApiResponse> unsupported(String feature) {
+        return Optional.of(Messages.notCarried(feature));
     }
 }

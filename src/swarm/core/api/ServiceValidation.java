@@ -79,7 +79,7 @@ final class ServiceValidation {
         for (Map.Entry<String, String> label : spec.labels().entrySet()) {
             Optional<String> form = expected(label.getKey(), label.getValue());
             if (form.isPresent() && stored.stream()
-                    .noneMatch(its -> its.labels().entrySet().contains(label))) {
+                    .noneMatch(old -> old.labels().entrySet().contains(label))) {
                 return Optional.of("invalid value \"" + label.getValue() + "\" of label "
                         + label.getKey() + ": use " + form.get());
             }
@@ -263,7 +263,7 @@ final class ServiceValidation {
 
     private static boolean attached(ServiceSpec spec, String network) {
         return spec.taskTemplate().networks().stream()
-                .anyMatch(its -> its.target().equals(network));
+                .anyMatch(attachment -> attachment.target().equals(network));
     }
 
     /// With the network `host` the engine ignores ports of mode host: the container listens there
@@ -306,9 +306,11 @@ final class ServiceValidation {
                 missing.add(file.name());
             }
         }
-        return missing.isEmpty() ? Optional.empty()
-                : Optional.of(Messages.lowerCase(files.getFirst().kind())
-                        + (missing.size() == 1 ? "" : "s") + " not found: "
-                        + String.join(", ", missing));
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        String noun = Messages.lowerCase(files.getFirst().kind());
+        return Optional.of(noun + (missing.size() == 1 ? "" : "s") + " not found: "
+                + String.join(", ", missing));
     }
 }

@@ -100,14 +100,20 @@ final class ServiceWrites {
                 .or(() -> ServiceValidation.validate(latestView, Optional.of(service),
                         update.rollback().equals("previous")
                         ? service.previousSpec().orElseThrow() : update.spec()))
-                .or(() -> !update.rollback().equals("previous") ? Optional.empty()
-                        : Rollback.obstacle(service, latestView)
-                                .map(GrpcCode.FAILED_PRECONDITION::error))
+                .or(() -> rollbackError(service, update, latestView))
                 .<WriteResult>map(WriteResult.Refuse::new)
                 .orElseGet(() -> published(latestView,
                         updated(service, update, moment).nextJobIteration(moment.wallClock()),
                         Change.Update::new,
                         ApiResponse.json(200, Json.obj().with("Warnings", Json.NULL))));
+    }
+
+    private static Optional<ApiResponse> rollbackError(Service service, UpdateRequest update,
+            View latestView) {
+        if (!update.rollback().equals("previous")) {
+            return Optional.empty();
+        }
+        return Rollback.obstacle(service, latestView).map(GrpcCode.FAILED_PRECONDITION::error);
     }
 
     private static Optional<ApiResponse> unknownOption(Service service, UpdateRequest update) {
@@ -117,19 +123,23 @@ final class ServiceWrites {
                     : Optional.of("service does not have a previous spec");
             default -> Optional.of("unsupported registryAuthFrom value");
         };
-        return auth.filter(_ -> update.auth().isEmpty()).or(() -> switch (update.rollback()) {
+        Optional<String> rollback = switch (update.rollback()) {
             case "", "none", "previous" -> Optional.empty();
             default -> Optional.of("unrecognized rollback option " + update.rollback());
-        }).map(text -> ApiResponse.error(500, text));
+        };
+        Optional<String> error = update.auth().isEmpty() && auth.isPresent() ? auth : rollback;
+        return error.map(text -> ApiResponse.error(500, text));
     }
 
     /// Returns an error if the update changes the mode or the name. Neither can be changed.
     private static Optional<ApiResponse> changed(Service service, ServiceSpec spec) {
-        boolean mode = !spec.modeOrReplicated().getClass()
-                .equals(service.spec().modeOrReplicated().getClass());
-        boolean name = !spec.name().equals(service.spec().name());
-        return !mode && !name ? Optional.empty() : Optional.of(GrpcCode.UNIMPLEMENTED.error(mode
-                ? "service mode change is not allowed" : "renaming services is not supported"));
+        if (spec.modeOrReplicated().getClass() != service.spec().modeOrReplicated().getClass()) {
+            return Optional.of(GrpcCode.UNIMPLEMENTED.error("service mode change is not allowed"));
+        }
+        if (!spec.name().equals(service.spec().name())) {
+            return Optional.of(GrpcCode.UNIMPLEMENTED.error("renaming services is not supported"));
+        }
+        return Optional.empty();
     }
 
     private static Optional<ApiResponse> unable(Service service, UpdateRequest update) {

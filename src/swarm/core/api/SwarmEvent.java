@@ -58,19 +58,19 @@ public record SwarmEvent(long index, Instant at, String action, StoredObject.Kin
     /// Returns the object's name, and the old and new values of the fields
     /// that an update has changed.
     private static TreeMap<String, String> attributes(StoreEvent event) {
-        TreeMap<String, String> said = new TreeMap<>();
+        TreeMap<String, String> attributes = new TreeMap<>();
         TreeMap<String, String> facts = facts(event.object());
         if (!facts.isEmpty()) {
-            said.put(NAME, facts.remove(NAME));
+            attributes.put(NAME, facts.remove(NAME));
         }
         if (event instanceof StoreEvent.Updated(StoredObject object, _)) {
             TreeMap<String, String> before = facts(object);
             facts.entrySet().removeAll(before.entrySet());
             before.keySet().retainAll(facts.keySet());
-            facts.forEach((fact, value) -> said.put(fact + ".new", value));
-            before.forEach((fact, value) -> said.put(fact + ".old", value));
+            facts.forEach((fact, value) -> attributes.put(fact + ".new", value));
+            before.forEach((fact, value) -> attributes.put(fact + ".old", value));
         }
-        return said;
+        return attributes;
     }
 
     /// Returns the fields that Docker's events report; empty for a kind of object without events.

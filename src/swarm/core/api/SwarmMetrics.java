@@ -23,13 +23,13 @@ public final class SwarmMetrics {
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     /// A service, its `ServiceStatus`, and the number of its recent failures.
-    private record Row(Service service, Json.Obj status, long failed) { }
+    private record Counts(Service service, Json.Obj status, long failed) { }
 
     private SwarmMetrics() { }
 
     public static void write(View view, Instant wallClock, MetricsText out) {
         List<Problem> problems = new ArrayList<>();
-        List<Row> rows = new ArrayList<>();
+        List<Counts> services = new ArrayList<>();
         Instant since = wallClock.minus(RECENT);
         view.nodes().forEach(node -> problems.addAll(NodeProblems.of(node)));
         for (Service service : view.services()) {
@@ -42,12 +42,12 @@ public final class SwarmMetrics {
                     TaskApi.problem(view, task).ifPresent(problems::add);
                 }
             }
-            rows.add(new Row(service, ServiceApi.status(view, service).asObj(), failed));
+            services.add(new Counts(service, ServiceApi.status(view, service).asObj(), failed));
         }
         nodes(view.nodes(), out);
         out.gauge("manager_problems", "The number of problems of nodes and tasks by kind.")
                 .addKinds(problems);
-        services(rows, out);
+        tasks(services, out);
     }
 
     private static void nodes(List<Node> nodes, MetricsText out) {
@@ -61,24 +61,24 @@ public final class SwarmMetrics {
                 "node", node.description().hostname(), "node_id", node.key()));
     }
 
-    private static void services(List<Row> rows, MetricsText out) {
+    private static void tasks(List<Counts> services, MetricsText out) {
         // The API's number for a job stays the same when the job is done, and would look missed.
-        each(rows.stream().filter(row -> row.service().jobStatus().isEmpty()).toList(),
-                row -> row.status().num("DesiredTasks"),
+        each(services.stream().filter(counts -> counts.service().jobStatus().isEmpty()).toList(),
+                counts -> counts.status().num("DesiredTasks"),
                 out.gauge("service_tasks_desired", "The number of tasks that should run."));
-        each(rows, row -> row.status().num("RunningTasks"),
+        each(services, counts -> counts.status().num("RunningTasks"),
                 out.gauge("service_tasks_running", "The number of tasks that run."));
-        each(rows, Row::failed, out.gauge("service_tasks_failed",
+        each(services, Counts::failed, out.gauge("service_tasks_failed",
                 "The number of tasks in the history that have failed in the last five minutes."));
         out.gauge("service_update_state", "The state of the last update, if there was one.");
-        for (Row row : rows) {
-            row.service().updateStatus().ifPresent(update -> out.add(1, "service",
-                    row.service().spec().name(), "state", Messages.lowerCase(update.state())));
+        for (Counts counts : services) {
+            counts.service().updateStatus().ifPresent(update -> out.add(1, "service",
+                    counts.service().spec().name(), "state", Messages.lowerCase(update.state())));
         }
     }
 
-    private static void each(List<Row> rows, ToLongFunction<Row> value, MetricsText out) {
-        rows.forEach(row ->
-                out.add(value.applyAsLong(row), "service", row.service().spec().name()));
+    private static void each(List<Counts> services, ToLongFunction<Counts> value, MetricsText out) {
+        services.forEach(counts ->
+                out.add(value.applyAsLong(counts), "service", counts.service().spec().name()));
     }
 }

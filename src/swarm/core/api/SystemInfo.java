@@ -64,10 +64,13 @@ public final class SystemInfo {
 
     /// Returns `/info` with these problems before those that it has. `Error` has all their causes.
     public static Json.Obj withProblems(Json.Obj info, List<Problem> problems) {
+        if (problems.isEmpty()) {
+            return info;
+        }
         Json.Obj swarm = info.obj(SWARM);
         String others = swarm.str("Error");
-        return problems.isEmpty() ? info : info.with(SWARM, ProblemsJson.added(swarm, problems)
-                .with("Error", Problem.causes(problems) + (others.isEmpty() ? "" : "; " + others)));
+        String causes = Problem.causes(problems) + (others.isEmpty() ? "" : "; " + others);
+        return info.with(SWARM, ProblemsJson.added(swarm, problems).with("Error", causes));
     }
 
     /// Returns `/info` of a manager with a problem for each missing node that has one of the

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import swarm.core.model.DataLocation;
 import swarm.core.model.LogOptions;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
@@ -64,14 +65,18 @@ final class TaskApi {
         return Optional.empty();
     }
 
-    /// Returns the tasks of the given services and nodes in the order of
-    /// ids, by the narrowest index.
+    /// Returns the tasks of the given services and nodes in the order of ids, by the narrowest
+    /// index.
     private static Stream<Task> candidates(View view, Filters filters, TreeSet<ServiceId> services,
             TreeSet<NodeId> nodes) {
-        Stream<Task> tasks = !services.isEmpty()
-                ? services.stream().flatMap(id -> view.tasksOf(id).stream())
-                : !nodes.isEmpty() ? nodes.stream().flatMap(id -> view.tasksOn(id).stream())
-                : filters.candidates(view.taskTable());
+        Stream<Task> tasks;
+        if (!services.isEmpty()) {
+            tasks = services.stream().flatMap(id -> view.tasksOf(id).stream());
+        } else if (!nodes.isEmpty()) {
+            tasks = nodes.stream().flatMap(id -> view.tasksOn(id).stream());
+        } else {
+            tasks = filters.candidates(view.taskTable());
+        }
         return tasks.filter(task -> nodes.isEmpty()
                 || task.nodeId().filter(nodes::contains).isPresent())
                 .sorted(Comparator.comparing(Task::id));
@@ -102,11 +107,12 @@ final class TaskApi {
                 .fold(task -> ApiResponse.json(200, json(view, task)), missed -> missed));
     }
 
-    /// Returns the problem of a task. One that waits because its node's engine fails has the
-    /// engine's error, and one that has left its data says where that is.
+    /// Returns the problem of a task. A task that waits because its node's engine fails has the
+    /// engine's error. A task that has left its data has the data's location.
     static Optional<Problem> problem(View view, Task task) {
-        return task.nodeId().filter(_ -> task.state().before(TaskState.RUNNING))
-                .flatMap(view::node).filter(node -> !node.engineError().isEmpty())
+        Optional<Node> startingOn = task.state().before(TaskState.RUNNING)
+                ? task.nodeId().flatMap(view::node) : Optional.empty();
+        return startingOn.filter(node -> !node.engineError().isEmpty())
                 .map(node -> Problem.Kind.ENGINE.about(node.description().hostname(),
                         node.engineError()))
                 .or(() -> oldData(view, task)).or(task::problem);
@@ -129,7 +135,7 @@ final class TaskApi {
         return view.service(task.serviceId())
                 .filter(service -> current && Storage.of(task, service) == Storage.LOCAL)
                 .flatMap(_ -> view.dataLocation(DataLocation.key(task)))
-                .flatMap(its -> its.noteFor(task))
+                .flatMap(location -> location.noteFor(task))
                 .map(note -> !view.nodeTable().named(note.subject()).isEmpty() ? note
                         : note.withRemedy("That node was removed. To end this notice, run `swarm "
                                 + "service update --force " + task.serviceName() + "`."));

@@ -212,8 +212,11 @@ public final class Dispatcher implements ControlLoop {
     public void onCommitted(StoreEvent event) {
         routes.onCommitted(event);
         switch (event.object()) {
-            case Task task -> task.nodeId().filter(_ -> tellsAgent(event, task))
-                    .ifPresent(node -> markBusy(node, session -> session.changed(task.id())));
+            case Task task -> {
+                if (task.nodeId().isPresent() && tellsAgent(event, task)) {
+                    markBusy(task.nodeId().get(), session -> session.changed(task.id()));
+                }
+            }
             case Node node -> onNode(event, node);
             case Cluster _ -> {
                 certified = true;
@@ -292,8 +295,13 @@ public final class Dispatcher implements ControlLoop {
 
     /// Hands the changes of routes to the sessions. Returns false if they are held back.
     private boolean publishRoutes(View committed, long now) {
-        routesAt = !routes.refresh(committed) ? 0
-                : routes.hasChanges() && now < collectUntil ? collectUntil : NEVER;
+        if (!routes.refresh(committed)) {
+            routesAt = 0;
+        } else if (routes.hasChanges() && now < collectUntil) {
+            routesAt = collectUntil;
+        } else {
+            routesAt = NEVER;
+        }
         if (routesAt == NEVER && routes.hasChanges()) {
             routes.takeChanges(committed).ifPresent(changes -> {
                 long least = sessions.size() / SESSIONS_PER_MS;
@@ -426,8 +434,8 @@ public final class Dispatcher implements ControlLoop {
         Peers.Numbers numbers = new Peers.Numbers(latestView);
         for (Map.Entry<NodeId, NodeSession> entry : busy.entrySet()) {
             if (entry.getValue().pending() && changes.size() < BATCH_CHANGES) {
-                latestView.node(entry.getKey()).flatMap(entry.getValue()::takeRow)
-                        .ifPresent(row -> changes.add(new Change.Update(numbers.assign(row))));
+                latestView.node(entry.getKey()).flatMap(entry.getValue()::takeNode)
+                        .ifPresent(node -> changes.add(new Change.Update(numbers.assign(node))));
             }
         }
     }

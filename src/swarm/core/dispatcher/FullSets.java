@@ -62,7 +62,9 @@ final class FullSets {
     }
 
     long deadline() {
-        return !refused ? NEVER
-                : size < UNACKNOWLEDGED_MAX ? 0 : awaited.firstEntry().getValue().until();
+        if (!refused) {
+            return NEVER;
+        }
+        return size < UNACKNOWLEDGED_MAX ? 0 : awaited.firstEntry().getValue().until();
     }
 }

@@ -136,8 +136,10 @@ final class Liveness {
     }
 
     long deadline() {
-        long next = deadlines.isEmpty() || ranAt == NEVER ? NEVER
-                : Math.min(ranAt + tickMs, earliest > ranAt ? earliest : NEVER);
+        long next = NEVER;
+        if (!deadlines.isEmpty() && ranAt != NEVER) {
+            next = Math.min(ranAt + tickMs, earliest > ranAt ? earliest : NEVER);
+        }
         for (long orphan : orphans.values()) {
             next = Math.min(next, orphan);
         }

@@ -178,14 +178,14 @@ final class NodeSession {
                 && !membershipDue && changed.isEmpty() && needed.isEmpty();
     }
 
-    /// Returns the node record with this session's data, if that changes
-    /// it. Called once per change.
-    Optional<Node> takeRow(Node row) {
+    /// Returns the node record with this session's data, if that changes it. Called once per
+    /// change.
+    Optional<Node> takeNode(Node stored) {
         untold = false;
-        Node wanted = row.withDescription(description)
+        Node wanted = stored.withDescription(description)
                 .withStatus(new Node.Status(state(),
                         Problem.causes(NodeProblems.of(description, suppressed)), addr));
-        return wanted.equals(row) ? Optional.empty() : Optional.of(wanted);
+        return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
     }
 
     private Node.State state() {
@@ -212,13 +212,14 @@ final class NodeSession {
         }
         membership(committed, shared.managers()).ifPresent(told::add);
         Optional<AgentMessage.RootCertificate> due = shared.trust(node);
-        due.filter(_ -> !trust.equals(due)).ifPresent(told::add);
+        if (!trust.equals(due)) {
+            due.ifPresent(told::add);
+        }
         trust = due;
-        proposed.filter(updateTaskStatus -> stored(updateTaskStatus, committed))
-                .ifPresent(updateTaskStatus -> {
-            told.add(new AgentMessage.TaskStatusAck(id, updateTaskStatus.number()));
+        if (proposed.isPresent() && stored(proposed.get(), committed)) {
+            told.add(new AgentMessage.TaskStatusAck(id, proposed.get().number()));
             proposed = Optional.empty();
-        });
+        }
         return told;
     }
 
@@ -248,9 +249,13 @@ final class NodeSession {
     record SharedState(List<String> managers, long heartbeatMs, Optional<Cluster> cluster,
             List<NodeId> renewing) {
         Optional<AgentMessage.RootCertificate> trust(NodeId node) {
-            return cluster.map(at -> new AgentMessage.RootCertificate(at.tlsInfo().trustRoot(),
-                    at.signer().next().filter(_ -> renewing.contains(node))
-                    .map(next -> next.tlsInfo().certIssuerPublicKey()).orElse("")));
+            return cluster.map(found -> new AgentMessage.RootCertificate(
+                    found.tlsInfo().trustRoot(), renewing.contains(node) ? nextKey(found) : ""));
+        }
+
+        private static String nextKey(Cluster cluster) {
+            return cluster.signer().next().map(next -> next.tlsInfo().certIssuerPublicKey())
+                    .orElse("");
         }
     }
 
@@ -259,9 +264,9 @@ final class NodeSession {
         return task.nodeId().isPresent() && !task.state().before(TaskState.ASSIGNED);
     }
 
-    private boolean matches(Node row) {
-        return row.status().state() == state() && row.status().addr().equals(addr)
-                && row.description().equals(description);
+    private boolean matches(Node stored) {
+        return stored.status().state() == state() && stored.status().addr().equals(addr)
+                && stored.description().equals(description);
     }
 
     private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {
@@ -274,8 +279,8 @@ final class NodeSession {
             return Optional.empty();
         }
         membershipDue = false;
-        return committed.node(node).map(row ->
-                new AgentMessage.RoleAndManagers(id, row.spec().role(), managers));
+        return committed.node(node).map(stored ->
+                new AgentMessage.RoleAndManagers(id, stored.spec().role(), managers));
     }
 
     /// Finds the secrets and configs that the node's tasks need and the agent lacks, after it has

@@ -28,9 +28,11 @@ public final class RootRotation implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View latestView, Moment moment) {
-        boolean look = changed;
+        if (!changed) {
+            return List.of();
+        }
         changed = false;
-        return latestView.cluster().filter(_ -> look).flatMap(cluster -> cluster.signer().next()
+        return latestView.cluster().flatMap(cluster -> cluster.signer().next()
                 .filter(next -> behind(latestView, next).isEmpty())
                 .map(next -> List.of(Transaction.update(cluster.rotated(next)))))
                 .orElse(List.of());

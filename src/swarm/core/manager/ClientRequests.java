@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import swarm.core.api.ApiResponse;
+import swarm.core.model.Node;
 import swarm.core.raft.Raft;
 import swarm.core.raft.RaftOutput;
 import swarm.core.store.Moment;
@@ -110,12 +111,13 @@ final class ClientRequests {
     /// Answers the reads and writes that wait for a leader, if another manager leads or the quorum
     /// is lost. A write that may still be committed does not wait for a leader.
     void afterStep(View committed, Moment moment) {
-        quorum.leader(committed).filter(_ -> !raft.isLeader()).ifPresent(leader -> {
+        Optional<Node> leader = quorum.leader(committed);
+        if (leader.isPresent() && !raft.isLeader()) {
             String addr = quorum.leaderAddr(committed);
             answerWaiting(committed, write ->
-                    releases.refusal(leader, committed, write.operation(), moment),
+                    releases.refusal(leader.get(), committed, write.operation(), moment),
                     token -> new ManagerOutput.NotLeader(token, addr));
-        });
+        }
         if (anyWaiting() && quorum.quorumLost(moment.nowMs())) {
             answerWaiting(committed, _ -> Optional.empty(),
                     token -> noLeader(token, committed, moment.nowMs()));

@@ -22,7 +22,8 @@ record EncodedCommand(Command command, byte[] bytes) {
     }
 
     int changes() {
-        return command.transactions().stream().mapToInt(its -> its.changes().size()).sum();
+        return command.transactions().stream().mapToInt(transaction -> transaction.changes().size())
+                .sum();
     }
 
     /// Encodes the transactions of control loops as commands within the limit, where that is

@@ -43,8 +43,8 @@ public final class LastKnownView {
     /// The first call of a step applies further entries of a long log, until it [#isComplete].
     View or(View committed, Raft raft) {
         boolean needed = committed == start && raft.leader().isEmpty();
-        Optional<Position> last = Optional.of(new Position(raft.lastIndex(), raft.lastTerm()))
-                .filter(_ -> needed);
+        Optional<Position> last = needed
+                ? Optional.of(new Position(raft.lastIndex(), raft.lastTerm())) : Optional.empty();
         if (!last.equals(end)) {
             end = last;
             known = start;

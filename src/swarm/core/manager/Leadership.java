@@ -93,13 +93,13 @@ final class Leadership {
     }
 
     /// Takes a message of a node's agent.
-    void onAgent(ManagerInput.FromAgent said, long now) {
-        releases.onAgent(said);
-        if (said.message() instanceof AgentMessage.Register register) {
-            scheduler.onRegistered(said.agent().node(), Release.ofAgent(register.version()));
+    void onAgent(ManagerInput.FromAgent input, long now) {
+        releases.onAgent(input);
+        if (input.message() instanceof AgentMessage.Register register) {
+            scheduler.onRegistered(input.agent().node(), Release.ofAgent(register.version()));
         }
-        releases.readable(latestView, said.message()).ifPresent(message ->
-                dispatcher.onMessage(said.agent(), said.addr(), message, now));
+        releases.readable(latestView, input.message()).ifPresent(message ->
+                dispatcher.onMessage(input.agent(), input.addr(), message, now));
         unasked = true;
     }
 
@@ -161,9 +161,13 @@ final class Leadership {
                 WriteAnswers.text(decided.answer()));
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
-        return WriteAnswers.tooLarge(encoded).or(() -> releases.refusal(latestView, transaction))
-                .or(() -> Optional.of(decided.answer())
-                        .filter(_ -> propose(encoded, moment) == ProposalResult.TAKEN));
+        Optional<ApiResponse> refusal =
+                WriteAnswers.tooLarge(encoded).or(() -> releases.refusal(latestView, transaction));
+        if (refusal.isPresent()) {
+            return refusal;
+        }
+        ProposalResult result = propose(encoded, moment);
+        return result == ProposalResult.TAKEN ? Optional.of(decided.answer()) : Optional.empty();
     }
 
     /// Whether a loop wants a change. Its decisions are in `held` then.

@@ -111,10 +111,11 @@ public final class Manager {
                         raft.entries(from, INSPECTED_BYTES_MAX), committed, names));
             case ManagerInput.TransferLeadership transfer -> transferLeadership(moment, transfer);
             case ManagerInput.Installed in -> onInstalled(moment, in);
-            case ManagerInput.FromAgent said -> leading.ifPresentOrElse(
-                    leadership -> leadership.onAgent(said, now),
-                    () -> output(new ManagerOutput.SendToAgent(said.agent(), Dispatcher.notLeading(
-                            said.message(), quorum.leaderAddr(committed)))));
+            case ManagerInput.FromAgent received -> leading.ifPresentOrElse(
+                    leadership -> leadership.onAgent(received, now),
+                    () -> output(new ManagerOutput.SendToAgent(received.agent(),
+                            Dispatcher.notLeading(received.message(),
+                                    quorum.leaderAddr(committed)))));
             case ManagerInput.AgentDisconnected gone ->
                 leading.ifPresent(leadership -> leadership.onAgentDisconnected(gone));
         }
@@ -126,10 +127,15 @@ public final class Manager {
     /// Returns when the next Tick is due, in monotonic milliseconds.
     public long deadline(long now) {
         boolean backlog = !applyQueue.isEmpty() || !staleReads.isEmpty() || quorum.replaying();
-        long work = backlog ? now : leading.map(leadership ->
-                leadership.deadline(clients.writes().anyToDecide(), now))
-                .orElse(raft.isLeader() ? now + LEADING_CHECK_MS : Long.MAX_VALUE);
+        long work = backlog ? now : leadershipDeadline(now);
         return Math.min(Math.min(work, raft.deadline()), clients.deadline(isLeading(), now));
+    }
+
+    private long leadershipDeadline(long now) {
+        if (leading.isPresent()) {
+            return leading.get().deadline(clients.writes().anyToDecide(), now);
+        }
+        return raft.isLeader() ? now + LEADING_CHECK_MS : Long.MAX_VALUE;
     }
 
     /// Returns the state after every committed and applied entry.

@@ -89,9 +89,9 @@ final class MemberReconciler implements ControlLoop {
     /// such a node as a manager again, its record keeps the raft id and the node rejoins raft.
     @Override public List<Transaction> decide(View latestView, Moment moment) {
         List<Change> changes = new ArrayList<>();
-        for (Node row : released) {
-            latestView.node(row.id()).filter(node -> node.spec().role() == Node.Role.WORKER
-                    && node.manager().equals(row.manager())).ifPresent(node -> changes.add(
+        for (Node removed : released) {
+            latestView.node(removed.id()).filter(node -> node.spec().role() == Node.Role.WORKER
+                    && node.manager().equals(removed.manager())).ifPresent(node -> changes.add(
                             new Change.Update(node.withManager(Optional.empty()))));
         }
         released = List.of();
@@ -126,8 +126,9 @@ final class MemberReconciler implements ControlLoop {
     private static List<Configuration.Change> wanted(View committed, RaftMembers raftMembers) {
         TreeSet<MemberId> joined = new TreeSet<>();
         for (Node node : committed.nodes()) {
-            node.manager().filter(_ -> node.spec().role() == Node.Role.MANAGER)
-                    .ifPresent(manager -> joined.add(new MemberId(manager.raftId())));
+            if (node.spec().role() == Node.Role.MANAGER) {
+                node.manager().ifPresent(manager -> joined.add(new MemberId(manager.raftId())));
+            }
         }
         Configuration configuration = raftMembers.configuration();
         List<Configuration.Change> wanted = new ArrayList<>();

@@ -205,10 +205,10 @@ final class QuorumMonitor {
 
     /// Returns the node record of the leader, as far as this manager knows it.
     Optional<Node> leader(View view) {
-        Optional<Node> row = raft.leader().flatMap(leader -> leading.flatMap(view::node)
+        Optional<Node> found = raft.leader().flatMap(leader -> leading.flatMap(view::node)
                 .filter(node -> isMember(node, leader)).or(() -> node(view, leader)));
-        leading = row.map(Node::id);
-        return row;
+        leading = found.map(Node::id);
+        return found;
     }
 
     /// Returns the address where agents reach the leader; empty if it is not known.

@@ -60,9 +60,9 @@ final class Releases {
         registered.clear();
     }
 
-    void onAgent(ManagerInput.FromAgent said) {
-        if (said.message() instanceof AgentMessage.Register register) {
-            registered.put(said.agent().node(),
+    void onAgent(ManagerInput.FromAgent input) {
+        if (input.message() instanceof AgentMessage.Register register) {
+            registered.put(input.agent().node(),
                     register.version().isEmpty() ? Release.R1.version() : register.version());
         }
     }
@@ -75,9 +75,10 @@ final class Releases {
             versions.putAll(registered);
             versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
         } else {
-            raft.leader().map(heard::get).map(Release::of).filter(its -> !its.reportsVersion())
-                    .ifPresent(its -> quorum.leader()
-                            .ifPresent(leader -> versions.put(leader, its.version())));
+            raft.leader().map(heard::get).map(Release::of)
+                    .filter(release -> !release.reportsVersion())
+                    .ifPresent(release -> quorum.leader()
+                            .ifPresent(leader -> versions.put(leader, release.version())));
         }
         versions.put(self.node(), Program.VERSION);
         return quorum.withVersions(versions);

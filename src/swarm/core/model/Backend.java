@@ -7,7 +7,7 @@ import swarm.json.Since;
 
 /// A running task behind published ports: its name, the address at which its engine has bound them,
 /// and its ports. In each port `publishedPort` is the swarm's port, and `targetPort` is the port at
-/// `address` that leads to the task. `node` is empty if the leader is of an earlier release.
+/// `address` that reaches the task. `node` is empty if the leader is of an earlier release.
 ///
 /// Ports that are open only at some addresses are in `limited` instead of `ports`, so that a node
 /// of an earlier release does not open them at all.
@@ -32,8 +32,8 @@ public record Backend(TaskId task, String name, String address, List<PortConfig>
     }
 
     /// Returns a copy on a node, whose ports are open in a subnet or everywhere.
-    public Backend on(Optional<NodeId> its, Optional<Subnet> subnet) {
-        return new Backend(task, name, address, subnet.isPresent() ? List.of() : published(), its,
+    public Backend on(Optional<NodeId> host, Optional<Subnet> subnet) {
+        return new Backend(task, name, address, subnet.isPresent() ? List.of() : published(), host,
                 subnet.map(only -> new Limited(only, published())));
     }
 

@@ -80,10 +80,11 @@ public record Cluster(@JsonName("ID") String id, Version version, Instant create
 
     /// Returns a copy with other settings for networks. A size or port of 0 means the default.
     public Cluster withNetworks(List<String> pool, long size, long port) {
+        long subnetSize = size == 0 ? SUBNET_SIZE : size;
+        long dataPathPort = port == 0 ? DATA_PATH_PORT : port;
         return new Cluster(id, version, createdAt, updatedAt, spec, tlsInfo,
-                rootRotationInProgress, pool, size == 0 ? SUBNET_SIZE : size,
-                port == 0 ? DATA_PATH_PORT : port, joinTokens, signer, unlockKey, epoch,
-                kernelForwarding);
+                rootRotationInProgress, pool, subnetSize, dataPathPort, joinTokens, signer,
+                unlockKey, epoch, kernelForwarding);
     }
 
     /// Returns a copy whose published ports are forwarded by the kernels, or by the daemons.

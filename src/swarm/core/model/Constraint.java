@@ -79,21 +79,21 @@ public record Constraint(String key, boolean equal, String value) {
     }
 
     private static Optional<String> value(String key, String asWritten, Node node) {
-        Node.Description said = node.description();
+        Node.Description description = node.description();
         if (key.startsWith(NODE_LABELS)) {
             String label = asWritten.substring(NODE_LABELS.length());
             return Optional.of(node.spec().labels().getOrDefault(label, ""));
         }
         if (key.startsWith(ENGINE_LABELS)) {
             String label = asWritten.substring(ENGINE_LABELS.length());
-            return Optional.of(said.engine().labels().getOrDefault(label, ""));
+            return Optional.of(description.engine().labels().getOrDefault(label, ""));
         }
         return switch (key) {
             case "node.id" -> Optional.of(node.id().text());
-            case "node.hostname" -> Optional.of(said.hostname());
+            case "node.hostname" -> Optional.of(description.hostname());
             case "node.role" -> Optional.of(node.spec().role().name());
-            case "node.platform.os" -> Optional.of(said.platform().os());
-            case "node.platform.arch" -> Optional.of(said.platform().architecture());
+            case "node.platform.os" -> Optional.of(description.platform().os());
+            case "node.platform.arch" -> Optional.of(description.platform().architecture());
             case String _ -> Optional.empty();
         };
     }

@@ -95,10 +95,14 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
     /// Returns the note for a task that was placed away from its slot's data. Once the slot has
     /// settled on the new node, its tasks have the note until the next update replaces them.
     public Optional<Problem> noteFor(Task task) {
-        return task.nodeId().filter(_ -> belongsTo(task)).flatMap(its -> !its.equals(node)
-                ? Optional.of(note(task, hostname, sources))
-                : move.filter(left -> left.specVersion().equals(task.specVersion()))
-                        .map(left -> note(task, left.hostname(), left.sources())));
+        if (task.nodeId().isEmpty() || !belongsTo(task)) {
+            return Optional.empty();
+        }
+        if (!task.nodeId().get().equals(node)) {
+            return Optional.of(note(task, hostname, sources));
+        }
+        return move.filter(left -> left.specVersion().equals(task.specVersion()))
+                .map(left -> note(task, left.hostname(), left.sources()));
     }
 
     private static Problem note(Task task, String hostname, List<String> sources) {
@@ -107,7 +111,10 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
     }
 
     private static String describe(String hostname, List<String> sources) {
-        return sources.isEmpty() ? hostname + " (label " + Storage.LABEL + ")" : sources.stream()
+        if (sources.isEmpty()) {
+            return hostname + " (label " + Storage.LABEL + ")";
+        }
+        return sources.stream()
                 .map(source -> (source.startsWith("/") ? "path " : "volume ") + source)
                 .collect(Collectors.joining(", ", hostname + " (", ")"));
     }

@@ -90,7 +90,9 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
 
     private static Optional<Subnet> subnet(String text) {
         String plain = text.strip();
-        return Subnet.parse(plain.equals("loopback") ? LOOPBACK
-                : plain.contains("/") ? plain : plain + "/32");
+        if (plain.equals("loopback")) {
+            return Subnet.parse(LOOPBACK);
+        }
+        return Subnet.parse(plain.contains("/") ? plain : plain + "/32");
     }
 }

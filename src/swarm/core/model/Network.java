@@ -71,8 +71,8 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
     /// the gateway. (Docker's `IPAMConfig`)
     public record AddressRange(String subnet, @Since(3) String range, String gateway) { }
 
-    /// A container on this network that is not a task, at `address` on a node. `names` lead to it
-    /// unless it is `stopped`; the first is the container's name. `nameservers` are its own, for
+    /// A container on this network that is not a task, at `address` on a node. `names` resolve to
+    /// it unless it is `stopped`; the first is the container's name. `nameservers` are its own, for
     /// names that the swarm does not have. It is `created` once its engine has listed it.
     /// (swarmkit's `NetworkAttachmentSpec`)
     public record Attachment(String id, NodeId node, String address, List<String> names,

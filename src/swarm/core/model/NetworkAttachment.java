@@ -20,6 +20,6 @@ public record NetworkAttachment(String target, @Since(2) List<String> aliases,
     /// The same attachment to this network of the swarm, or to a network of the nodes for none.
     public NetworkAttachment to(Optional<Network> network) {
         return new NetworkAttachment(network.map(Network::id).orElse(target), aliases, driverOpts,
-                network.filter(its -> !its.isOverlay()).map(Network::spec));
+                network.filter(found -> !found.isOverlay()).map(Network::spec));
     }
 }

@@ -4,10 +4,10 @@ import java.util.List;
 import swarm.json.Since;
 
 /// A task on one network, as the other tasks there reach it: at `address`, on the node whose
-/// address is `host`. `names` lead to this task alone, `serviceNames` to all tasks of its service:
-/// by `virtualIp`, or by the address of each running task if that is empty. `nameservers` are the
-/// service's own, for names that the swarm does not have. If `attached` is set, this is not a task,
-/// but a container that a user has started; it is `created` once its engine has listed it.
+/// address is `host`. `names` resolve to this task alone, `serviceNames` to all tasks of its
+/// service: by `virtualIp`, or by the address of each running task if that is empty. `nameservers`
+/// are the service's own, for names that the swarm does not have. If `attached` is set, this is not
+/// a task, but a container that a user has started; it is `created` once its engine has listed it.
 public record NetworkEndpoint(TaskId task, String address, NodeId node, String host,
         List<String> names, List<String> serviceNames, String virtualIp, List<String> nameservers,
         boolean running, boolean attached, @Since(3) boolean created) { }

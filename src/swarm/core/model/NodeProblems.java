@@ -21,10 +21,12 @@ public final class NodeProblems {
             return List.of((node.left() ? Problem.Kind.NODE_LEFT : Problem.Kind.NODE_DOWN)
                     .about(hostname, message));
         }
-        return message.isEmpty() ? List.of()
-                : of(node.description(), node.status().state() == Node.State.UNKNOWN).stream()
-                        .map(problem -> problem.subject().isEmpty()
-                                ? problem.withSubject(hostname) : problem).toList();
+        if (message.isEmpty()) {
+            return List.of();
+        }
+        return of(node.description(), node.status().state() == Node.State.UNKNOWN).stream()
+                .map(found -> found.subject().isEmpty() ? found.withSubject(hostname) : found)
+                .toList();
     }
 
     /// Returns the problems of a node that has a session. It is `unstable` if its heartbeats fail.

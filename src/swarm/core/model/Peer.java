@@ -19,7 +19,7 @@ public record Peer(NodeId node, String name, long number, String address, String
     /// The addresses inside the tunnel for published ports, one for each pair of nodes. The block
     /// is reserved, so no network in use has it. (RFC 1112, section 4)
     public static final Subnet PAIRS = new Subnet(240L << 24, 8);
-    /// The addresses that lead a tunnel's packet into the relay, one for each node.
+    /// The addresses that route a tunnel's packet into the relay, one for each node.
     public static final Subnet RELAY = new Subnet(241L << 24, 20);
 
     /// Returns the address by which the node with the number `caller` calls this one. It calls
@@ -36,7 +36,9 @@ public record Peer(NodeId node, String name, long number, String address, String
     /// Returns the addresses from which the node's own packets arrive. Those of a relayed node with
     /// a tunnel do not count, because strangers share them.
     public List<String> sources() {
-        return relayed ? tunnel ? List.of() : List.of(source)
-                : Stream.concat(Stream.of(address, source), addresses.stream()).distinct().toList();
+        if (relayed) {
+            return tunnel ? List.of() : List.of(source);
+        }
+        return Stream.concat(Stream.of(address, source), addresses.stream()).distinct().toList();
     }
 }

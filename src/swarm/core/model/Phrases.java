@@ -77,13 +77,21 @@ public final class Phrases {
 
     /// Reads the status of a node, as the API shows it.
     public static List<Problem> ofNode(String hostname, String state, String message) {
-        Problem.Kind kind = saysLeft(message) ? Problem.Kind.NODE_LEFT
-                : state.equals("down") ? Problem.Kind.NODE_DOWN
-                : state.equals("disconnected") ? Problem.Kind.ENGINE
-                : message.contains(DAEMON_STOPPED) ? Problem.Kind.DAEMON_STOPPED
-                : Problem.Kind.OTHER;
+        Problem.Kind kind = nodeKind(state, message);
         return kind == Problem.Kind.OTHER && message.isEmpty() ? List.of()
                 : List.of(kind.about(hostname, message));
+    }
+
+    private static Problem.Kind nodeKind(String state, String message) {
+        if (saysLeft(message)) {
+            return Problem.Kind.NODE_LEFT;
+        }
+        return switch (state) {
+            case "down" -> Problem.Kind.NODE_DOWN;
+            case "disconnected" -> Problem.Kind.ENGINE;
+            default -> message.contains(DAEMON_STOPPED) ? Problem.Kind.DAEMON_STOPPED
+                    : Problem.Kind.OTHER;
+        };
     }
 
     /// Reads the error of a task of this service. Empty if it is of no kind.
@@ -95,7 +103,7 @@ public final class Phrases {
             return Optional.of(
                     Problem.Kind.DATA_LEFT.about(hostAfter(DATA_LEFT, err), err, service));
         }
-        return Optional.of(err).filter(its -> its.startsWith(START_FAILED))
+        return Optional.of(err).filter(text -> text.startsWith(START_FAILED))
                 .map(Problem.Kind.START_FAILED::of);
     }
 

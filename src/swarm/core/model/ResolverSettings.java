@@ -28,7 +28,7 @@ public record ResolverSettings(List<Network> networks, ContainerSpec.DnsConfig o
         servers.addAll(own.nameservers().stream().anyMatch(server -> isInside(server, networks))
                 ? own.nameservers() : List.of(gateway));
         Stream<String> added = PATIENCE.stream().filter(option -> options()
-                .noneMatch(its -> its.startsWith(option.replaceFirst(":.*", ":"))));
+                .noneMatch(own -> own.startsWith(option.replaceFirst(":.*", ":"))));
         return new ContainerSpec.DnsConfig(servers, own.search(), Stream.concat(added,
                 options().filter(option -> !option.startsWith(NDOTS))).toList());
     }
@@ -43,7 +43,7 @@ public record ResolverSettings(List<Network> networks, ContainerSpec.DnsConfig o
     /// option, or has the variable in `env`. (resolv.conf(5))
     public List<String> environment(List<String> env) {
         return options().filter(option -> option.startsWith(NDOTS)
-                && env.stream().noneMatch(its -> its.startsWith(VARIABLE)))
+                && env.stream().noneMatch(variable -> variable.startsWith(VARIABLE)))
                 .map(option -> VARIABLE + option).limit(1).toList();
     }
 

@@ -30,7 +30,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     }
 
     /// The published ports in force, the spec that asked for them, and an address on each of the
-    /// service's networks, which leads to its running tasks.
+    /// service's networks, which is routed to its running tasks.
     public record Endpoint(EndpointSpec spec, List<PortConfig> ports,
             @Since(2) @JsonName("VirtualIPs") List<VirtualIp> virtualIps) {
         /// The endpoint of a service without ports and networks.
@@ -64,8 +64,8 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns the service's virtual address on a network, without the prefix length.
     public Optional<String> virtualIp(String network) {
-        return endpoint.virtualIps().stream().filter(its -> its.networkId().equals(network))
-                .findFirst().map(its -> its.addr().replaceFirst("/.*", ""));
+        return endpoint.virtualIps().stream().filter(ip -> ip.networkId().equals(network))
+                .findFirst().map(ip -> ip.addr().replaceFirst("/.*", ""));
     }
 
     /// Returns whether the service publishes a port on every node and has no virtual address.
@@ -92,14 +92,18 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     /// Returns the previous spec while the update from it has paused, or would be rolled back by a
     /// failure.
     public Optional<ServiceSpec> rollbackTarget() {
-        return previousSpec.filter(_ -> updateIs(UpdateStatus.State.PAUSED) || jobStatus.isEmpty()
-                && spec.update().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
-                && (updateStatus.isEmpty() || updateIs(UpdateStatus.State.UPDATING)));
+        if (previousSpec.isEmpty() || updateIs(UpdateStatus.State.PAUSED)) {
+            return previousSpec;
+        }
+        boolean rollsBackOnFailure = jobStatus.isEmpty()
+                && spec.update().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK;
+        boolean updating = updateStatus.isEmpty() || updateIs(UpdateStatus.State.UPDATING);
+        return rollsBackOnFailure && updating ? previousSpec : Optional.empty();
     }
 
     /// Returns whether the service has an update status, and in this state.
     public boolean updateIs(UpdateStatus.State state) {
-        return updateStatus.filter(its -> its.state() == state).isPresent();
+        return updateStatus.filter(status -> status.state() == state).isPresent();
     }
 
     /// Returns whether a failure has paused the service's update or rollback.
@@ -109,9 +113,10 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns a copy with another update status.
     public Service withUpdateStatus(UpdateStatus status) {
+        String image = previousSpec.isPresent() && rollingBack()
+                ? givenUp(previousSpec.get(), spec) : rolledBackImage;
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                Optional.of(status), jobStatus, specVersion, previousSpec.filter(_ -> rollingBack())
-                        .map(from -> givenUp(from, spec)).orElse(rolledBackImage));
+                Optional.of(status), jobStatus, specVersion, image);
     }
 
     /// Returns a copy that runs once more if it is a job.

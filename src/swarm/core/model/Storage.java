@@ -22,7 +22,8 @@ public enum Storage {
     /// Parses a value of the label; empty if it is invalid.
     public static Optional<Storage> parse(String text) {
         return Arrays.stream(values())
-                .filter(its -> its.name().toLowerCase(Locale.ROOT).equals(text)).findFirst();
+                .filter(storage -> storage.name().toLowerCase(Locale.ROOT).equals(text))
+                .findFirst();
     }
 
     /// Returns the storage of a template with these labels. Earlier releases stored any value; an

@@ -35,7 +35,8 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
     /// Returns the names of the volumes and the paths that decide the task's [Storage].
     public List<String> dataSources() {
         Storage storage = Storage.ofMounts(this);
-        return mounts().stream().filter(its -> its.storage() == storage && !its.source().isEmpty())
+        return mounts().stream()
+                .filter(mount -> mount.storage() == storage && !mount.source().isEmpty())
                 .map(Mount::source).toList();
     }
 

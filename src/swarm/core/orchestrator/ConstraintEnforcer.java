@@ -53,7 +53,9 @@ public final class ConstraintEnforcer implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) {
         if (event.object() instanceof Node node) {
             dirty.add(node.id());
-            begun = begun.filter(_ -> !dirty.getFirst().equals(node.id()));
+            if (dirty.getFirst().equals(node.id())) {
+                begun = Optional.empty();
+            }
         }
     }
 
@@ -61,7 +63,7 @@ public final class ConstraintEnforcer implements ControlLoop {
         List<Transaction> ended = new ArrayList<>();
         for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty(); i++) {
             Optional<Node> node = view.node(dirty.getFirst());
-            Check check = begun.orElseGet(() -> new Check(node.filter(its -> !checked(its))
+            Check check = begun.orElseGet(() -> new Check(node.filter(found -> !checked(found))
                     .isPresent() ? Collections.emptyIterator()
                     : view.tasksOn(dirty.getFirst()).iterator(), new ArrayList<>()));
             begun = Optional.of(check);
@@ -70,7 +72,7 @@ public final class ConstraintEnforcer implements ControlLoop {
                         ? orphan(task, moment) : check(task, node.get(), check, view, moment))
                         .ifPresent(ended::add);
             } else if (ended.isEmpty()) {
-                node.ifPresent(its -> ended.addAll(overcommitted(its, check, view, moment)));
+                node.ifPresent(found -> ended.addAll(overcommitted(found, check, view, moment)));
                 begun = Optional.empty();
                 if (!ended.isEmpty()) {
                     break;
@@ -134,7 +136,7 @@ public final class ConstraintEnforcer implements ControlLoop {
     }
 
     private static boolean hasData(Task task, View view) {
-        return view.service(task.serviceId()).filter(its -> Storage.of(task, its).hasData())
+        return view.service(task.serviceId()).filter(service -> Storage.of(task, service).hasData())
                 .isPresent();
     }
 

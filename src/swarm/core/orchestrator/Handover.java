@@ -38,16 +38,18 @@ final class Handover {
     /// back: by a rollback, or by dropping the constraint that sent it away.
     static boolean isRecalled(Task task, Service service, View view) {
         return !isHome(task, service, view).orElse(true) && (service.rollingBack()
-                || view.dataLocation(DataLocation.key(task)).flatMap(its -> view.node(its.node()))
+                || view.dataLocation(DataLocation.key(task))
+                        .flatMap(location -> view.node(location.node()))
                         .filter(home -> DataLocation.recalls(home, task, service)).isPresent());
     }
 
     /// Returns whether a task with local data is on the node that has it; empty if none is stored.
     static Optional<Boolean> isHome(Task task, Service service, View view) {
         return view.dataLocation(DataLocation.key(task))
-                .filter(its -> Storage.of(task, service) == Storage.LOCAL && its.belongsTo(task))
-                .map(its -> task.nodeId()
-                        .equals(Optional.of(its.under(service, view::node).node())));
+                .filter(location -> Storage.of(task, service) == Storage.LOCAL
+                        && location.belongsTo(task))
+                .map(location -> task.nodeId()
+                        .equals(Optional.of(location.under(service, view::node).node())));
     }
 
     private static boolean elsewhere(Task next, Task old) {

@@ -76,8 +76,10 @@ public final class JobLoop extends ServiceLoop {
         if (task.state().failure()) {
             return Optional.of(restarter.replace(job, task, view, moment));
         }
-        return Optional.of(Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)))
-                .filter(_ -> task.state().terminal() || sentAway(task, view));
+        if (task.state().terminal() || sentAway(task, view)) {
+            return Optional.of(Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)));
+        }
+        return Optional.empty();
     }
 
     /// Returns the changes that keep a task with data while its node is down. Its replacement

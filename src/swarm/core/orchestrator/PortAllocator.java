@@ -44,9 +44,15 @@ public final class PortAllocator {
                         + use.port().publishedPort() + "' is already in use by service '"
                         + use.service().spec().name() + "' (" + use.service().id() + ") as "
                         + (use.port().onHost() ? "a host-published port" : "an ingress port")))
-                .or(() -> Optional.of("no port from " + DYNAMIC_MIN + " to " + DYNAMIC_MAX
-                        + " is free to be published").filter(_ -> ports(service, latestView)
-                        .stream().anyMatch(PortAllocator::dynamic)));
+                .or(() -> noFreePort(service, latestView));
+    }
+
+    private static Optional<String> noFreePort(Service service, View latestView) {
+        if (ports(service, latestView).stream().noneMatch(PortAllocator::dynamic)) {
+            return Optional.empty();
+        }
+        return Optional.of("no port from " + DYNAMIC_MIN + " to " + DYNAMIC_MAX
+                + " is free to be published");
     }
 
     /// A swarm of an earlier release may be above the limit, so only an increase is refused.
@@ -90,8 +96,12 @@ public final class PortAllocator {
         List<PortConfig> ports = new ArrayList<>(asked);
         ports.replaceAll(port -> dynamic(port) ? kept(port, former, take) : port);
         TreeMap<String, Long> lowest = new TreeMap<>();
-        ports.replaceAll(port -> dynamic(port) ? lowestFree(port, lowest, own, take, latestView)
-                : user(port, service, latestView).isPresent() ? port.published(0) : port);
+        ports.replaceAll(port -> {
+            if (dynamic(port)) {
+                return lowestFree(port, lowest, own, take, latestView);
+            }
+            return user(port, service, latestView).isPresent() ? port.published(0) : port;
+        });
         return ports;
     }
 
@@ -139,15 +149,17 @@ public final class PortAllocator {
 
     /// Returns the use that keeps a port from getting its number.
     private static Optional<Use> user(PortConfig port, Service service, View latestView) {
-        return other(port, service, latestView).filter(_ -> port.publishedPort() != 0)
-                .flatMap(other -> use(other, port))
+        if (port.publishedPort() == 0) {
+            return Optional.empty();
+        }
+        return other(port, service, latestView).flatMap(other -> use(other, port))
                 .filter(use -> !(port.onHost() && use.port().onHost()));
     }
 
     private static Optional<Use> use(Service other, PortConfig port) {
-        return other.endpoint().ports().stream().filter(its ->
-                its.publishedPort() == port.publishedPort()
-                && its.protocolOrTcp().equals(port.protocolOrTcp()))
-                .findFirst().map(its -> new Use(other, its));
+        return other.endpoint().ports().stream().filter(used ->
+                used.publishedPort() == port.publishedPort()
+                && used.protocolOrTcp().equals(port.protocolOrTcp()))
+                .findFirst().map(used -> new Use(other, used));
     }
 }

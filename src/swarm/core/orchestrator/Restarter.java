@@ -133,7 +133,7 @@ public final class Restarter {
             TaskId id = queue.pollFirst().task();
             Optional<Task> task = view.task(id).filter(t -> t.desiredState() == TaskState.READY);
             long dueAt = starts.getOrDefault(id, 0L);
-            long startAt = task.map(its -> dueAt + patienceMs(its, view)).orElse(0L);
+            long startAt = task.map(ready -> dueAt + patienceMs(ready, view)).orElse(0L);
             if (moment.nowMs() < dueAt + OLD_TASK_MS && task.filter(held).isPresent()) {
                 queue.add(new Due(moment.nowMs() + HELD_MS, id));
             } else if (moment.nowMs() >= startAt) {

@@ -56,7 +56,7 @@ public final class Rollback {
     /// A spec has a network of the swarm by its id, and a network of the nodes by its name.
     private static Optional<String> removedNetwork(TaskSpec previous, Service service, View view) {
         return previous.networks().stream()
-                .filter(its -> !service.spec().taskTemplate().networks().contains(its))
+                .filter(network -> !service.spec().taskTemplate().networks().contains(network))
                 .map(NetworkAttachment::target)
                 .filter(target -> Ids.isId(target) && view.network(target).isEmpty()).findFirst()
                 .map(id -> "network " + id);

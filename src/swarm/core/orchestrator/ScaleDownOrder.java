@@ -73,8 +73,14 @@ final class ScaleDownOrder {
 
     /// Removes and returns the next slot to give up.
     Slot take() {
-        Slot next = withData ? slots.last()
-                : withoutNode.isEmpty() ? takeFromFullest() : withoutNode.removeLast().slot();
+        Slot next;
+        if (withData) {
+            next = slots.last();
+        } else if (withoutNode.isEmpty()) {
+            next = takeFromFullest();
+        } else {
+            next = withoutNode.removeLast().slot();
+        }
         slots.remove(next);
         begun = true;
         return next;

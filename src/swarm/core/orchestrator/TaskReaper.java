@@ -4,6 +4,7 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
@@ -138,11 +139,15 @@ public final class TaskReaper implements ControlLoop {
     /// Returns how many tasks of a slot are kept, including the present one. A negative value keeps
     /// all. A job keeps at least one, because only the last task shows that the slot has completed.
     private static long limit(ServiceId id, View view) {
-        long attempts = view.service(id).map(service ->
-                service.spec().taskTemplate().restart().attempts()).orElse(0L);
+        Optional<Service> service = view.service(id);
+        if (service.isEmpty()) {
+            return -1;
+        }
+        long attempts = service.get().spec().taskTemplate().restart().attempts();
+        if (attempts > 0) {
+            return attempts + 1;
+        }
         long history = view.settings().taskHistory();
-        boolean gone = view.service(id).isEmpty();
-        boolean job = view.service(id).flatMap(Service::jobStatus).isPresent();
-        return gone ? -1 : attempts > 0 ? attempts + 1 : history == 0 && job ? 1 : history;
+        return history == 0 && service.get().jobStatus().isPresent() ? 1 : history;
     }
 }

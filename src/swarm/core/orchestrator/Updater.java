@@ -102,8 +102,10 @@ public final class Updater implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return !touched.isEmpty() || !sweep.isEmpty() ? 0
-                : Math.min(restarter.deadline(), due.isEmpty() ? NEVER : due.firstKey());
+        if (!touched.isEmpty() || !sweep.isEmpty()) {
+            return 0;
+        }
+        return Math.min(restarter.deadline(), due.isEmpty() ? NEVER : due.firstKey());
     }
 
     /// Returns false for a service that never had another spec. Its tasks need not be read.

@@ -144,10 +144,10 @@ public sealed interface AgentMessage {
     @Since(2) record Networks(boolean all, long port, List<NetworkUpdate> networks)
             implements ToAgent { }
 
-    /// Requests [RoutesApplied], because a task waits until no node leads clients to it.
+    /// Requests [RoutesApplied], because a task waits until no node routes clients to it.
     @Since(3) record ConfirmRoutes(String session, long round) implements ToAgent { }
 
-    /// All tasks of the node that should stop, but to which some node may still lead clients. Sent
+    /// All tasks of the node that should stop, but to which some node may still route clients. Sent
     /// before the task changes that stop them.
     @Since(3) record StillRouted(String session, List<TaskId> tasks) implements ToAgent { }
 

@@ -84,18 +84,10 @@ final class EpochCheck {
                 .filter(reply -> reply.epoch().equals(epochs.saved().epoch())).toList();
         othersWrites.clear();
         others.forEach(other -> other.writes().ifPresent(othersWrites::addAll));
-        List<Epoch> atManagers = self.others().stream().filter(replies::containsKey)
-                .map(addr -> replies.get(addr).epoch()).toList();
         List<RoleOutput> out = new ArrayList<>();
         for (Greeting rival : replies.values().stream().filter(reply -> !others.contains(reply)
                 && !reply.epoch().equals(Epoch.NONE)).toList()) {
-            Verdict verdict = !epochs.saved().mayFollow(rival.epoch()) ? asWitness(rival)
-                    : !survey.addrs().containsAll(self.others()) ? Verdict.WAIT
-                    : !atManagers.contains(rival.epoch()) || goesOn(epochs, rival, others)
-                    ? Verdict.REFUSE
-                    : self.member().raftId() == 0 || self.superseded() ? asWorker(self, others)
-                    : epochs.paused().isEmpty() ? Verdict.WAIT : asManager(survey, rival, others);
-            switch (verdict) {
+            switch (judge(rival, self, survey, replies, others)) {
                 case FOLLOW -> {
                     return List.of(new RoleOutput.Follow(rival.epoch()));
                 }
@@ -104,6 +96,27 @@ final class EpochCheck {
             }
         }
         return out;
+    }
+
+    /// Decides about one rival. `others` are the replies from this node's own epoch.
+    private Verdict judge(Greeting rival, RoleMachine.Self self, Survey survey,
+            TreeMap<String, Greeting> replies, List<Greeting> others) {
+        EpochStatus epochs = self.epochs();
+        if (!epochs.saved().mayFollow(rival.epoch())) {
+            return asWitness(rival);
+        }
+        if (!survey.addrs().containsAll(self.others())) {
+            return Verdict.WAIT;
+        }
+        List<Epoch> atManagers = self.others().stream().filter(replies::containsKey)
+                .map(addr -> replies.get(addr).epoch()).toList();
+        if (!atManagers.contains(rival.epoch()) || goesOn(epochs, rival, others)) {
+            return Verdict.REFUSE;
+        }
+        if (self.member().raftId() == 0 || self.superseded()) {
+            return asWorker(self, others);
+        }
+        return epochs.paused().isEmpty() ? Verdict.WAIT : asManager(survey, rival, others);
     }
 
     /// Records that a rival which this node cannot follow has led beside it. Nodes of the rival's
@@ -117,15 +130,17 @@ final class EpochCheck {
     private static boolean goesOn(EpochStatus epochs, Greeting rival,
             List<Greeting> others) {
         return epochs.leader() == Greeting.Leader.SELF || hasRefused(rival, epochs.saved().epoch())
-                || others.stream().anyMatch(its -> leads(its) || hasRefused(its, rival.epoch()));
+                || others.stream().anyMatch(other ->
+                        leads(other) || hasRefused(other, rival.epoch()));
     }
 
     private static boolean leads(Greeting greeting) {
-        return greeting.manager().filter(its -> its.leader() == Greeting.Leader.SELF).isPresent();
+        return greeting.manager().filter(manager -> manager.leader() == Greeting.Leader.SELF)
+                .isPresent();
     }
 
     private static boolean hasRefused(Greeting greeting, Epoch epoch) {
-        return greeting.manager().filter(its -> its.refused().contains(epoch.lineage()))
+        return greeting.manager().filter(manager -> manager.refused().contains(epoch.lineage()))
                 .isPresent();
     }
 

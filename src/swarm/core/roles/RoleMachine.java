@@ -176,8 +176,12 @@ public final class RoleMachine {
             case MOVE, STAY, REST -> { }
         }
         out.add(new RoleOutput.Report(""));
-        lastFailure = next == RoleAction.REST ? "" : lastFailure;
-        finish(next != RoleAction.REST ? now + RETRY_MS : self.served() ? NEVER : now + aloneMs());
+        if (next == RoleAction.REST) {
+            lastFailure = "";
+            finish(self.served() ? NEVER : now + aloneMs());
+        } else {
+            finish(now + RETRY_MS);
+        }
     }
 
     private void onJoinedRaft(long now, RpcReply.JoinedRaft joined, List<RoleOutput> out) {

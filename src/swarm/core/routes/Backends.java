@@ -59,15 +59,19 @@ final class Backends {
         task.status().portStatus().inner().forEach(port -> own.putIfAbsent(port.targetKey(), port));
         List<PortConfig> ports = placed.service().stream()
                 .flatMap(service -> service.endpoint().ports().stream())
-                .flatMap(port -> led(port, own).stream()).toList();
+                .flatMap(port -> forwarded(port, own).stream()).toList();
         return ports.isEmpty() ? Optional.empty() : Optional.of(new Backend(task.id(),
                 task.containerName(), task.status().portStatus().address(), ports)
                 .on(task.nodeId(), task.spec().host().flatMap(HostSettings::publishSubnet)));
     }
 
     /// Returns the service's port together with the port number of this task on its node.
-    private static Optional<PortConfig> led(PortConfig port, TreeMap<String, PortConfig> own) {
-        return Optional.ofNullable(own.get(port.targetKey())).filter(_ -> !port.onHost())
+    private static Optional<PortConfig> forwarded(PortConfig port,
+            TreeMap<String, PortConfig> own) {
+        if (port.onHost()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(own.get(port.targetKey()))
                 .map(inner -> new PortConfig("", port.protocolOrTcp(), inner.publishedPort(),
                         port.publishedPort(), port.publishMode()));
     }

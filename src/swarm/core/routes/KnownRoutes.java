@@ -115,8 +115,8 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
             var tasks = now.endpoints()
                     .since(before.map(NetworkTable::endpoints).orElseGet(SharedMap::empty));
             return new AgentMessage.NetworkUpdate(change.key(),
-                    Optional.of(now.network()).filter(_ -> before.isEmpty()), changed(tasks),
-                    gone(tasks));
+                    before.isEmpty() ? Optional.of(now.network()) : Optional.empty(),
+                    changed(tasks), gone(tasks));
         }).orElseGet(() -> AgentMessage.NetworkUpdate.left(change.key()));
     }
 

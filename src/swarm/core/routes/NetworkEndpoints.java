@@ -71,8 +71,8 @@ final class NetworkEndpoints {
 
     /// Takes a task as committed, and whether it is one of the [ServingTasks].
     void update(TaskId id, Optional<PlacedTask> placed, boolean serves) {
-        SortedMap<String, Attached> now = placed.filter(its -> !its.task().networks().isEmpty())
-                .map(its -> of(its, serves)).orElse(Collections.emptySortedMap());
+        SortedMap<String, Attached> now = placed.filter(task -> !task.task().networks().isEmpty())
+                .map(task -> of(task, serves)).orElse(Collections.emptySortedMap());
         Optional.ofNullable(tasks.remove(id)).orElse(List.of()).stream()
                 .filter(network -> !now.containsKey(network))
                 .forEach(network -> put(network, id, Optional.empty()));
@@ -90,7 +90,7 @@ final class NetworkEndpoints {
                     .filter(id -> !now.containsKey(id))
                     .forEach(id -> put(network, id, Optional.empty()));
             now.forEach((id, attached) -> put(network, id, Optional.of(attached)));
-            if (committed.network(network).filter(its -> !its.attachments().isEmpty())
+            if (committed.network(network).filter(found -> !found.attachments().isEmpty())
                     .isPresent()) {
                 containers.put(network, List.copyOf(now.keySet()));
             }
@@ -195,7 +195,7 @@ final class NetworkEndpoints {
             endpoints.put(network, new Attached(attached.network(), new NetworkEndpoint(task.id(),
                     attached.address(), node.id(), node.host(), names,
                     serviceNames(task, network),
-                    service.flatMap(its -> its.virtualIp(network)).orElse(""), nameservers,
+                    service.flatMap(found -> found.virtualIp(network)).orElse(""), nameservers,
                     running, false, false)));
         }
         return endpoints;
@@ -218,7 +218,7 @@ final class NetworkEndpoints {
 
     private static List<String> serviceNames(Task task, String network) {
         List<String> names = new ArrayList<>(List.of(task.serviceName()));
-        task.spec().networks().stream().filter(its -> its.target().equals(network))
+        task.spec().networks().stream().filter(attachment -> attachment.target().equals(network))
                 .map(NetworkAttachment::aliases).forEach(names::addAll);
         return names.stream().distinct().toList();
     }

@@ -27,13 +27,14 @@ public final class NetworkTable {
     private NetworkTable(Network network) {
         this.network = network;
         endpoints = SharedMap.empty();
-        addresses = new EndpointIndex(its -> List.of(its.address()));
-        places = new EndpointIndex(its -> List.of(place(its)));
-        virtualIps = new EndpointIndex(its -> serves(its) ? List.of(its.virtualIp()) : List.of());
+        addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
+        places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
+        virtualIps = new EndpointIndex(endpoint ->
+                serves(endpoint) ? List.of(endpoint.virtualIp()) : List.of());
         blocks = new EndpointIndex(
-                its -> serves(its) ? List.of(block(its.virtualIp())) : List.of());
+                endpoint -> serves(endpoint) ? List.of(block(endpoint.virtualIp())) : List.of());
         attached = new EndpointIndex(
-                its -> its.attached() ? List.of(its.node().text()) : List.of());
+                endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
     }
 
     private NetworkTable(NetworkTable before, SharedMap<TaskId, NetworkEndpoint> now) {

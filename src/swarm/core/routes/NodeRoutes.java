@@ -118,7 +118,11 @@ public final class NodeRoutes {
         List<RouteOutput> out = new ArrayList<>();
         numbers.tick(out);
         routes.tick(now, out);
-        handOver = !routes.isHandingOver() ? 0 : handOver > 0 ? handOver : kernel.await();
+        if (!routes.isHandingOver()) {
+            handOver = 0;
+        } else if (handOver == 0) {
+            handOver = kernel.await();
+        }
         kernel.tick(out);
         return out;
     }

@@ -10,7 +10,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 
 /// Which other nodes the tunnel for published ports reaches. The kernel does not try the next task
-/// as a proxy does, so the agent probes the nodes, and leads clients only to those that answer.
+/// as a proxy does, so the agent probes the nodes, and routes clients only to those that answer.
 final class Paths {
     /// The interval of probes: for nodes that get traffic or do not answer, and for the others.
     private static final long OFTEN_MS = 1_000;
@@ -104,17 +104,24 @@ final class Paths {
         if (failed.isEmpty()) {
             return "";
         }
-        Peer first = failed.getFirst();
-        return "cannot reach the containers on " + failed.stream().limit(NAMES_MAX).map(Peer::name)
-                .collect(Collectors.joining(", "))
-                + (failed.size() > NAMES_MAX ? " and " + (failed.size() - NAMES_MAX) + " more" : "")
-                + (filtered.contains(first.node())
-                        ? ": the tunnel is open, but a firewall or a routing rule drops its "
-                                + "packets; accept those from the interface swarm0, see "
-                                + "swarm-net(7)"
-                        : self.relayed() || first.relayed()
-                        ? " through the relay; both nodes must reach one manager's port"
-                        : ": no answer from " + first.address() + " on " + port + "/udp; open this "
-                                + "port between the nodes, see swarm-net(7)");
+        String names = failed.stream().limit(NAMES_MAX).map(Peer::name)
+                .collect(Collectors.joining(", "));
+        int unnamed = failed.size() - NAMES_MAX;
+        String more = unnamed > 0 ? " and " + unnamed + " more" : "";
+        return "cannot reach the containers on " + names + more
+                + cause(self, failed.getFirst(), port);
+    }
+
+    /// Returns the end of the message: why a peer is not reached, and the remedy.
+    private String cause(Peer self, Peer peer, long port) {
+        if (filtered.contains(peer.node())) {
+            return ": the tunnel is open, but a firewall or a routing rule drops its packets; "
+                    + "accept those from the interface swarm0, see swarm-net(7)";
+        }
+        if (self.relayed() || peer.relayed()) {
+            return " through the relay; both nodes must reach one manager's port";
+        }
+        return ": no answer from " + peer.address() + " on " + port + "/udp; open this port "
+                + "between the nodes, see swarm-net(7)";
     }
 }

@@ -70,7 +70,8 @@ public final class Peers {
         }
         version++;
         change = new AgentMessage.Peers(false,
-                peers.values().stream().filter(its -> !its.equals(before.get(its.node()))).toList(),
+                peers.values().stream().filter(peer -> !peer.equals(before.get(peer.node())))
+                        .toList(),
                 before.keySet().stream().filter(node -> !peers.containsKey(node)).toList(),
                 forwarding);
         return true;
@@ -86,7 +87,10 @@ public final class Peers {
 
     /// Returns the message for an agent that has the version `known`, or -1 for none.
     Optional<AgentMessage.ToAgent> since(long known) {
-        return known == version ? Optional.empty() : Optional.of(known == version - 1 ? change
+        if (known == version) {
+            return Optional.empty();
+        }
+        return Optional.of(known == version - 1 ? change
                 : new AgentMessage.Peers(true, List.copyOf(peers.values()), List.of(), forwarding));
     }
 
@@ -111,7 +115,8 @@ public final class Peers {
     }
 
     private static Peer of(Node node, boolean alone) {
-        Optional<DataPath> path = node.description().dataPath().filter(_ -> node.number() > 0);
+        Optional<DataPath> path =
+                node.number() > 0 ? node.description().dataPath() : Optional.empty();
         return new Peer(node.id(), node.description().hostname(),
                 path.isPresent() ? node.number() : 0, node.dataAddress(), node.status().addr(),
                 path.map(DataPath::addresses).orElse(List.of()), path.map(DataPath::mtu).orElse(0L),

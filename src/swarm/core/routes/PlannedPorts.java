@@ -41,7 +41,8 @@ final class PlannedPorts {
         }
         if (!now.peers().equals(before.peers()) || now.forwarding() != before.forwarding()) {
             tunnelled.clear();
-            now.backends().values().stream().filter(its -> PortPlan.needsTunnel(its, now.peers()))
+            now.backends().values().stream()
+                    .filter(backend -> PortPlan.needsTunnel(backend, now.peers()))
                     .forEach(backend -> tunnelled.add(backend.task()));
             touchAll();
         }

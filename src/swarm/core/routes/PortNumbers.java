@@ -78,7 +78,8 @@ public final class PortNumbers {
             return ports;
         }
         TreeSet<String> held = new TreeSet<>();
-        tasks.values().forEach(its -> its.values().forEach(port -> held.add(port.publishedKey())));
+        tasks.values().forEach(byTarget -> byTarget.values().forEach(port ->
+                held.add(port.publishedKey())));
         if (owners.size() > Math.min(held.size() + UNUSED_MAX, COUNT - ports.size())) {
             owners.keySet().retainAll(held);
         }
@@ -89,7 +90,7 @@ public final class PortNumbers {
                 numbered.add(port);
             } else if (targets.add(port.targetKey())) {
                 numbered.add(Optional.ofNullable(tasks.get(task.id()))
-                        .map(its -> its.get(port.targetKey()))
+                        .map(byTarget -> byTarget.get(port.targetKey()))
                         .or(() -> choose(task, port, published.or(held::contains))).orElse(port));
             }
         }
@@ -101,10 +102,10 @@ public final class PortNumbers {
         long start = (node + " " + owner).hashCode();
         Optional<PortConfig> chosen = LongStream.range(start, start + COUNT)
                 .mapToObj(index -> port.published(FIRST + 2L * Math.floorMod(index, COUNT)))
-                .filter(its -> !used.test(its.publishedKey())
-                        && owners.getOrDefault(its.publishedKey(), owner).equals(owner))
+                .filter(candidate -> !used.test(candidate.publishedKey())
+                        && owners.getOrDefault(candidate.publishedKey(), owner).equals(owner))
                 .findFirst();
-        chosen.ifPresent(its -> hold(task, its));
+        chosen.ifPresent(candidate -> hold(task, candidate));
         return chosen;
     }
 
@@ -127,8 +128,8 @@ public final class PortNumbers {
                 && error.contains(":" + number.substring(0, number.indexOf('/')))
                 && owners.get(number).startsWith(task.serviceId().text() + " ")).toList();
         taken.forEach(number -> owners.put(number, FOREIGN));
-        Optional.ofNullable(tasks.get(task.id())).ifPresent(its ->
-                its.values().removeIf(port -> taken.contains(port.publishedKey())));
+        Optional.ofNullable(tasks.get(task.id())).ifPresent(byTarget ->
+                byTarget.values().removeIf(port -> taken.contains(port.publishedKey())));
         return !taken.isEmpty();
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.IpAddress;
@@ -21,7 +20,7 @@ import swarm.core.model.TaskId;
 /// by different rules of the host's firewall. It does not try a second task, so it leaves out the
 /// nodes that do not answer, unless the port has no others.
 ///
-/// @param self   this node, if it has the tunnel and other nodes lead ports into it
+/// @param self   this node, if it has the tunnel and other nodes forward ports into it
 /// @param path   what this node has reported; empty for a node on a loopback address
 /// @param local  the containers on this node, as the engine has shown them
 record PortPlan(NodeId node, Optional<Peer> self, Optional<DataPath> path,
@@ -65,14 +64,14 @@ record PortPlan(NodeId node, Optional<Peer> self, Optional<DataPath> path,
             Optional<String> direct = isLocal(backend) || isTunnelled(backend) ? Optional.empty()
                     : Optional.of(address(backend));
             TreeMap<String, Long> inside = containerPorts(backend.task());
-            for (PortConfig its : backend.published()) {
-                if (isLocal(backend) ? inside.containsKey(its.targetKey())
+            for (PortConfig port : backend.published()) {
+                if (isLocal(backend) ? inside.containsKey(port.targetKey())
                         : direct.map(PortPlan::isRoutable).orElse(true)) {
-                    (answers(backend) ? answering : silent).computeIfAbsent(its.publishedKey(),
-                            _ -> new RouteTables.Port(its.publishedPort(), its.protocolOrTcp(),
+                    (answers(backend) ? answering : silent).computeIfAbsent(port.publishedKey(),
+                            _ -> new RouteTables.Port(port.publishedPort(), port.protocolOrTcp(),
                                     backend.subnet(), new ArrayList<>()))
                             .destinations().add(new RouteTables.Destination(
-                                    backend.node().orElse(node), its.targetPort(), direct));
+                                    backend.node().orElse(node), port.targetPort(), direct));
                 }
             }
         }

@@ -35,7 +35,7 @@ final class RouteConfirmations {
         routed.addAll(tasks);
     }
 
-    /// Returns whether some node may still lead clients to a task that should stop.
+    /// Returns whether some node may still route clients to a task that should stop.
     boolean stillRouted(TaskId task) {
         return routed.contains(task);
     }

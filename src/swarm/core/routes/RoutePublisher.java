@@ -103,11 +103,15 @@ public final class RoutePublisher {
     private Optional<Task> update(TaskId id, View committed) {
         Optional<Task> task = committed.task(id);
         Optional<Node> node = task.flatMap(committed::nodeOf);
-        Optional<PlacedTask> placed = node.filter(_ -> !task.get().state().terminal()).map(its ->
-                new PlacedTask(task.get(), its, committed.service(task.get().serviceId())));
+        Optional<PlacedTask> placed = Optional.empty();
+        if (node.isPresent() && !task.get().state().terminal()) {
+            placed = Optional.of(new PlacedTask(task.get(), node.get(),
+                    committed.service(task.get().serviceId())));
+        }
         serving.update(id, placed).ifPresent(stale::add);
-        backends.update(id, placed.filter(_ -> serving.contains(id)));
-        endpoints.update(id, placed, serving.contains(id));
+        boolean serves = serving.contains(id);
+        backends.update(id, serves ? placed : Optional.empty());
+        endpoints.update(id, placed, serves);
         return task;
     }
 

@@ -26,7 +26,7 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     /// The device through which the kernel hands packets to the relay.
     public static final String RELAY_DEVICE = "swarm1";
 
-    /// The ports that the kernel forwards, and the tasks on this node to which other nodes lead.
+    /// The ports that the kernel forwards, and the tasks on this node to which other nodes route.
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
     public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed) { }
 
@@ -61,7 +61,7 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
 
     /// Returns the other nodes that can have the tunnel for published ports.
     public List<Peer> tunnelPeers() {
-        return peers.values().stream().filter(its -> its.tunnel() && !its.node().equals(node))
+        return peers.values().stream().filter(peer -> peer.tunnel() && !peer.node().equals(node))
                 .toList();
     }
 
@@ -76,8 +76,10 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     public Optional<String> way(Network network, NetworkEndpoint to) {
         Optional<String> relay = Optional.ofNullable(peers.get(to.node()))
                 .filter(peer -> peer.number() > 0).map(peer -> Peer.RELAY.address(peer.number()));
-        return network.encrypted() ? relay.filter(_ -> owner && self().isPresent())
-                : relay.filter(_ -> isRelayed()).or(() -> Optional.of(to.host()));
+        if (network.encrypted()) {
+            return owner && self().isPresent() ? relay : Optional.empty();
+        }
+        return relay.isPresent() && isRelayed() ? relay : Optional.of(to.host());
     }
 
     /// Whether other tables differ from these at most in the tasks on networks and behind ports.

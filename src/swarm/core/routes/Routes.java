@@ -22,7 +22,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 
-/// Where this node leads traffic: the tasks behind the published ports, and the containers on its
+/// Where this node routes traffic: the tasks behind the published ports, and the containers on its
 /// networks. Merges the managers' differences and outputs the whole state, which `mesh` and
 /// `overlay` apply. Without a manager the last state stays, also over a restart. Nothing is output
 /// before there is one, so a daemon that knows nothing leaves the kernel as it is.
@@ -151,11 +151,16 @@ public final class Routes {
     boolean observe(Task task, TaskState state, Optional<Container> inspected) {
         Optional<RouteTables.LocalTask> before = Optional.ofNullable(local.get(task.id()));
         boolean closed = isLimited(task);
-        Optional<RouteTables.LocalTask> now = state.terminal() || !isOwner()
-                ? Optional.empty() : inspected.map(container -> container.addresses()
-                        .filter(_ -> container.alive()).map(addresses -> new RouteTables.LocalTask(
-                                task.id(), addresses, container.ports(), closed)))
-                        .orElse(before);
+        Optional<RouteTables.LocalTask> now;
+        if (state.terminal() || !isOwner()) {
+            now = Optional.empty();
+        } else if (inspected.isEmpty()) {
+            now = before;
+        } else {
+            Container container = inspected.get();
+            now = !container.alive() ? Optional.empty() : container.addresses().map(addresses ->
+                    new RouteTables.LocalTask(task.id(), addresses, container.ports(), closed));
+        }
         tablesDue |= (now.isPresent() || state.terminal()) && planned.keySet().remove(task.id());
         if (!now.equals(before)) {
             now.ifPresentOrElse(found -> local.put(task.id(), found),
@@ -186,8 +191,8 @@ public final class Routes {
     void tick(long now, List<RouteOutput> out) {
         if (portsDue) {
             kernelOnly = isForwarding() && (kernelOnly || ports.forProxy().isEmpty());
-            ports.plan(new PortPlan(node, self().filter(_ -> isTunnelled()), path, known.peers(),
-                    local, paths));
+            ports.plan(new PortPlan(node, isTunnelled() ? self() : Optional.empty(), path,
+                    known.peers(), local, paths));
             out.add(new RouteOutput.SetPorts(ports.forProxy(), kernelOnly));
         }
         if (known.port() > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
@@ -224,10 +229,14 @@ public final class Routes {
     /// Returns why other nodes' containers cannot be reached; empty if they can.
     public String problem() {
         Peer self = known.peers().get(node);
-        return !isNumbered() ? "" : self.relayed() && !isOwner() && ports.nodes().contains(node)
-                ? "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
-                        + "relay needs root and a Docker engine"
-                : unroutable().orElseGet(() -> paths.problem(self, known.port()));
+        if (!isNumbered()) {
+            return "";
+        }
+        if (self.relayed() && !isOwner() && ports.nodes().contains(node)) {
+            return "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
+                    + "relay needs root and a Docker engine";
+        }
+        return unroutable().orElseGet(() -> paths.problem(self, known.port()));
     }
 
     private Optional<String> unroutable() {
@@ -260,16 +269,23 @@ public final class Routes {
                 .filter(task -> task.closed() || known.forwarding())
                 .flatMap(task -> task.ports().stream()).filter(port -> !port.onHost()).toList();
         boolean needed = tunnelled || !known.networks().isEmpty() || !closed.isEmpty();
-        tunnelUntil = self().isEmpty() || !needed && now >= tunnelUntil ? 0
-                : needed ? NEVER : Math.min(tunnelUntil, now + LINGER_MS);
+        if (self().isEmpty() || !needed && now >= tunnelUntil) {
+            tunnelUntil = 0;
+        } else if (needed) {
+            tunnelUntil = NEVER;
+        } else {
+            tunnelUntil = Math.min(tunnelUntil, now + LINGER_MS);
+        }
         watch(tunnelled);
         List<RouteTables.LocalTask> tasks = local.values().stream().map(task ->
                 new RouteTables.LocalTask(task.task(), task.addresses(), task.ports().stream()
                         .filter(port -> !port.onHost()).toList(), task.closed())).toList();
         List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
-        return new RouteTables(node, known.port(), isOwner(), known.peers(),
-                Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed))
-                        .filter(_ -> tunnelUntil > 0), List.copyOf(known.networks().values()));
+        Optional<RouteTables.Forwarding> forwarding = tunnelUntil > 0
+                ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed))
+                : Optional.empty();
+        return new RouteTables(node, known.port(), isOwner(), known.peers(), forwarding,
+                List.copyOf(known.networks().values()));
     }
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
@@ -277,7 +293,7 @@ public final class Routes {
         TreeSet<NodeId> neighbours = new TreeSet<>();
         known.networks().values().stream().filter(table -> !all && !table.network().encrypted())
                 .forEach(table -> table.places().samples()
-                        .forEach(its -> neighbours.add(its.node())));
+                        .forEach(endpoint -> neighbours.add(endpoint.node())));
         boolean probing = self().isPresent();
         if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
                 && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))

@@ -7,9 +7,9 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 
-/// The tasks that new clients are led to, by published ports and on networks, as committed: tasks
-/// that are running and should keep running. Health needs no separate check, because a task is
-/// RUNNING only once it is healthy, and fails when it becomes unhealthy.
+/// The tasks that new clients are routed to, by published ports and on networks, as committed:
+/// tasks that are running and should keep running. Health needs no separate check, because a task
+/// is RUNNING only once it is healthy, and fails when it becomes unhealthy.
 ///
 /// A task on a node that is down serves only while its service has no task on a node that is up.
 /// Often just the node's daemon is away, and a client has nothing to lose by trying.
@@ -33,23 +33,25 @@ final class ServingTasks {
 
     boolean contains(TaskId task) {
         return Optional.ofNullable(candidates.get(task))
-                .filter(its -> !its.silent() || !heard.containsKey(its.service())).isPresent();
+                .filter(candidate -> !candidate.silent() || !heard.containsKey(candidate.service()))
+                .isPresent();
     }
 
     /// Takes a task as committed. Returns its service if other tasks of that may have begun or
     /// ceased to serve.
     Optional<ServiceId> update(TaskId id, Optional<PlacedTask> placed) {
         Optional<Candidate> now = placed.filter(ServingTasks::mayServe)
-                .map(its -> new Candidate(its.task().serviceId(), its.node().down()));
+                .map(task -> new Candidate(task.task().serviceId(), task.node().down()));
         Optional<Candidate> before = Optional.ofNullable(candidates.get(id));
         if (now.equals(before)) {
             return Optional.empty();
         }
         ServiceId service = now.or(() -> before).orElseThrow().service();
         boolean was = heard.containsKey(service);
-        now.ifPresentOrElse(its -> candidates.put(id, its), () -> candidates.remove(id));
-        before.ifPresent(its -> count(its, -1));
-        now.ifPresent(its -> count(its, 1));
+        now.ifPresentOrElse(candidate -> candidates.put(id, candidate),
+                () -> candidates.remove(id));
+        before.ifPresent(candidate -> count(candidate, -1));
+        now.ifPresent(candidate -> count(candidate, 1));
         if (was != heard.containsKey(service) && silent.containsKey(service)) {
             return Optional.of(service);
         }

@@ -2,7 +2,6 @@ package swarm.core.routes;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Release;
@@ -60,13 +59,14 @@ public final class SessionRoutes {
         int position = publisher.peers.forwarding() ? before : 0;
         if (all) {
             told.add(position, publisher.backends.all());
-            committed.node(node).ifPresent(row -> told.add(networks.all(row, committed)));
+            committed.node(node).ifPresent(stored -> told.add(networks.all(stored, committed)));
         } else {
             changes.backends().ifPresent(backends -> told.add(position, backends));
-            Optional.of(node).filter(_ -> changes.peers() || !changes.networks().isEmpty())
-                    .flatMap(committed::node)
-                    .flatMap(row -> networks.changes(row, committed, changes.networks()))
-                    .ifPresent(told::add);
+            if (changes.peers() || !changes.networks().isEmpty()) {
+                committed.node(node)
+                        .flatMap(stored -> networks.changes(stored, committed, changes.networks()))
+                        .ifPresent(told::add);
+            }
         }
         changes = RoutePublisher.Changes.NONE;
         if (told.size() > before) {
@@ -81,7 +81,7 @@ public final class SessionRoutes {
         return switch (message) {
             case AgentMessage.PortBackends ports -> ports.backends().size();
             case AgentMessage.Networks all ->
-                all.networks().stream().mapToInt(its -> its.endpoints().size()).sum();
+                all.networks().stream().mapToInt(update -> update.endpoints().size()).sum();
             case AgentMessage.ToAgent _ -> 0;
         };
     }

@@ -9,7 +9,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.store.StoreEvent;
 
-/// The tasks that should stop, but to which some node may still lead clients. Their agents keep
+/// The tasks that should stop, but to which some node may still route clients. Their agents keep
 /// them running until they are released here.
 ///
 /// Tasks are withdrawn in numbered rounds. A node that is sent new tables in a round confirms the
@@ -75,7 +75,7 @@ final class Withdrawals {
         if (confirmed > released) {
             released = Math.min(confirmed, round);
             held.forEach((node, tasks) -> {
-                if (tasks.values().removeIf(its -> its <= confirmed)) {
+                if (tasks.values().removeIf(heldIn -> heldIn <= confirmed)) {
                     nodes.add(node);
                 }
             });

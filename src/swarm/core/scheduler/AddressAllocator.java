@@ -83,7 +83,7 @@ public final class AddressAllocator {
     /// Returns the number of addresses to skip from the first of a subnet; 0 if it is free.
     private long usedFrom(Subnet subnet, List<Subnet> avoided) {
         return avoided.stream().filter(subnet::overlaps).findFirst()
-                .map(its -> Math.max(subnet.size(), its.first() + its.size() - subnet.first()))
+                .map(used -> Math.max(subnet.size(), used.first() + used.size() - subnet.first()))
                 .orElseGet(() -> allocations.usedFrom(subnet));
     }
 
@@ -196,7 +196,8 @@ public final class AddressAllocator {
             count = Math.max(0, Math.min(end, subnet.size() - 1) - begin);
             position = latestView.index() % Math.max(1, count);
             taken.add(subnet.offset(network.gateway()));
-            latestView.attachments(network).forEach(its -> taken.add(subnet.offset(its.address())));
+            latestView.attachments(network)
+                    .forEach(attachment -> taken.add(subnet.offset(attachment.address())));
         }
 
         Optional<String> next() {

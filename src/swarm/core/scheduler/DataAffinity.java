@@ -55,7 +55,7 @@ final class DataAffinity {
     private record Context(Task task, Service service, List<Task> slot, View view, long now) {
         /// Returns the tasks that have not ended on a node.
         List<Task> occupants(NodeInfo node) {
-            return slot.stream().filter(its -> !its.state().terminal() && isOn(its, node)).toList();
+            return slot.stream().filter(old -> !old.state().terminal() && isOn(old, node)).toList();
         }
     }
 
@@ -77,7 +77,7 @@ final class DataAffinity {
     Optional<NodeInfo> release(Task task) {
         Optional<Task> standing = Optional.ofNullable(reserved.remove(task.id()));
         Optional<NodeInfo> node = standing.flatMap(this::nodeOf);
-        node.ifPresent(its -> its.remove(standing.get()));
+        node.ifPresent(host -> host.remove(standing.get()));
         return node;
     }
 
@@ -85,7 +85,7 @@ final class DataAffinity {
     Verdict decide(Task task, View view, long now) {
         release(task);
         Optional<Service> service = view.service(task.serviceId());
-        Storage storage = service.map(its -> Storage.of(task, its)).orElse(Storage.NONE);
+        Storage storage = service.map(found -> Storage.of(task, found)).orElse(Storage.NONE);
         if (!storage.hasData()) {
             waits.end(task);
             return new Verdict.Free();
@@ -93,26 +93,26 @@ final class DataAffinity {
         locations.check(DataLocation.key(task), view, now);
         Context context = new Context(task, service.get(), locations
                 .tasksOf(DataLocation.key(task), view).stream()
-                .filter(its -> its.nodeId().isPresent()).toList(), view, now);
+                .filter(old -> old.nodeId().isPresent()).toList(), view, now);
         return storage == Storage.LOCAL ? local(context) : shared(context);
     }
 
     private Verdict local(Context context) {
         Task task = context.task;
         Optional<DataLocation> location = locations.of(task, context.view);
-        Optional<NodeInfo> home = location.map(its -> nodes.get(its.node()))
-                .filter(its -> eligible(its, task));
+        Optional<NodeInfo> home = location.map(data -> nodes.get(data.node()))
+                .filter(host -> eligible(host, task));
         if (home.isEmpty()) {
             waits.end(task);
             return away(context);
         }
         Node node = home.get().node();
         Optional<Filter> obstacle = obstacle(home.get(), context);
-        Optional<String> err = obstacle.map(its ->
-                Phrases.dataAwaited(location.get().describe()) + ": " + explain(its, node));
+        Optional<String> err = obstacle.map(filter ->
+                Phrases.dataAwaited(location.get().describe()) + ": " + explain(filter, node));
         DataWait wait = DataWait.of(context.service.spec(), Storage.LOCAL);
         boolean oldLives = !node.down()
-                && context.occupants(home.get()).stream().anyMatch(its -> !its.shouldStop());
+                && context.occupants(home.get()).stream().anyMatch(old -> !old.shouldStop());
         if (oldLives || obstacle.isEmpty() && !couldNotStart(home.get(), context)) {
             waits.end(task);
         } else if (waits.isOver(task, node.id(), wait, context.now)) {
@@ -121,8 +121,8 @@ final class DataAffinity {
         String until = oldLives
                 ? "; the old task stays until the node can take this one, or is drained"
                 : "; the task moves without its data " + until(wait);
-        return err.<Verdict>map(its -> new Verdict.WaitForData(Problem.Kind.DATA_AWAITED
-                .about(location.get().hostname(), its + until)))
+        return err.<Verdict>map(reason -> new Verdict.WaitForData(Problem.Kind.DATA_AWAITED
+                .about(location.get().hostname(), reason + until)))
                 .orElseGet(() -> afterOldTasks(home, context));
     }
 
@@ -144,7 +144,7 @@ final class DataAffinity {
     }
 
     private Verdict shared(Context context) {
-        Optional<Task> writer = context.slot.stream().filter(its -> mayWriteUnseen(its, context))
+        Optional<Task> writer = context.slot.stream().filter(old -> mayWriteUnseen(old, context))
                 .findFirst();
         if (writer.isEmpty()) {
             waits.end(context.task);
@@ -152,12 +152,13 @@ final class DataAffinity {
         }
         Node node = context.view.nodeOf(writer.get()).orElseThrow();
         DataWait wait = DataWait.of(context.service.spec(), Storage.SHARED);
-        return waits.isOver(context.task, node.id(), wait, context.now)
-                ? afterOldTasks(Optional.empty(), context)
-                : new Verdict.WaitForData(Problem.Kind.DATA_IN_USE.about(
-                        node.description().hostname(), Phrases.dataAwaited(
-                                DataLocation.of(writer.get(), node, Optional.empty()).describe())
-                        + ": the node " + (node.down() ? "is down" : "has lost its engine")
+        if (waits.isOver(context.task, node.id(), wait, context.now)) {
+            return afterOldTasks(Optional.empty(), context);
+        }
+        String data = DataLocation.of(writer.get(), node, Optional.empty()).describe();
+        String cause = node.down() ? "is down" : "has lost its engine";
+        return new Verdict.WaitForData(Problem.Kind.DATA_IN_USE.about(
+                node.description().hostname(), Phrases.dataAwaited(data) + ": the node " + cause
                         + ", and its task may still write; this one starts " + until(wait)));
     }
 
@@ -167,7 +168,7 @@ final class DataAffinity {
         return (!old.state().terminal() || old.state() == TaskState.ORPHANED)
                 && context.view.nodeOf(old).filter(node -> !reports(node) && !node.drained())
                         .isPresent()
-                && !(old.shouldStop() && context.slot.stream().takeWhile(its -> its != old)
+                && !(old.shouldStop() && context.slot.stream().takeWhile(other -> other != old)
                         .anyMatch(newer -> DataSlots.serves(newer)
                                 || newer.version().index() > old.version().index()));
     }
@@ -181,8 +182,8 @@ final class DataAffinity {
     /// Those on other nodes that cannot report their end are not awaited here.
     private Verdict afterOldTasks(Optional<NodeInfo> node, Context context) {
         Task task = context.task;
-        List<Task> old = context.slot.stream().filter(its -> !its.state().terminal()
-                && context.view.nodeOf(its).filter(DataAffinity::reports).isPresent()).toList();
+        List<Task> old = context.slot.stream().filter(other -> !other.state().terminal()
+                && context.view.nodeOf(other).filter(DataAffinity::reports).isPresent()).toList();
         Verdict place = node.<Verdict>map(Verdict.Return::new).orElse(new Verdict.Free());
         if (old.isEmpty()) {
             return place;
@@ -190,12 +191,12 @@ final class DataAffinity {
         if (!task.specVersion().equals(context.service.specVersion())) {
             return new Verdict.Wait();
         }
-        boolean outdated = old.stream().allMatch(its -> !its.shouldStop()
-                && !(its.spec().equals(task.spec()) && its.endpoint().equals(task.endpoint())));
+        boolean outdated = old.stream().allMatch(other -> !other.shouldStop()
+                && !(other.spec().equals(task.spec()) && other.endpoint().equals(task.endpoint())));
         if (outdated && mayOverlap(old, node, context)) {
             return place;
         }
-        node.ifPresent(its -> reserve(task, its));
+        node.ifPresent(host -> reserve(task, host));
         return outdated ? new Verdict.StopFirst(old) : new Verdict.Wait();
     }
 
@@ -203,9 +204,9 @@ final class DataAffinity {
     /// are one replica, so the limit of replicas per node does not prevent it.
     private static boolean mayOverlap(List<Task> old, Optional<NodeInfo> node, Context context) {
         return context.service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST
-                && old.stream().allMatch(its -> its.state() == TaskState.RUNNING)
-                && node.stream().allMatch(its -> Filter.allAdmit(
-                        Filter.exceptMaxReplicas(context.task, context.view), its, context.task));
+                && old.stream().allMatch(other -> other.state() == TaskState.RUNNING)
+                && node.stream().allMatch(host -> Filter.allAdmit(
+                        Filter.exceptMaxReplicas(context.task, context.view), host, context.task));
     }
 
     private void reserve(Task task, NodeInfo node) {
@@ -235,7 +236,7 @@ final class DataAffinity {
         List<Task> old = context.occupants(node);
         old.forEach(node::remove);
         Optional<Filter> failing = Filter.of(context.task, context.view).stream()
-                .filter(its -> !its.admits(node, context.task)).findFirst();
+                .filter(filter -> !filter.admits(node, context.task)).findFirst();
         old.forEach(node::add);
         return failing;
     }
@@ -244,8 +245,11 @@ final class DataAffinity {
         if (node.schedulable()) {
             return obstacle.explain("the node");
         }
-        return "the node is " + (node.down() ? "down"
-                : node.spec().availability() == Node.Availability.PAUSE ? "paused" : "not ready");
+        if (node.down()) {
+            return "the node is down";
+        }
+        return node.spec().availability() == Node.Availability.PAUSE ? "the node is paused"
+                : "the node is not ready";
     }
 
     /// Returns whether the node can stop its tasks and report their end.

@@ -63,10 +63,10 @@ final class DataLocations {
 
     /// Returns where the local data of a task is; empty if its slot has never run.
     Optional<DataLocation> of(Task task, View view) {
-        return table.find(DataLocation.key(task), view).filter(its -> its.belongsTo(task))
-                .flatMap(its -> view.service(task.serviceId())
+        return table.find(DataLocation.key(task), view).filter(location -> location.belongsTo(task))
+                .flatMap(location -> view.service(task.serviceId())
                         .filter(service -> Storage.of(task, service) == Storage.LOCAL)
-                        .map(service -> its.under(service, view::node)));
+                        .map(service -> location.under(service, view::node)));
     }
 
     /// Returns the tasks of a slot, newest first.
@@ -113,9 +113,11 @@ final class DataLocations {
                 .ifPresent(key -> {
                     scans.put(prefix, key);
                     check(key, view, now);
-                    long index = view.dataLocation(key).filter(_ -> prefix.isEmpty())
-                            .map(its -> its.version().index()).orElse(view.index());
-                    table.find(key, view).filter(its -> view.service(its.service()).isEmpty())
+                    boolean newLeader = prefix.isEmpty();
+                    long index = !newLeader ? view.index() : view.dataLocation(key)
+                            .map(location -> location.version().index()).orElse(view.index());
+                    table.find(key, view)
+                            .filter(location -> view.service(location.service()).isEmpty())
                             .ifPresent(_ -> table.disown(key, index, view));
                 });
     }
@@ -132,7 +134,7 @@ final class DataLocations {
             probation.end(key);
             return;
         }
-        List<Task> slot = all.stream().filter(its -> its.serviceId().equals(service.get().id()))
+        List<Task> slot = all.stream().filter(task -> task.serviceId().equals(service.get().id()))
                 .toList();
         Optional<DataLocation> known = of(slot.getFirst(), view);
         Optional<Task> owner = owner(slot, known.map(DataLocation::node), service.get(), view, now);
@@ -186,17 +188,19 @@ final class DataLocations {
             return old.move();
         }
         boolean byUpdate = slot.stream()
-                .filter(its -> its.nodeId().equals(former) && DataSlots.hasRun(its)).findFirst()
+                .filter(earlier -> earlier.nodeId().equals(former) && DataSlots.hasRun(earlier))
+                .findFirst()
                 .map(last -> !last.specVersion().equals(task.specVersion()))
                 .orElseGet(() -> former.flatMap(view::node).filter(task.spec()::allows).isEmpty());
         return Optional.of(new DataLocation.Move(old.hostname(), old.sources(), task.specVersion(),
-                former.filter(_ -> byUpdate)));
+                byUpdate ? former : Optional.empty()));
     }
 
     /// Returns whether the slot has a location for mounts that are not local. Version 0.4 stored
     /// one for every writable mount. It is kept if a rollback would need it.
     private boolean isObsolete(Task task, Service service, View view) {
-        return table.find(DataLocation.key(task), view).filter(its -> its.isMountedBy(task))
+        return table.find(DataLocation.key(task), view)
+                .filter(location -> location.isMountedBy(task))
                 .isPresent() && service.previousSpec().filter(spec ->
                         Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL).isEmpty();
     }

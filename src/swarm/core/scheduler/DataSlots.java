@@ -45,7 +45,8 @@ final class DataSlots {
         return task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE
                 || (task.state() == TaskState.FAILED || task.state() == TaskState.SHUTDOWN)
                 && task.status().containerStatus().isPresent()
-                && task.problem().filter(its -> its.is(Problem.Kind.START_FAILED)).isEmpty();
+                && task.problem().filter(problem -> problem.is(Problem.Kind.START_FAILED))
+                        .isEmpty();
     }
 
     /// Returns whether the task runs and should.
@@ -56,6 +57,7 @@ final class DataSlots {
     /// Returns whether the task's node has rejected it, or has failed to start its program.
     static boolean couldNotStart(Task task) {
         return task.state() == TaskState.REJECTED || task.state() == TaskState.FAILED
-                && task.problem().filter(its -> its.is(Problem.Kind.START_FAILED)).isPresent();
+                && task.problem().filter(problem -> problem.is(Problem.Kind.START_FAILED))
+                        .isPresent();
     }
 }

@@ -31,12 +31,14 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     private static final Filter RELEASE = new Filter(
             "older version on NODES would ignore the swarm.* labels or OomScoreAdj",
             (node, task) -> node.release().obeysHostSettings() || task.spec().host().isEmpty()
-                    && task.spec().containerSpec().filter(its -> its.oomScoreAdj() != 0).isEmpty());
+                    && task.spec().containerSpec()
+                            .filter(container -> container.oomScoreAdj() != 0).isEmpty());
 
     private static final Filter LOCAL_NETWORKS = new Filter(
             "older version on NODES knows only overlay networks",
             (node, task) -> node.release().makesLocalNetworks()
-                    || task.spec().networks().stream().allMatch(its -> its.nodeLocal().isEmpty()));
+                    || task.spec().networks().stream()
+                            .allMatch(network -> network.nodeLocal().isEmpty()));
 
     private static final Filter MAX_TASKS = new Filter(
             "limit of " + NodeInfo.TASKS_MAX + " tasks per node reached on NODES",
@@ -90,8 +92,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
 
     /// The node can keep the task's networks encrypted.
     private static Filter encryption(Task task, View view) {
-        boolean needed = task.spec().networks().stream()
-                .anyMatch(its -> view.network(its.target()).filter(Network::encrypted).isPresent());
+        boolean needed = task.spec().networks().stream().anyMatch(network ->
+                view.network(network.target()).filter(Network::encrypted).isPresent());
         return new Filter("older version on NODES cannot encrypt a network",
                 (node, _) -> !needed || Release.encrypts(node.node()));
     }
@@ -141,7 +143,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
         List<Constraint> constraints = Constraint.parseAll(task.spec().constraints());
         return new Filter("scheduling constraints not satisfied on NODES",
                 (node, _) -> constraints.isEmpty()
-                        || constraints.stream().allMatch(its -> its.matches(node.node())));
+                        || constraints.stream()
+                                .allMatch(constraint -> constraint.matches(node.node())));
     }
 
     /// The image supports the node's platform. x86_64 equals amd64, and aarch64 equals arm64.

@@ -92,14 +92,18 @@ final class LocationTable {
     }
 
     private static Change change(Optional<DataLocation> stored, Optional<DataLocation> wanted) {
-        return wanted.isEmpty() ? Change.Delete.of(stored.orElseThrow())
-                : stored.isEmpty() ? new Change.Create(wanted.get())
-                : new Change.Update(wanted.get().withMeta(stored.get().version(), Instant.EPOCH,
-                        Instant.EPOCH));
+        if (wanted.isEmpty()) {
+            return Change.Delete.of(stored.orElseThrow());
+        }
+        if (stored.isEmpty()) {
+            return new Change.Create(wanted.get());
+        }
+        return new Change.Update(
+                wanted.get().withMeta(stored.get().version(), Instant.EPOCH, Instant.EPOCH));
     }
 
     private static Optional<DataLocation> stored(String key, View view) {
         return view.dataLocation(key)
-                .map(its -> its.withMeta(Version.NONE, Instant.EPOCH, Instant.EPOCH));
+                .map(found -> found.withMeta(Version.NONE, Instant.EPOCH, Instant.EPOCH));
     }
 }

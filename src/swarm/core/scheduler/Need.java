@@ -45,7 +45,7 @@ record Need(Kind kind, String of) implements Comparable<Need> {
 
     /// The same for each network of a spec.
     static List<Need> addresses(TaskSpec spec, View view) {
-        return spec.networks().stream().flatMap(its -> view.network(its.target()).stream())
+        return spec.networks().stream().flatMap(network -> view.network(network.target()).stream())
                 .filter(Network::isOverlay).map(Need::address).toList();
     }
 

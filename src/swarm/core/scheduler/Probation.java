@@ -31,8 +31,8 @@ final class Probation {
     boolean proved(Task task, View view, long now) {
         String key = DataLocation.key(task);
         boolean lost = view.nodeOf(task).map(Node::down).orElse(true);
-        Trial trial = Optional.ofNullable(trials.get(key)).filter(its -> !lost
-                        && its.task().equals(task.id()) && its.run() == task.status().run())
+        Trial trial = Optional.ofNullable(trials.get(key)).filter(begun -> !lost
+                        && begun.task().equals(task.id()) && begun.run() == task.status().run())
                 .orElse(new Trial(task.id(), task.status().run(), now + PROOF_MS));
         trials.put(key, trial);
         if (now < trial.endMs()) {

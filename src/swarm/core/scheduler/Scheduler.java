@@ -182,19 +182,20 @@ public final class Scheduler implements ControlLoop {
     /// deleted. A pending task with data may have held room on the node with its data.
     private void onStopped(Task before) {
         placer.dropRanking();
-        before.networks().forEach(its -> wake(Need.address(its.network())));
+        before.networks().forEach(attached -> wake(Need.address(attached.network())));
         if (Storage.concerns(before)) {
             wake(Need.slot(before));
         }
         Optional<NodeInfo> host = affinity.release(before).or(() -> info(before));
-        host.filter(_ -> !before.state().terminal()).ifPresent(node -> {
+        if (host.isPresent() && !before.state().terminal()) {
+            NodeInfo node = host.get();
             wake(Need.service(before.serviceId()));
             wake(Need.node(node.node().id()));
             if (node.gainsRoomFrom(before)) {
                 freed.add(node.node().id());
                 roomReleased = true;
             }
-        });
+        }
     }
 
     private void wake(Need need) {
@@ -301,8 +302,8 @@ public final class Scheduler implements ControlLoop {
                 awaitWithData(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
             case DataAffinity.Verdict.StopFirst(List<Task> old) -> {
                 awaitWithData(task, task.status(), List.of(), batch);
-                old.forEach(its -> batch.changes.add(
-                        new Change.TaskUpdate(its.withDesired(TaskState.SHUTDOWN))));
+                old.forEach(oldTask -> batch.changes.add(
+                        new Change.TaskUpdate(oldTask.withDesired(TaskState.SHUTDOWN))));
             }
         }
     }

@@ -44,10 +44,11 @@ public sealed interface Change {
 
         /// Returns the task with these changes and the expected version.
         Task of(Task before) {
+            List<TaskNetwork> attached = networks.isEmpty() ? before.networks() : networks;
+            List<GenericResource> resources =
+                    genericResources.isEmpty() ? before.genericResources() : genericResources;
             return node.map(before::withNode).orElse(before).withStatus(status).withDesired(desired)
-                    .withNetworks(networks.isEmpty() ? before.networks() : networks)
-                    .withGenericResources(genericResources.isEmpty() ? before.genericResources()
-                            : genericResources)
+                    .withNetworks(attached).withGenericResources(resources)
                     .withMeta(expected, before.createdAt(), before.updatedAt());
         }
     }

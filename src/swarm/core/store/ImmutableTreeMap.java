@@ -102,13 +102,13 @@ sealed interface ImmutableTreeMap<K extends Comparable<K>, V> {
             return (order < 0 ? left : right).find(wanted);
         }
 
-        @Override public ImmutableTreeMap<K, V> with(K added, V its) {
+        @Override public ImmutableTreeMap<K, V> with(K added, V addedValue) {
             int order = added.compareTo(key);
             if (order == 0) {
-                return new Branch<>(left, added, its, right, height, size);
+                return new Branch<>(left, added, addedValue, right, height, size);
             }
-            return order < 0 ? balanced(left.with(added, its), key, value, right)
-                    : balanced(left, key, value, right.with(added, its));
+            return order < 0 ? balanced(left.with(added, addedValue), key, value, right)
+                    : balanced(left, key, value, right.with(added, addedValue));
         }
 
         @Override public ImmutableTreeMap<K, V> without(K gone) {

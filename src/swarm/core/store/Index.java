@@ -38,10 +38,10 @@ enum Index {
             when(!task.containerId().isEmpty(), task.containerId()))),
     /// Tasks that have not ended, by network and node.
     TASKS_BY_NETWORK(of(Task.class, task -> task.state().terminal() ? List.of()
-            : each(task.networks(), its -> onNetwork(its.network().id(),
+            : each(task.networks(), attached -> onNetwork(attached.network().id(),
                     task.nodeId().map(NodeId::text).orElse(""))))),
     SERVICES_BY_NETWORK(of(Service.class, service ->
-            each(service.spec().taskTemplate().networks(), its -> Key.of(its.target())))),
+            each(service.spec().taskTemplate().networks(), attached -> Key.of(attached.target())))),
     SERVICES_BY_DEPENDENCY(of(Service.class, service -> each(service.spec().taskTemplate()
             .containerSpec().map(ContainerSpec::files).orElse(List.of()),
             file -> Key.of(file.id())))),
@@ -53,9 +53,9 @@ enum Index {
     SERVICES_THAT_ONLY_PUBLISH(of(Service.class, service -> when(service.onlyPublishes(), ""))),
     /// Networks by the nodes of their containers that are not tasks.
     NETWORKS_BY_NODE(of(Network.class, network ->
-            each(network.attachments(), its -> Key.of(its.node().text())))),
+            each(network.attachments(), attachment -> Key.of(attachment.node().text())))),
     NETWORKS_BY_SUBNET(of(Network.class, network ->
-            each(networks(network), its -> subnet(its.subnet())))),
+            each(networks(network), found -> subnet(found.subnet())))),
     /// The subnets of networks, and of tasks that hold addresses.
     SUBNETS(object -> each(networks(object), network -> subnet(network.subnet()))),
     /// The tunnel numbers of the same objects.
@@ -127,7 +127,7 @@ enum Index {
     }
 
     private static List<Key> needs(TaskSpec spec) {
-        List<Key> keys = each(spec.networks(), its -> Key.of(its.target()));
+        List<Key> keys = each(spec.networks(), network -> Key.of(network.target()));
         spec.containerSpec().ifPresent(container ->
                 keys.addAll(each(container.files(), file -> Key.of(file.id()))));
         return keys;
@@ -144,10 +144,10 @@ enum Index {
 
     private static List<Key> addresses(StoredObject object) {
         return switch (object) {
-            case Service service -> each(service.endpoint().virtualIps(), its ->
-                    address(Subnet.parse(its.addr()).orElseThrow(), its.addr()));
-            case Task task -> each(task.networks(), its ->
-                    address(its.network().subnet(), its.addresses().getFirst()));
+            case Service service -> each(service.endpoint().virtualIps(), ip ->
+                    address(Subnet.parse(ip.addr()).orElseThrow(), ip.addr()));
+            case Task task -> each(task.networks(), attached ->
+                    address(attached.network().subnet(), attached.addresses().getFirst()));
             case Cluster _, Node _, Network _, Dependency _, DataLocation _ -> List.of();
         };
     }

@@ -74,7 +74,7 @@ public final class SharedMap<K extends Comparable<K>, V> {
 
     /// Returns a map in which the key has the value, or is missing if the value is empty.
     public SharedMap<K, V> withOptional(K key, Optional<V> value) {
-        return value.map(its -> with(key, its)).orElseGet(() -> without(key));
+        return value.map(present -> with(key, present)).orElseGet(() -> without(key));
     }
 
     /// Returns the differences to another map, in the order of their keys. Both trees are walked in
@@ -90,8 +90,7 @@ public final class SharedMap<K extends Comparable<K>, V> {
             } else if (before.height() > 1 || now.height() > 1) {
                 (before.height() > now.height() ? before : now).split();
             } else {
-                int order = before.height() == 0 ? 1 : now.height() == 0 ? -1
-                        : before.key().compareTo(now.key());
+                int order = before.compareKey(now);
                 Difference<K, V> next = new Difference<>((order < 0 ? before : now).key(),
                         before.takeIf(order <= 0), now.takeIf(order >= 0));
                 if (!next.before().equals(next.now())) {
@@ -137,6 +136,14 @@ public final class SharedMap<K extends Comparable<K>, V> {
 
         K key() {
             return rest.getFirst().key();
+        }
+
+        /// Compares the next keys. A walk at its end counts as the greater.
+        int compareKey(Walk<K, V> other) {
+            if (height() == 0) {
+                return 1;
+            }
+            return other.height() == 0 ? -1 : key().compareTo(other.key());
         }
 
         Optional<V> takeIf(boolean next) {

@@ -33,7 +33,7 @@ final class SharedParts {
         ServiceSpec before = service.previousSpec().orElse(now);
         TaskSpec spec = among(task.spec(), now.taskTemplate(), before.taskTemplate());
         List<TaskNetwork> networks = task.networks().isEmpty() ? task.networks()
-                : task.networks().stream().map(its -> of(its, view)).toList();
+                : task.networks().stream().map(attached -> of(attached, view)).toList();
         return new Task(task.id(), task.version(), task.createdAt(), task.updatedAt(),
                 task.labels(), spec, service.id(), task.slot(), task.nodeId(), task.status(),
                 task.desiredState(), networks, task.genericResources(), task.jobIteration(),
@@ -42,10 +42,10 @@ final class SharedParts {
                 task.specVersion(), task.firstVersion());
     }
 
-    private static TaskNetwork of(TaskNetwork its, View view) {
-        return view.network(its.network().id())
-                .filter(stored -> stored != its.network() && stored.equals(its.network()))
-                .map(stored -> new TaskNetwork(stored, its.addresses())).orElse(its);
+    private static TaskNetwork of(TaskNetwork attached, View view) {
+        return view.network(attached.network().id())
+                .filter(stored -> stored != attached.network() && stored.equals(attached.network()))
+                .map(stored -> new TaskNetwork(stored, attached.addresses())).orElse(attached);
     }
 
     /// A service keeps the specs that its tasks share, as long as it has them.
@@ -62,7 +62,9 @@ final class SharedParts {
 
     /// Returns the first of two known values that equals `value`; otherwise `value`.
     private static <T> T among(T value, T first, T second) {
-        return value == first || value.equals(first) ? first
-                : value == second || value.equals(second) ? second : value;
+        if (value == first || value.equals(first)) {
+            return first;
+        }
+        return value == second || value.equals(second) ? second : value;
     }
 }

@@ -206,7 +206,8 @@ public final class View {
 
     /// Returns the containers that users have started on a network, on nodes that are in the swarm.
     public List<Network.Attachment> attachments(Network network) {
-        return network.attachments().stream().filter(its -> node(its.node()).isPresent()).toList();
+        return network.attachments().stream()
+                .filter(attachment -> node(attachment.node()).isPresent()).toList();
     }
 
     /// Returns the addresses, subnets, tunnel numbers and ports in use.

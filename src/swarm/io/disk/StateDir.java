@@ -63,7 +63,7 @@ public final class StateDir implements AutoCloseable {
     public static final String MANAGERS = "managers.json";
     /// The tasks that are assigned to the node.
     public static final String AGENT = "agent.json";
-    /// Where the node leads published ports and the names and addresses of networks.
+    /// The node's routes: for published ports, and for the names and addresses of networks.
     public static final String ROUTES = "routes.json";
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";

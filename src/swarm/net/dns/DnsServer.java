@@ -30,7 +30,7 @@ import swarm.runtime.HostInterface;
 /// Threads: one for datagrams, which answers the swarm's names itself, and one that accepts. Each
 /// connection and each forwarded datagram has a thread, within the limits of [QuerySlots].
 public final class DnsServer implements AutoCloseable {
-    /// Firewall rules lead port 53 here, so that no other DNS server of the host is in the way. The
+    /// Firewall rules send port 53 here, so that no other DNS server of the host is in the way. The
     /// number is fixed: when a daemon of a test lab ends, another one on the machine takes over.
     public static final int PORT = 10_053;
     /// The query with which a node tests its own server, for the name `swarm?`.

@@ -23,11 +23,11 @@ import swarm.core.routes.NetworkTable;
 /// The names on the swarm's networks. A container is known by its source address, and finds only
 /// the names on its own networks:
 ///
-/// - a service's name and its aliases lead to its virtual address, or without one to its running
+/// - a service's name and its aliases resolve to its virtual address, or without one to its running
 ///   tasks;
-/// - `tasks.` and such a name lead to the running tasks;
-/// - a container's name, its short id and its host name lead to the container; if several have the
-///   name, to those that run. A user's container that is stopped has no name.
+/// - `tasks.` and such a name resolve to the running tasks;
+/// - a container's name, its short id and its host name resolve to the container; if several have
+///   the name, to those that run. A user's container that is stopped has no name.
 ///
 /// The network's name may follow, as in `web.front`. If the client's own stack has the name, those
 /// of other stacks do not count.

@@ -26,13 +26,13 @@ final class HostRouting implements AutoCloseable {
     void apply(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
         List<NetworkTable> present = KernelNetworks.present(tables, interfaces);
         List<Network> networks = present.stream().map(NetworkTable::network).toList();
-        SharedSubnets shared = written.filter(its -> !check && its.networks().equals(networks))
+        SharedSubnets shared = written.filter(last -> !check && last.networks().equals(networks))
                 .isPresent() ? written.get().shared() : SharedSubnets.parse(
                         Command.output("ip", "-4", "-o", "route", "show", "table", "all"), present);
         List<RoutingRules.Rule> rules = new ArrayList<>(shared.routing());
         tables.forwarding().ifPresent(_ -> rules.addAll(PortTunnel.rules(tables)));
         policy.apply(rules, check);
-        if (written.filter(its -> its.shared() == shared).isEmpty()) {
+        if (written.filter(last -> last.shared() == shared).isEmpty()) {
             written = Optional.empty();
             shared.write();
             written = Optional.of(new Written(networks, shared));

@@ -86,13 +86,19 @@ final class Iptables {
     /// can be counted.
     private static String jumps(String chain, String rules) {
         StringBuilder text = new StringBuilder(":" + chain + " -\n");
-        rules.lines().filter(rule -> rule.contains(" # handle ")).forEach(rule -> {
-            Matcher jump = JUMP.matcher(rule);
-            text.append("-A " + chain + (!jump.find() ? " -m nft"
-                    : (jump.group(1).startsWith("SWARM-") ? " " + jump.group(2) : "")
-                            + " -j " + jump.group(1)) + "\n");
-        });
+        rules.lines().filter(rule -> rule.contains(" # handle "))
+                .forEach(rule -> text.append("-A " + chain + arguments(rule) + "\n"));
         return text.toString();
+    }
+
+    /// Returns a rule of `nft` in the syntax of iptables; a placeholder if it is not a jump.
+    private static String arguments(String rule) {
+        Matcher jump = JUMP.matcher(rule);
+        if (!jump.find()) {
+            return " -m nft";
+        }
+        String target = jump.group(1);
+        return (target.startsWith("SWARM-") ? " " + jump.group(2) : "") + " -j " + target;
     }
 
     /// Applies the input of `iptables-restore --noflush`, which was made from the last `save`.
@@ -121,8 +127,8 @@ final class Iptables {
             if (jump.matches() && run("*" + table + "\n-C " + jump.group(1) + " " + jump.group(2)
                     + "\nCOMMIT\n").succeeded()) {
                 lines.remove(line);
-                lines.reversed().stream().filter(its -> its.endsWith(" -j " + jump.group(3))
-                        && its.startsWith("-D " + jump.group(1) + " handle ")).findFirst()
+                lines.reversed().stream().filter(other -> other.endsWith(" -j " + jump.group(3))
+                        && other.startsWith("-D " + jump.group(1) + " handle ")).findFirst()
                         .ifPresent(lines::remove);
             }
         }

@@ -229,9 +229,9 @@ final class KernelNetworks {
     }
 
     /// Lets packets leave a bridge through the interface by which they came: a container that calls
-    /// its own service may be led to itself. Removes tunnels without a bridge: their networks were
-    /// removed while no daemon ran, or by a daemon that was killed. An interface without chains is
-    /// somebody else's.
+    /// its own service may be routed to itself. Removes tunnels without a bridge: their networks
+    /// were removed while no daemon ran, or by a daemon that was killed. An interface without
+    /// chains is somebody else's.
     private void updateInterfaces(Interfaces interfaces) throws IOException {
         for (String name : interfaces.names()) {
             if (Tunnel.isDevice(name) && interfaces.value(name, "master").isEmpty()

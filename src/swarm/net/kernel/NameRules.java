@@ -15,9 +15,9 @@ import swarm.net.dns.DnsMessage;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
 
-/// The iptables rules that lead the DNS queries of containers to the daemon, and that stand in for
+/// The iptables rules that route the DNS queries of containers to the daemon, and that stand in for
 /// it while it is away. Then a query that may be about the swarm is dropped, so that its client
-/// waits and repeats it, and the kernel leads the other datagrams to the upstream server.
+/// waits and repeats it, and the kernel forwards the other datagrams to the upstream server.
 ///
 /// Only a packet that is already translated shows whether the daemon has its socket. So the first
 /// one that finds none sets a flag, a list of the module `recent`, which decides for the next.
@@ -26,7 +26,7 @@ import swarm.net.dns.Names;
 /// |---|---|---|
 /// | raw | `SWARM-0` | marks queries for outside names, and with the flag as diverted |
 /// | raw | `SWARM-0-OWN` | keeps dropped queries from a container's own servers |
-/// | nat | `SWARM-0` | leads diverted queries upstream |
+/// | nat | `SWARM-0` | forwards diverted queries upstream |
 /// | mangle | `SWARM-0`, `SWARM-0-AWAY` | without a socket, sets the flag and drops the query |
 final class NameRules {
     /// The owner of the chains for all networks together; no network has the number 0.
@@ -130,7 +130,7 @@ final class NameRules {
                 + DIVERTED + " -j DNAT --to-destination " + address));
     }
 
-    /// Returns the first of the servers that the kernel can lead a container's packet to. A packet
+    /// Returns the first of the servers that the kernel can route a container's packet to. A packet
     /// is translated only once, so a task stands in for a virtual address.
     private static Optional<String> server(List<String> servers, Names names) {
         return servers.stream().filter(server -> Subnet.parse(server + "/32")

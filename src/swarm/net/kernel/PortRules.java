@@ -29,7 +29,7 @@ import swarm.core.routes.RouteTables;
 /// | nat | `-PORTS-tcp8064` | finds the chain of a port among 64 |
 /// | nat | `-tcp8080` | chooses a task |
 /// | nat | `-INSIDE` | marks connections of this host and its containers |
-/// | nat | `-TASKS`, `-TASK-tcp40001` | leads an engine's port to its container |
+/// | nat | `-TASKS`, `-TASK-tcp40001` | forwards an engine's port to its container |
 /// | nat | `-MASQ` | replaces a client's address that means something else on the task's node |
 /// | nat | `-DIRECT` | replaces a client's address on the way without the tunnel |
 /// | mangle | `-ROUTED` | drops the connections that other hosts route to a task's own address |
@@ -38,7 +38,7 @@ import swarm.core.routes.RouteTables;
 /// | raw | and `-PORTS-udp8064` | sets the zone of UDP clients, see [Balancer] |
 /// | mangle | `-FORGED` | keeps containers from the tunnel's port of other nodes |
 /// | filter | `-HOSTS` | admits only members to the tunnel's port |
-/// | filter | `-IN`, `-FORWARD` | lets the tunnel lead to tasks, and nowhere else |
+/// | filter | `-IN`, `-FORWARD` | lets the tunnel reach tasks, and nothing else |
 ///
 /// Nothing is accepted into a bridge from outside; the engine's own rule for the port does that. So
 /// an outdated rule here does not publish the next container with that address.

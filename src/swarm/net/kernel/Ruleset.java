@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/// Chains of iptables that are ours, and the rules of the built-in chains that lead into them.
+/// Chains of iptables that are ours, and the rules of the built-in chains that jump into them.
 ///
 /// A chain is replaced as a whole, so a change takes effect at once. Chains that have not changed
 /// are not written: the kernel needs half a second for the rules of 10,000 tasks. `iptables-save`
@@ -59,7 +59,7 @@ final class Ruleset {
         return chains.computeIfAbsent(new Chain(table, name), _ -> new ArrayList<>());
     }
 
-    /// Like [#chain], and leads the packets of a built-in chain into it that meet `match`.
+    /// Like [#chain], and sends the packets of a built-in chain into it that meet `match`.
     List<String> enter(String table, String from, String match, String name) {
         jumps.add(new Jump(from, match, new Chain(table, name)));
         return chain(table, name);

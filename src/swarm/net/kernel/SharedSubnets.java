@@ -54,7 +54,7 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
                 copied.put(route.group(1), route.group(2));
             } else if (route.lookingAt() && !line.contains(" table ")
                     && !route.group(3).startsWith("br-vx") && networks.stream()
-                            .anyMatch(its -> overlaps(route.group(1), its.network()))) {
+                            .anyMatch(table -> overlaps(route.group(1), table.network()))) {
                 main.putIfAbsent(route.group(1), route.group(2));
             }
         }
@@ -146,7 +146,8 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
         Optional<String> engines = table.network().engineRange().map(Subnet::toString);
         Stream.concat(engines.stream(), table.places().select(local).stream()
                 .map(NetworkEndpoint::address).sorted())
-                .forEach(its -> rules.chain("mangle", chain).add("-d " + its + " -j RETURN"));
+                .forEach(address ->
+                        rules.chain("mangle", chain).add("-d " + address + " -j RETURN"));
         rules.chain("mangle", chain).add("-m addrtype --dst-type UNICAST -g " + OWNER + "-MARK");
         return rules;
     }

@@ -20,7 +20,7 @@ import swarm.core.routes.NetworkTable;
 /// packets, a task with an address that another host had before would be unreachable for minutes.
 ///
 /// Virtual addresses have the hardware address of the bridge: their packets go to this host, where
-/// [FirewallRules] lead them on.
+/// [FirewallRules] forward them.
 record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> hosts) {
     private static final Pattern DEVICE = Pattern.compile("vx[0-9]+");
 

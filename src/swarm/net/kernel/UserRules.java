@@ -31,7 +31,7 @@ final class UserRules {
 
     /// The rules of the table `filter` that are not ours, by chain.
     private final TreeMap<String, List<String>> chains = new TreeMap<>();
-    /// Whether a chain drops any packets, for those that DOCKER-USER leads to.
+    /// Whether a chain drops any packets, for those that DOCKER-USER jumps to.
     private final TreeMap<String, Boolean> dropping = new TreeMap<>();
     /// The rules that would close a port of Docker's swarm.
     private final List<String> misses = new ArrayList<>();
@@ -54,10 +54,10 @@ final class UserRules {
     }
 
     private static Optional<String> value(Pattern option, String rule) {
-        return Optional.of(option.matcher(rule)).filter(Matcher::find).map(its -> its.group(1));
+        return Optional.of(option.matcher(rule)).filter(Matcher::find).map(match -> match.group(1));
     }
 
-    /// Reads a chain and those that it leads to. Returns whether they drop any packets.
+    /// Reads a chain and those that it jumps to. Returns whether they drop any packets.
     private boolean read(String chain) {
         if (dropping.putIfAbsent(chain, chain.equals("DROP") || chain.equals("REJECT")) == null) {
             for (String rule : chains.getOrDefault(chain, List.of())) {
@@ -96,7 +96,7 @@ final class UserRules {
 
     private static boolean isMeant(String rule, RouteTables.Port port) {
         return value(PROTOCOL, rule).orElse(port.protocol()).equals(port.protocol())
-                && port.subnet().filter(its -> IpAddress.isLoopback(its.address(0))).isEmpty()
+                && port.subnet().filter(subnet -> IpAddress.isLoopback(subnet.address(0))).isEmpty()
                 && value(PORTS, rule).map(list -> contains(list, port.number())).orElse(true);
     }
 

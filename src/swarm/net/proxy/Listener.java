@@ -45,7 +45,7 @@ final class Listener {
 
     void set(PublishedPort changed) {
         port = changed;
-        balancer.lead(changed.targets());
+        balancer.routeTo(changed.targets());
     }
 
     PublishedPort port() {

@@ -15,7 +15,7 @@ final class LoadBalancer {
 
     private final String port;
     private final Consumer<String> log;
-    /// Replaced by `lead`. Guarded by this, like all fields below.
+    /// Replaced by `routeTo`. Guarded by this, like all fields below.
     private List<Target> targets = List.of();
     /// Number of calls of `next`.
     private int turn;
@@ -28,7 +28,7 @@ final class LoadBalancer {
         this.log = log;
     }
 
-    synchronized void lead(List<Target> to) {
+    synchronized void routeTo(List<Target> to) {
         targets = List.copyOf(to);
         unreachable.keySet().retainAll(to);
     }

@@ -44,7 +44,7 @@ public final class Mesh implements AutoCloseable {
         proxy.repair = repair;
     }
 
-    /// Opens exactly the ports of these backends, and leads them there. See [PublishedPort] for
+    /// Opens exactly the ports of these backends, and forwards them there. See [PublishedPort] for
     /// `onlyKernel`. Called by one thread.
     public void set(SharedMap<TaskId, Backend> now, boolean onlyKernel) {
         TreeSet<String> changed =

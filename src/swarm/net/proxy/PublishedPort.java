@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Subnet;
 
-/// A port that the [Proxy] binds, and the tasks to which it leads. `protocol` is `tcp` or `udp`.
+/// A port that the [Proxy] binds, and the tasks to which it forwards. `protocol` is `tcp` or `udp`.
 /// With a `subnet`, the port is bound only at the host's addresses in that subnet. With
 /// `kernelOnly`, clients with IPv4 addresses are refused unless they are on this host.
 public record PublishedPort(int number, String protocol, Optional<Subnet> subnet,

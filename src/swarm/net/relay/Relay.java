@@ -27,8 +27,8 @@ import swarm.io.wire.Protocol;
 import swarm.runtime.Time;
 
 /// Carries packets between this node's tunnels and those of other nodes. The kernel routes the
-/// packets for node N to the address `241.0.0.0 + N`, which leads into a tun device. The relay of
-/// node N hands them to its tunnel on loopback.
+/// packets for node N to the address `241.0.0.0 + N`, and from there into a tun device. The relay
+/// of node N hands them to its tunnel on loopback.
 ///
 /// A node with packets to relay keeps a link to every manager. A packet goes straight to its
 /// receiver if there is a link to it, and otherwise to the first manager that has one. The first

@@ -27,7 +27,7 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
     private static final String WORKER = "Cannot create a multi-host network from a worker node. "
             + "Please create the network from a manager node.";
 
-    /// The answer to a request whose route leads to the swarm; `original` has the target as sent.
+    /// The answer to a request that is routed to the swarm; `original` has the target as sent.
     ApiResponse answer(ApiRequest request, Route.Swarm route, Request original) throws IOException {
         Optional<LeaderRouter> manager = lifecycle.member()
                 .filter(node -> node.manager().isPresent()).map(SwarmNode::router);

@@ -14,7 +14,7 @@ import swarm.runtime.HostInterface;
 
 /// The address at which other nodes reach this node's containers, and the link that it is on.
 public final class DataPathAddress {
-    /// The interfaces of engines and of this program, which lead to no other host.
+    /// The interfaces of engines and of this program, which reach no other host.
     private static final Pattern INSIDE =
             Pattern.compile("docker0|docker_gwbridge|br-(vx[0-9]+|[0-9a-f]{12})|veth.*|swarm[01]");
 

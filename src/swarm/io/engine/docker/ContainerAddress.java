@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import swarm.json.Json;
 
-/// Finds the address to which the engine leads a container's published ports: the one on the
+/// Finds the address to which the engine forwards a container's published ports: the one on the
 /// network of its default route. Engines choose that network by rules that differ between versions,
 /// so the container's routing table is read.
 final class ContainerAddress {

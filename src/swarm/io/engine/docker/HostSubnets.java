@@ -28,7 +28,7 @@ final class HostSubnets {
 
     private HostSubnets() { }
 
-    /// Returns by subnet what leads there: `interface eth0`, or `routes`. The swarm's own bridges
+    /// Returns how each subnet is reached: `interface eth0`, or `routes`. The swarm's own bridges
     /// and devices do not count.
     static TreeMap<String, String> all() throws IOException {
         TreeMap<String, String> found = new TreeMap<>();

@@ -119,13 +119,13 @@ public final class NetworkIds {
         String label = network.obj("Labels").str(Network.LABEL);
         boolean overlay = !label.isEmpty()
                 && network.obj("Options").str(Network.BRIDGE_OPTION).startsWith(Network.BRIDGE);
-        Known its = new Known(label.isEmpty() ? network.str("Id") : label,
-                network.obj("IPAM").arr("Config").stream().filter(_ -> overlay).findFirst()
-                        .map(range -> range.asObj().str("Gateway")).orElse(""));
+        String gateway = !overlay ? "" : network.obj("IPAM").arr("Config").stream().findFirst()
+                .map(range -> range.asObj().str("Gateway")).orElse("");
+        Known found = new Known(label.isEmpty() ? network.str("Id") : label, gateway);
         if (known.size() >= KNOWN_MAX) {
             known.clear();
         }
-        known.put(network.str("Id"), its);
-        return its;
+        known.put(network.str("Id"), found);
+        return found;
     }
 }

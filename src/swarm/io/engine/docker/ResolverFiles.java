@@ -52,11 +52,11 @@ final class ResolverFiles implements AutoCloseable {
 
     /// Has a container ask one of the gateways of its overlay networks from now on. Does nothing if
     /// this process cannot change the engine's files.
-    void set(String container, List<String> its) throws IOException {
+    void set(String container, List<String> gateways) throws IOException {
         Optional<Created> found = api.endpoint.unix() ? created(container) : Optional.empty();
         if (found.isPresent()) {
-            boolean served = found.get().servers().stream().anyMatch(its::contains);
-            String gateway = served || its.isEmpty() ? "" : its.getFirst();
+            boolean served = found.get().servers().stream().anyMatch(gateways::contains);
+            String gateway = served || gateways.isEmpty() ? "" : gateways.getFirst();
             watch(found.get().directory(), gateway);
             write(found.get().directory(), gateway);
         }
