@@ -1,6 +1,8 @@
 package tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,22 +10,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The fault numbers in the manual. Each fault is described once, the tests and planted bugs that
-/// it names exist, and every fault number in the sources is described.
+/// The fault numbers in the manual. Each fault is described once, the tests that it names exist,
+/// and every fault number in the sources and of a planted bug is described.
 class FaultsTest {
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final List<String> PAGES = List.of("man/swarm-raft.7", "man/swarm-faults.7");
     private static final Pattern NUMBER = Pattern.compile("\\bF\\d\\d\\b");
     private static final Pattern TEST =
             Pattern.compile("(?m)^\\.I ([a-z0-9.]+)\\.([A-Z]\\w+)(?:\\.(\\w+))?$");
-    private static final Pattern PLANTED = Pattern.compile("(?m)^\\\\\\(lq(.*)\\\\\\(rq$");
+    private static final Pattern PLANTED = Pattern.compile("[^(]+ \\(F\\d\\d(, F\\d\\d)*\\)");
 
     @Test
     void everyFaultIsListedOnceWithItsTest() throws IOException {
@@ -56,22 +57,21 @@ class FaultsTest {
         assertEquals(List.of(), missing);
     }
 
-    /// A planted bug names the faults that it belongs to, and their descriptions name the bug.
+    /// `make mutants NAME=F01` finds the bugs of a fault by the numbers at the end of their names.
     @Test
-    void plantedBugsAreNamedWhereTheyBelong() throws IOException {
-        TreeMap<String, TreeSet<String>> named = new TreeMap<>();
-        for (String fault : faults()) {
-            PLANTED.matcher(fault).results().forEach(bug -> named
-                    .computeIfAbsent(number(fault), _ -> new TreeSet<>()).add(bug.group(1)));
-        }
-        TreeMap<String, TreeSet<String>> planted = new TreeMap<>();
+    void plantedBugsEndWithFaultsThatAreDescribed() throws IOException {
+        List<String> known = faults().stream().map(FaultsTest::number).toList();
+        List<String> numbered = new ArrayList<>();
         for (String block : read("test/sim/mutants.txt").split("\n\n")) {
-            String title = block.lines().filter(line -> !line.startsWith("#") && !line.isEmpty())
-                    .findFirst().orElse("");
-            NUMBER.matcher(title).results().forEach(fault -> planted.computeIfAbsent(
-                    fault.group(), _ -> new TreeSet<>()).add(title.replaceAll(" \\(F.*", "")));
+            block.lines().filter(line -> !line.startsWith("#") && !line.isEmpty()).limit(1)
+                    .filter(name -> name.matches(".*\\bF\\d.*")).forEach(numbered::add);
         }
-        assertEquals(planted, named);
+        assertFalse(numbered.isEmpty());
+        for (String name : numbered) {
+            assertTrue(PLANTED.matcher(name).matches(), name);
+            NUMBER.matcher(name).results()
+                    .forEach(fault -> assertTrue(known.contains(fault.group()), name));
+        }
     }
 
     @Test
