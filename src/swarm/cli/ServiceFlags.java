@@ -82,7 +82,7 @@ final class ServiceFlags {
         u --network-add network|Attach the tasks to a further network
         u --network-rm list|Detach the tasks from a network
         b --no-healthcheck|Ignore the health check of the image
-        b --no-resolve-image|Do not record the id of an image that was built here
+        b --no-resolve-image|Do not record the image's digest and platforms
         b --oom-score-adj int|Tendency to be killed when memory runs out, -1000 to 1000\
         |=C.OomScoreAdj
         c --placement-pref pref|Spread tasks over the values of a label|+T.Placement.Preferences

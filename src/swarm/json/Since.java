@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 /// The release that added a record component, a variant of a sealed family or an enum constant.
 /// Nodes of earlier releases reject anything unknown. So it is left out of messages to them, and of
 /// the log while a manager may be of such a release. Every addition to stored or sent data must be
-/// marked `@Since(Since.RELEASE)`, with the number instead of the name.
+/// marked `@Since(Since.RELEASE)`, with the number instead of the name. `StoredTypesTest`
+/// compares the data with that of each earlier release, and fails if a mark is missing.
 ///
 /// If nothing is set in such a component, every release can read the value.
 @Retention(RetentionPolicy.RUNTIME)

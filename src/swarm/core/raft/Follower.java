@@ -212,7 +212,7 @@ final class Follower implements Role {
         state.send(from, new Message.HeartbeatReply(state.term(), heartbeat.round()));
     }
 
-    /// InstallSnapshot: writes chunks in order to a temporary file; the last chunk starts the
+    /// InstallSnapshot: passes chunks in order to the caller; the last chunk starts the
     /// installation. If the snapshot has nothing new, its chunks are acknowledged like the entries
     /// that they replace. (Raft §7)
     private void onSnapshotChunk(MemberId from, Message.SnapshotChunk chunk) {

@@ -43,11 +43,11 @@ public sealed interface RaftOutput {
     record SendSnapshotChunk(MemberId to, Message.SnapshotChunk header, int bytesMax)
             implements RaftOutput {}
 
-    /// Write these bytes of an incoming snapshot to a temporary file. Offset 0 starts a new file.
+    /// Keep these bytes of an incoming snapshot. Offset 0 starts a new snapshot.
     record StoreSnapshotChunk(SnapshotMeta meta, long offset, byte[] bytes)
             implements RaftOutput {}
 
-    /// The temporary file is complete. Verify, sync and rename it, replace the state by it, and
+    /// The snapshot is complete. Verify it, write it durably, replace the state by it, and
     /// answer with SnapshotInstalled. Until then Raft accepts no entries.
     record InstallSnapshot(SnapshotMeta meta) implements RaftOutput {}
 
