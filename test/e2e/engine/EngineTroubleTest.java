@@ -103,6 +103,17 @@ class EngineTroubleTest {
     }
 
     @Test
+    @Tag("e2e")
+    void engineWhoseInfoWaitsForANameServerIsNotLost() {
+        fake.json("GET /info", 200, "{\"ServerVersion\":\"1\"}");
+        EngineAnswer described = engine.perform(new EngineCall.Describe());
+        fake.answer("GET /info", FakeEngine.HANG);
+        assertEquals(described, engine.perform(new EngineCall.Describe()));
+        fake.answer("GET /networks", "");
+        assertEquals(EngineAnswer.Cause.UNAVAILABLE, failed(new EngineCall.Describe()).cause());
+    }
+
+    @Test
     void engineThatCannotSeeTheStateDirectoryIsNamed() throws IOException {
         fake.json("GET /info", 200, "{\"ServerVersion\":\"1\"}");
         fake.json("POST /containers/create", 400, "{\"message\":\"invalid mount config for type "

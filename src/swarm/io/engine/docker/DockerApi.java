@@ -2,6 +2,7 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -26,6 +27,8 @@ public final class DockerApi {
     static final Timeouts STREAM = new Timeouts(2_000, 10_000, 0);
     /// For queries about the engine or a container, which are answered quickly or not at all.
     private static final Timeouts QUESTION = new Timeouts(2_000, 10_000, 10_000);
+    /// For a query whose last response will do. Ends before a silent engine counts as lost.
+    private static final Timeouts REFRESH = new Timeouts(2_000, 2_000, 10_000);
     private static final String MAJOR = "1.";
     private static final int NEWEST_MINOR = 47;
 
@@ -36,6 +39,8 @@ public final class DockerApi {
     /// The prefix of each path, such as `/v1.41`. Empty until the version is known, and for engines
     /// that report none: these use their own newest version. Set by any thread.
     private volatile String prefix = "";
+    /// This engine's last description. Set by any thread.
+    private volatile Optional<EngineResponse> info = Optional.empty();
 
     public DockerApi(Endpoint endpoint) {
         this.endpoint = endpoint;
@@ -99,6 +104,20 @@ public final class DockerApi {
         return get(version() + target);
     }
 
+    /// Returns the engine's description, or its last one if the new one is late. During a pull, an
+    /// engine answers this query only after it has looked up the registry's name. With a name
+    /// server that is silent, that takes ten seconds or more, in which all else works.
+    EngineResponse info() throws IOException {
+        Optional<EngineResponse> last = info;
+        try {
+            EngineResponse fresh = call(last.isPresent() ? REFRESH : QUESTION, "GET", "/info");
+            info = Optional.of(fresh).filter(response -> response.status() == 200);
+            return fresh;
+        } catch (SocketTimeoutException late) {
+            return last.orElseThrow(() -> late);
+        }
+    }
+
     private EngineResponse get(String target) throws IOException {
         return EngineResponse.by(
                 send(QUESTION, new Request("GET", target, Headers.NONE), new byte[0]));
@@ -134,8 +153,9 @@ public final class DockerApi {
                 : "the engine at " + endpoint.text() + " failed: " + e.getMessage());
     }
 
-    /// Forgets the API version, because another engine may respond from now on.
+    /// Forgets the API version and the description, because another engine may respond from now on.
     void forget() {
+        info = Optional.empty();
         prefix = "";
     }
 

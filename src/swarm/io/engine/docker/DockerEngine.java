@@ -170,7 +170,7 @@ public final class DockerEngine implements Engine {
     }
 
     private EngineAnswer describe() throws IOException {
-        EngineResponse info = api.ask("/info");
+        EngineResponse info = api.info();
         if (info.status() != 200) {
             return info.asQueryFailure();
         }
