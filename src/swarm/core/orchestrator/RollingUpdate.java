@@ -84,16 +84,23 @@ final class RollingUpdate {
 
         /// Returns whether an old task stops before its replacement runs. It does not if the
         /// replacement has to wait for the node, which has the data and accepts no task now. Nor
-        /// does it on a node that cannot start containers, because no other node may take the slot.
+        /// does it on a node that cannot start containers, if no other node can take the slot.
         boolean stopFirst(Task old) {
             boolean awaited = Storage.of(old, service).hasData() && old.state() == TaskState.RUNNING
                     && view.nodeOf(old).filter(node -> !node.engineError().isEmpty()
                             || !node.schedulable() && service.spec().taskTemplate().allows(node))
                             .isPresent();
             boolean last = old.state() == TaskState.RUNNING
-                    && view.nodeOf(old).filter(Node::lacksEngineRules).isPresent();
+                    && view.nodeOf(old).filter(Node::lacksEngineRules).isPresent() && !canMove(old);
             return config().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST && !awaited
                     && !last;
+        }
+
+        private boolean canMove(Task old) {
+            return old.slot() > 0 && Storage.of(old, service) != Storage.LOCAL
+                    && view.nodes().stream().anyMatch(node -> node.schedulable()
+                            && node.engineError().isEmpty() && !node.lacksEngineRules()
+                            && service.spec().taskTemplate().allows(node));
         }
 
         long delayMs() {

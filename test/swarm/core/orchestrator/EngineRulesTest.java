@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static swarm.core.orchestrator.LeaderFixtures.template;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Node;
@@ -36,6 +37,20 @@ final class EngineRulesTest {
         run();
         assertEquals(List.of("new RUNNING"), leader.desired(web).stream()
                 .map(task -> task.spec().container().image() + " " + task.state()).toList());
+    }
+
+    @Test
+    void taskThatCanMoveStillStopsFirst() {
+        String mode = "'Replicated':{'Replicas':1}";
+        ServiceId web = leader.service("web", spec(mode, "old"));
+        leader.runAgents();
+        Task old = leader.desired(web).getFirst();
+        leader.node("n2");
+        report(Problem.Kind.ENGINE_RULES.ifAny("they are gone"));
+        leader.update(web, spec(mode, "new"));
+        assertEquals(TaskState.SHUTDOWN, leader.current(old).desiredState());
+        run();
+        assertEquals(TaskState.RUNNING, leader.desired(web).getFirst().state());
     }
 
     /// Two tasks of this service cannot share a node.
