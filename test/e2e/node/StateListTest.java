@@ -29,7 +29,7 @@ class StateListTest {
                     lab.swarm("service", "ps", "web").ok().text().contains("Running "));
             for (String made : files(lab.state())) {
                 String name = made.replaceFirst("^tasks/.*", "tasks/")
-                        .replaceFirst("-[0-9a-f]{16}", "-N");
+                        .replaceFirst("^([^/]+)\\.tmp$", "$1").replaceFirst("-[0-9a-f]{16}", "-N");
                 assertTrue(listed.contains(name), name + " is not in swarm-state(5): " + listed);
             }
             assertEquals("",
