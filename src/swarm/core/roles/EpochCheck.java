@@ -110,7 +110,7 @@ final class EpochCheck {
         }
         List<Epoch> atManagers = self.others().stream().filter(replies::containsKey)
                 .map(addr -> replies.get(addr).epoch()).toList();
-        if (!atManagers.contains(rival.epoch()) || goesOn(epochs, rival, others)) {
+        if (!atManagers.contains(rival.epoch()) || continues(epochs, rival, others)) {
             return Verdict.REFUSE;
         }
         if (self.member().raftId() == 0 || self.superseded()) {
@@ -125,10 +125,9 @@ final class EpochCheck {
         return leads(rival) ? Verdict.REFUSE : Verdict.WAIT;
     }
 
-    /// Whether this node's epoch goes on beside the rival's. A follower's leader is no proof: a
-    /// follower still has one for a second after it was lost.
-    private static boolean goesOn(EpochStatus epochs, Greeting rival,
-            List<Greeting> others) {
+    /// Whether this node's epoch continues next to the rival's. A follower's leader proves nothing:
+    /// a follower still has one for a second after it was lost.
+    private static boolean continues(EpochStatus epochs, Greeting rival, List<Greeting> others) {
         return epochs.leader() == Greeting.Leader.SELF || hasRefused(rival, epochs.saved().epoch())
                 || others.stream().anyMatch(other ->
                         leads(other) || hasRefused(other, rival.epoch()));
