@@ -29,7 +29,7 @@ import swarm.http.Timeouts;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
-/// A page for the wall of a classroom: the nodes of a swarm and their tasks, live.
+/// A page for the wall of a classroom: the nodes of a swarm, their tasks and raft's term, live.
 ///
 ///     SWARM_HOST=unix:///run/swarm.sock java -cp swarm.jar examples/Wall.java [PORT]
 ///
@@ -73,8 +73,8 @@ public final class Wall {
     private TreeMap<String, String> before = new TreeMap<>();
 
     /// What one manager has answered. `error` is its own account of what is wrong.
-    private record Copy(Endpoint from, String error, List<Json.Obj> nodes, List<Json.Obj> services,
-            List<Json.Obj> tasks) {
+    private record Copy(Endpoint from, String error, long term, List<Json.Obj> nodes,
+            List<Json.Obj> services, List<Json.Obj> tasks) {
         boolean led() {
             return nodes.stream().anyMatch(node -> node.obj("ManagerStatus").bool("Leader"));
         }
@@ -194,20 +194,35 @@ public final class Wall {
         notifyAll();
     }
 
-    /// Returns an event in words: `node node1: state ready → down`.
+    /// Returns an event as a sentence: `node1 is down`.
     private static String text(Json.Obj event) {
         Json.Obj attributes = event.obj("Actor").obj("Attributes");
-        List<String> changes = new ArrayList<>();
-        for (String name : attributes.members().keySet()) {
-            if (name.endsWith(".new")) {
-                String of = name.substring(0, name.length() - 4);
-                String old = attributes.str(of + ".old");
-                changes.add(of.replace("updatestate", "update") + " "
-                        + (old.isEmpty() ? "" : old + " → ") + attributes.str(name));
+        String name = attributes.str("name").isEmpty() ? "a new node" : attributes.str("name");
+        List<String> sentences = new ArrayList<>();
+        attributes.members().forEach((fact, value) -> {
+            if (fact.endsWith(".new")) {
+                sentences.add(sentence(fact.replace(".new", ""), value.asStr()).formatted(name));
             }
-        }
-        return event.str("Type") + " " + attributes.str("name") + ": "
-                + (changes.isEmpty() ? event.str("Action") + "d" : String.join(", ", changes));
+        });
+        return sentences.isEmpty() ? name + " was " + event.str("Action") + "d"
+                : String.join("; ", sentences);
+    }
+
+    /// Returns the sentence for the new value of a fact, with `%s` for the node or service.
+    private static String sentence(String fact, String value) {
+        String plain = value.replace("%", "%%");
+        return switch (fact) {
+            case "state" -> value.equals("unknown") ? "%s has not reported yet" : "%s is " + plain;
+            case "role" -> "%s is now a " + plain;
+            case "replicas" -> "%s is scaled to " + plain;
+            case "updatestate" -> (value.startsWith("rollback") ? "the rollback" : "the update")
+                    + " of %s " + switch (value.replace("rollback_", "")) {
+                        case "paused" -> "has paused, because a task failed";
+                        case "completed" -> "is complete";
+                        default -> "has begun";
+                    };
+            default -> "the " + fact + " of %s is now " + plain;
+        };
     }
 
     private static Json get(Endpoint from, String path) throws IOException {
@@ -226,7 +241,17 @@ public final class Wall {
 
     /// Reads a list from a manager's own copy, which it has without a leader too.
     private static List<Json.Obj> list(Endpoint from, String path) throws IOException {
-        return get(from, path + "?stale=1").asArr().stream().map(Json::asObj).toList();
+        return get(from, path + (path.contains("?") ? "&" : "?") + "stale=1").asArr().stream()
+                .map(Json::asObj).toList();
+    }
+
+    /// Returns a manager's term in raft; 0 if its daemon does not tell, like Docker's.
+    private static long term(Endpoint from) {
+        try {
+            return get(from, "/swarm/raft").asObj().num("Term");
+        } catch (IOException unknown) {
+            return 0;
+        }
     }
 
     /// Returns the first copy that has a leader, or else the first of all.
@@ -236,7 +261,8 @@ public final class Wall {
         for (Endpoint from : daemons) {
             try {
                 copies.add(new Copy(from, get(from, "/info").asObj().obj("Swarm").str("Error"),
-                        list(from, "/nodes"), list(from, "/services"), list(from, "/tasks")));
+                        term(from), list(from, "/nodes"), list(from, "/services?status=true"),
+                        list(from, "/tasks")));
                 if (copies.getLast().led()) {
                     return copies.getLast();
                 }
@@ -258,8 +284,11 @@ public final class Wall {
                 daemons.addFirst(daemon);
                 follower.interrupt();
             }
-            next = state(copy.nodes(), copy.services(), copy.tasks()).with("problem",
-                    copy.led() ? copy.error() : "No leader: nothing can be changed");
+            next = state(copy.nodes(), copy.services(), copy.tasks()).with("term", copy.term())
+                    .with("services", new Json.Arr(copy.services().stream().map(Wall::count)
+                            .sorted(Comparator.comparing(Json::text)).toList()))
+                    .with("problem",
+                            copy.led() ? copy.error() : "No leader: nothing can be changed");
         } catch (IOException problem) {
             next = Json.obj().with("problem", "Cannot read the swarm at " + problem.getMessage());
         }
@@ -272,11 +301,35 @@ public final class Wall {
         }
     }
 
+    /// Returns a service's name, its running and desired tasks, and its unfinished update.
+    private static Json count(Json.Obj service) {
+        Json.Obj tasks = service.obj("ServiceStatus");
+        return Json.obj().with("name", service.obj("Spec").str("Name"))
+                .with("running", tasks.num("RunningTasks"))
+                .with("desired", tasks.num("DesiredTasks")).with("update", update(service));
+    }
+
+    /// Returns the state of a service's update or rollback; empty if there is none or it is over.
+    private static String update(Json.Obj service) {
+        String state = service.obj("UpdateStatus").str("State");
+        return state.endsWith("completed") ? "" : state.replace('_', ' ');
+    }
+
+    /// During an update, returns whether a task has the `new` template or an `old` one.
+    private static String age(Json.Obj task, Json.Obj service) {
+        if (update(service).isEmpty()) {
+            return "";
+        }
+        return task.obj("Spec").equals(service.obj("Spec").obj("TaskTemplate")) ? "new" : "old";
+    }
+
     /// Returns the page's view of the swarm: its nodes by name, each with its tasks, and the tasks
     /// that wait for a node.
     private Json.Obj state(List<Json.Obj> nodes, List<Json.Obj> services, List<Json.Obj> tasks) {
         TreeMap<String, String> names = new TreeMap<>();
         services.forEach(service -> names.put(service.str("ID"), service.obj("Spec").str("Name")));
+        TreeMap<String, Json.Obj> byId = new TreeMap<>();
+        services.forEach(service -> byId.put(service.str("ID"), service));
         nodes.forEach(node -> names.put(node.str("ID"), node.obj("Description").str("Hostname")));
         List<String> down = nodes.stream()
                 .filter(node -> node.obj("Status").str("State").equals("down"))
@@ -301,7 +354,9 @@ public final class Wall {
                 List<Json> all = boxes.computeIfAbsent(node, _ -> new ArrayList<>());
                 all.removeIf(box -> state.equals("failed") && box.asObj().str("state").equals(state)
                         && box.asObj().str("name").equals(name));
-                all.add(Json.obj().with("name", name).with("state", state).with("error", error));
+                all.add(Json.obj().with("name", name).with("state", state).with("error", error)
+                        .with("age", age(task, byId.getOrDefault(task.str("ServiceID"),
+                                Json.obj()))));
             }
         }
         String leader = nodes.stream().filter(node -> node.obj("ManagerStatus").bool("Leader"))
@@ -362,7 +417,7 @@ public final class Wall {
         <style>
         :root { color-scheme: light dark; --page: #f4f5f7; --card: #fff; --ink: #1c2430;
             --faint: #5c6675; --line: #cfd5de; --running: #1d7a4f; --starting: #1f5fa8;
-            --failed: #b3261e; --leader: #8a5a00; --zoom: 1;
+            --failed: #b3261e; --leader: #8a5a00; --old: #5c6675; --zoom: 1;
             font: calc(clamp(14px, 1.45vw, 30px) * var(--zoom))/1.35 system-ui, sans-serif; }
         @media (prefers-color-scheme: dark) { :root { --page: #12161c; --card: #1c222b;
             --ink: #e8ecf2; --faint: #a3adbb; --line: #39424f; --running: #23855a;
@@ -373,6 +428,9 @@ public final class Wall {
         #problem { background: var(--failed); color: #fff; border-radius: .4rem; padding: .5rem;
             font-size: 1.3rem; font-weight: 600; }
         #problem:empty { display: none; }
+        header { display: flex; flex-wrap: wrap; gap: .2rem 2rem; font-size: 1.3rem; }
+        #term { color: var(--leader); font-weight: 700; margin-left: auto; }
+        .short b { color: var(--failed); }
         #nodes { display: grid; gap: 1rem; flex: 1; grid-template-rows: 1fr;
             grid-template-columns: repeat(auto-fit, minmax(11rem, 1fr)); }
         section { background: var(--card); border: .15rem solid var(--line); border-radius: .6rem;
@@ -391,17 +449,19 @@ public final class Wall {
             gap: 0 .6rem; }
         .task b { overflow-wrap: anywhere; }
         .running { background: var(--running); color: #fff; }
+        .running.old { background: var(--old); }
         .task.starting, .task.waiting, .task.stopping { border: .15rem dashed var(--starting); }
         .failed { background: var(--failed); color: #fff; border: .15rem double #fff; }
         .lost, .complete { border-color: var(--faint); color: var(--faint); }
         .lost b { text-decoration: line-through; }
         .dense .task { display: inline-flex; margin: .2rem .2rem 0 0; padding: 0 .3rem; }
         .dense .running span { display: none; }
-        .unread #nodes { opacity: .35; }
+        .unread #nodes, .unread header { opacity: .35; }
         #news { list-style: none; padding: 0; height: 8.1rem; overflow: hidden; }
         #news time { color: var(--faint); font-variant-numeric: tabular-nums; margin-right: .8rem; }
         </style>
         <div id="problem" role="status"></div>
+        <header id="facts"></header>
         <main id="nodes"></main>
         <ul id="news"></ul>
         <script>
@@ -414,8 +474,9 @@ public final class Wall {
         };
         const signs = {running: '', failed: '✕ ', complete: '✓ '};
         const task = one => {
-            const box = make('div', 'task ' + one.state, make('b', '', one.name),
-                make('span', '', (signs[one.state] ?? '') + one.state));
+            const box = make('div', `task ${one.state} ${one.age}`, make('b', '', one.name),
+                make('span', '', (signs[one.state] ?? '') + one.state
+                    + (one.age && ', ' + one.age)));
             box.title = one.error;
             return box;
         };
@@ -425,6 +486,9 @@ public final class Wall {
                 node.state == 'ready' ? '' : make('i', '', ' · ' + node.state),
                 node.availability == 'active' ? '' : ' · ' + node.availability),
             ...node.tasks.map(task));
+        const service = one => make('p', one.running < one.desired ? 'service short' : 'service',
+            one.name + ' ', make('b', '', one.running + '/' + one.desired),
+            one.update && ` (${one.update})`);
         const waiting = tasks => make('section', 'waiting', make('h2', '', 'no node'),
             ...tasks.map(task));
         // Packs the tasks and then shrinks the page until all of it is on the screen.
@@ -441,6 +505,9 @@ public final class Wall {
             document.documentElement.classList.toggle('unread', !state.nodes);
             at('problem').textContent = state.problem;
             if (state.nodes) {
+                const term = make('p', '', state.term ? 'term ' + state.term : '');
+                term.id = 'term';
+                at('facts').replaceChildren(...state.services.map(service), term);
                 at('nodes').replaceChildren(...state.nodes.map(column), ...state.waiting.length
                     ? [waiting(state.waiting)] : []);
             }

@@ -112,6 +112,8 @@ class WallSlow {
             Lab.await("all tasks run, and node1 leads", () ->
                     count(browser, ".running") == TestCluster.REPLICAS
                     && names(browser, ".leader").equals("node1"));
+            String term = text(browser, "#term");
+            Lab.await("the count is shown", () -> text(browser, ".service").equals("web 6/6"));
             cluster.node(0).killWithTasks();
             Lab.await("node1 is down, another one leads, and all tasks run elsewhere", () ->
                     names(browser, ".down").equals("node1")
@@ -119,7 +121,18 @@ class WallSlow {
                     && count(browser, "section:not(.down) .running") == TestCluster.REPLICAS);
             assertEquals(0, count(browser, ".down .running"));
             Lab.await("the loss is told", () -> browser.run("document.querySelector('#news')"
-                    + ".textContent").contains("node node1: state"));
+                    + ".textContent").contains("node1 is down"));
+            Lab.await("the term is a later one", () -> text(browser, "#term").matches("term \\d+")
+                    && !text(browser, "#term").equals(term));
+            cluster.node(1).swarm("service", "update", "--detach", "--update-delay", "1h",
+                    "--env-add", "A=1", "web").ok();
+            Lab.await("one task is new", () -> count(browser, ".running.new") == 1
+                    && count(browser, ".running.old") == TestCluster.REPLICAS - 1
+                    && text(browser, ".service").equals("web 6/6 (updating)"));
+            cluster.node(1).swarm("service", "update", "--detach", "--update-delay", "0s",
+                    "--entrypoint", "nonsense", "web").ok();
+            Lab.await("the pause is told", () -> text(browser, "#news")
+                    .contains("the update of web has paused, because a task failed"));
             assertEquals("", browser.run("performance.getEntriesByType('resource')"
                     + ".map(one => one.name).filter(name => !name.startsWith(origin))"));
         }
@@ -133,6 +146,10 @@ class WallSlow {
                         Headers.of("Host", host)), new byte[0])) {
             return answer.status();
         }
+    }
+
+    private static String text(Browser browser, String selector) throws IOException {
+        return browser.run("document.querySelector('" + selector + "').textContent");
     }
 
     private static int count(Browser browser, String selector) throws IOException {
