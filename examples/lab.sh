@@ -2,8 +2,12 @@
 # A swarm to look at and to break, on this machine, in a directory of its own.
 #
 #     lab.sh up                     start three managers and two workers, lose the leader (make lab)
-#     lab.sh on 3 node ls           run a command of swarm on node 3
-#     lab.sh on 3 docker ps         run Docker's client on node 3
+#     lab.sh up --no-demo 5 1       start five managers and one worker, and nothing else
+#     lab.sh on 3 node ls           run a command of swarm on node 3; join takes a name like node1
+#     lab.sh on leader raft status  run one on the manager that leads
+#     lab.sh on 3 docker ps         run Docker's client on node 3; ps lists that node's tasks
+#     lab.sh address 3              show the address of node 3
+#     lab.sh wait 30                wait up to 30 s (default 60) until all nodes and replicas run
 #     lab.sh kill 2                 kill the daemon of node 2 with kill -9; its tasks run on
 #     lab.sh back 2                 start it again
 #     lab.sh cut 4                  start node 4 again, cut off from all other nodes
@@ -11,10 +15,13 @@
 #     lab.sh down                   stop all nodes and remove their files (make lab-down)
 #     lab.sh help                   show this list; examples/lessons has lessons for the lab
 #
-# Node N listens on 127.0.0.N. A clone has one lab, at a place named after the clone, or where
-# SWARM_LAB says. Tasks are containers when a Docker engine answers (DOCKER_HOST, else
-# /var/run/docker.sock) and an image is there or can be made, otherwise plain processes. JAVA names
-# a java 25 or newer.
+# Each user has one lab for each clone, at a place named after both, or where SWARM_LAB says. Node N
+# of the first lab on a machine has the address 127.0.0.N, that of the second 127.0.1.N, and so on.
+# The managers listen on port 2377, or on SWARM_LAB_PORT. JAVA names a java 25 or newer.
+#
+# Tasks are containers when a Docker engine answers (DOCKER_HOST, else /var/run/docker.sock) and an
+# image is there or can be made, otherwise plain processes. Labs on one engine share the names and
+# subnets of its networks, so only one of them at a time can have networks.
 #
 # A cut changes nothing outside the lab, and ends with the daemon: the daemon is killed, and started
 # again in a network namespace that has only loopback. Its socket is a file and still answers.
@@ -24,12 +31,26 @@ top=$(cd "$(dirname "$0")/.." && pwd)
 base=${TMPDIR:-/tmp}
 [ ${#base} -lt 60 ] || base=/tmp    # the path of a socket holds at most 107 bytes
 dir=${SWARM_LAB:-$base/swarm-lab.$(id -u).$(printf %s "$top" | cksum | cut -d ' ' -f 1)}
+claims=/tmp/swarm-lab.net           # not in TMPDIR: all users must see them
 replicas=6
+nodes_max=20
 if [ -z "${JAVA:-}" ]; then
     # shellcheck source=src/install/jdk.sh
     . "$top/src/install/jdk.sh" || exit 1
     JAVA=$JDK/bin/java
 fi
+
+fail() {
+    echo "$*" >&2
+    exit 1
+}
+
+# Sets count, net and port: the number of nodes, their addresses' first part, the managers' port.
+need_lab() {
+    [ -O "$dir" ] || fail "no lab runs: start one with make lab"
+    count=5 net=127.0.0 port=2377
+    [ ! -e "$dir/shape" ] || read -r count net port < "$dir/shape"
+}
 
 # Runs a program with the settings of node $1.
 as() {
@@ -52,6 +73,8 @@ show() {
     ( shift; printf ' %s' java -jar swarm.jar "$@"; echo )
     on "$@"
 }
+
+quietly() { on "$@" >/dev/null; }
 
 # Whether the daemon of node $1 runs, whose process id in its state becomes pid.
 runs() {
@@ -107,13 +130,13 @@ await() {
 
 # Lets node $1 join with token $2. After some time a join goes on in the background.
 enter() {
-    show "$1" join --token "$2" --advertise-addr "127.0.0.$1" 127.0.0.1:2377 ||
+    $tell "$1" join --token "$2" --advertise-addr "$net.$1:$port" "$net.1:$port" ||
         { member "$1" && await ready "$1"; }
 }
 ready() { on 1 node ls --format '{{.Hostname}} {{.Status}}' | grep -q "node$1 Ready"; }
 
 # As node 2 sees it.
-another_leads() { on 2 node ls --format '{{.Hostname}} {{.ManagerStatus}}' | grep -q 'node[23] Leader'; }
+another_leads() { on 2 raft status --format '{{.Leader}}' | grep -qvx 'node1\|'; }
 returned() {
     on 2 node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}' |
         grep -q 'node1 Ready Reachable'
@@ -128,17 +151,18 @@ give_up() {
     status=$?
     trap - EXIT
     logs=$(mktemp -d "$dir.logs.XXXX")
-    for node in 1 2 3 4 5; do
+    for node in $(seq "$count"); do
         cp "$dir/$node/state/swarm.log" "$logs/node$node.log" 2>/dev/null || true
     done
     echo "the lab could not be started; the logs of its nodes are kept in $logs" >&2
+    echo "if port $port is in use, choose another one with SWARM_LAB_PORT" >&2
     down >&2
     exit $status
 }
 
 # Starts the page for a classroom's wall, which reads whichever manager answers.
 wall() {
-    hosts=$(for node in 2 3 1 4 5; do printf ,unix://%s "$dir/$node/swarm.sock"; done)
+    hosts=$(for node in $(seq "$count"); do printf ,unix://%s "$dir/$node/swarm.sock"; done)
     # exec: a pipe with the output of the lab must reach its end. The property is for `down`.
     ( exec >"$dir/wall" 2>&1 </dev/null
         SWARM_HOST=${hosts#,} exec "$JAVA" -Dlab="$dir/" -Xmx64m \
@@ -146,29 +170,75 @@ wall() {
     echo $! > "$dir/wall.pid"
 }
 
+# Sets net to addresses that no other lab has. A claim is a link to its lab, which only one of
+# several users can make. Those of this user's labs that are gone are removed first.
+claim_addresses() {
+    for number in $(seq 0 255); do
+        claim=$claims.$number
+        if [ -h "$claim" ] && [ "$(stat -c %u "$claim")" -eq "$(id -u)" ] && [ ! -e "$claim" ]; then
+            rm -f "$claim"
+        fi
+        net=127.0.$number
+        ! ln -sT "$(realpath "$dir")/shape" "$claim" 2>/dev/null || return 0
+    done
+    fail "cannot start the lab: all addresses are claimed; end a lab, or remove one of $claims.*"
+}
+
+# Whether $1 is a number from $2 to $3.
+within() {
+    case $1 in '' | *[!0-9]* | 0?* | ??????*) return 1 ;; esac
+    [ "$1" -ge "$2" ] && [ "$1" -le "$3" ]
+}
+
 up() {
-    if [ -e "$dir" ]; then
-        echo "a lab is there already, in $dir: end it with make lab-down" >&2
-        exit 1
+    tell=show
+    [ "${1:-}" != --no-demo ] || { tell=quietly; shift; }
+    managers=${1:-3} workers=${2:-2} port=${SWARM_LAB_PORT:-2377}
+    if [ $# -eq 1 ] || [ $# -gt 2 ] || ! within "$managers" 1 $nodes_max ||
+            ! within "$workers" 0 $((nodes_max - managers)); then
+        fail "usage: $0 up [--no-demo] [MANAGERS WORKERS], with 1 manager to $nodes_max nodes"
     fi
+    within "$port" 1 65535 || fail "SWARM_LAB_PORT is \"$port\": a port is a number from 1 to 65535"
+    [ -e "$top/swarm.jar" ] || fail "cannot start the lab: swarm.jar is missing; run make"
+    [ ! -e "$dir" ] || fail "a lab is there already, in $dir: end it with make lab-down"
+    count=$((managers + workers))
     mkdir -m 700 "$dir"
     trap give_up EXIT
     trap 'exit 130' INT TERM
+    echo "$count none $port" > "$dir/shape"
+    claim_addresses
+    echo "$count $net $port" > "$dir/shape"
     choose_engine
-    mkdir "$dir/1" "$dir/2" "$dir/3" "$dir/4" "$dir/5"
+    for one in $(seq $count); do mkdir "$dir/$one"; done
     wall
-    show 1 init --advertise-addr 127.0.0.1
-    manager=$(on 1 join-token --quiet manager)
-    worker=$(on 1 join-token --quiet worker)
-    enter 2 "$manager"
-    enter 3 "$manager"
-    enter 4 "$worker"
-    enter 5 "$worker"
+    $tell 1 init --advertise-addr "$net.1:$port"
+    token=$(on 1 join-token --quiet manager)
+    for one in $(seq 2 $count); do
+        [ "$one" -ne $((managers + 1)) ] || token=$(on 1 join-token --quiet worker)
+        enter "$one" "$token"
+    done
     await grep -q ^http: "$dir/wall"
+    if [ $tell = show ]; then demonstrate; else await healthy; fi
+    trap - EXIT
+    cat <<END
+
+Go on in this lab (its files are in $dir), for example:
+    $0 on 1 raft log
+    $0 kill $count
+    $0 help
+The lessons in examples/lessons use it, and the page at $(cat "$dir/wall") shows it live.
+Stop it and remove its files:
+    make lab-down
+END
+}
+
+# Starts a service, and loses the leader if the other managers can do without it.
+demonstrate() {
     printf '\nWatch what follows in a browser, at %s\n' "$(cat "$dir/wall")"
     show 1 node ls
-    show 2 service create --name web --replicas $replicas "$image" sleep 1d
-    show 3 service ps web
+    show "$managers" service create --name web --replicas $replicas "$image" sleep 1d
+    show 1 service ps web
+    [ "$managers" -ge 3 ] || return 0
     printf '\nnode1 leads, and is lost:\n'
     crash 1
     await another_leads
@@ -180,17 +250,6 @@ up() {
     back 1
     await returned
     show 2 node ls
-    trap - EXIT
-    cat <<END
-
-Go on in this lab (its files are in $dir), for example:
-    $0 on 2 service scale web=10
-    $0 kill 3
-    $0 help
-The lessons in examples/lessons use it, and the page at $(cat "$dir/wall") shows it live.
-Stop it and remove its files:
-    make lab-down
-END
 }
 
 # Ends node $1, and what a daemon that was killed has left.
@@ -201,8 +260,7 @@ end() {
         ! runs "$1" || kill "$pid"
         while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
     elif [ "$(cat "$dir/engine")" = docker ]; then
-        id=$(sed -n 's/.*"Node":"\([0-9a-z]*\)".*/\1/p' "$dir/$1/state/node.json" 2>/dev/null) ||
-            id=
+        id=$(node_id "$1")
         [ -z "$id" ] || docker ps -aq --filter "label=com.docker.swarm.node.id=$id" |
             xargs -r docker rm -f >/dev/null
     else
@@ -219,24 +277,19 @@ down() {
     fi
     pid=$(cat "$dir/wall.pid" 2>/dev/null) || pid=
     ! grep -qsF "$dir/" "/proc/$pid/cmdline" || kill "$pid"
-    for node in 5 4 3 2 1; do
-        end $node
+    need_lab
+    for node in $(seq "$count" -1 1); do
+        [ ! -e "$dir/$node" ] || end "$node"
     done
+    claim=$claims.${net##*.}
+    [ "$(readlink "$claim")" != "$(realpath "$dir")/shape" ] || rm "$claim"
     rm -rf "$dir"
     echo "the lab in $dir is gone"
 }
 
-fail() {
-    echo "$*" >&2
-    exit 1
-}
-
 need_node() {
-    [ -O "$dir" ] || fail "no lab runs: start one with make lab"
-    case $1 in
-    [1-5]) ;;
-    *) fail "the lab has nodes 1 to 5, not \"$1\"" ;;
-    esac
+    need_lab
+    within "$1" 1 "$count" || fail "the lab has nodes 1 to $count, not \"$1\""
 }
 
 # Sets pid to that of the daemon.
@@ -245,15 +298,89 @@ need_running() {
     runs "$1" || fail "node$1 does not run: start it with $0 back $1"
 }
 
-# Runs a user's command on node $1. A node without a swarm may join one without a daemon.
+# Runs a user's command on node $1.
 use() {
+    if [ "${1:-}" = leader ]; then
+        find_leader
+        shift
+        set -- "$one" "$@"
+    fi
     need_node "${1:-}"
-    member "$1" || [ "${2:-}" != join ] || { on "$@"; return; }
+    case ${2:-} in
+    init | join) member "$1" || { begin "$@"; return; } ;;
+    esac
     need_running "$1"
-    [ "${2:-}" = docker ] || { on "$@"; return; }
-    socket=unix://$dir/$1/swarm.sock
+    if [ "${2:-}" = docker ]; then use_docker "$@"; else on "$@"; fi
+}
+
+# Sets one to the number of the node that leads.
+find_leader() {
+    need_lab
+    for one in $(seq "$count"); do
+        [ "$(on "$one" raft status --format '{{.Role}}' 2>/dev/null)" != leader ] || return 0
+    done
+    fail "no manager leads"
+}
+
+# Runs init or join ($2) on node $1, which starts its daemon. A host has one address and the others
+# have names; the lab stands in for both.
+begin() {
+    node=$1 verb=$2
     shift 2
+    for word; do
+        shift
+        case $word in node[1-9] | node[1-9][0-9]) word=$net.${word#node}:$port ;; esac
+        set -- "$@" "$word"
+    done
+    on "$node" "$verb" --advertise-addr "$net.$node:$port" "$@"
+}
+
+# Prints the id of node $1 in its swarm; nothing if it is in none.
+node_id() { sed -n 's/.*"Node":"\([0-9a-z]*\)".*/\1/p' "$dir/$1/state/node.json" 2>/dev/null || true; }
+
+# All nodes have the same engine, so a list of containers is cut down to those of node $1.
+use_docker() {
+    socket=unix://$dir/$1/swarm.sock own=label=com.docker.swarm.node.id=$(node_id "$1")
+    shift 2
+    case "${1:-} ${2:-}" in
+    "ps "* | "container ls" | "container list" | "container ps") set -- "$@" --filter "$own" ;;
+    esac
     docker -H "$socket" "$@"
+}
+
+address() {
+    need_node "${1:-}"
+    echo "$net.$1"
+}
+
+# Whether the swarm has a leader, all its nodes are ready, and each service has all its replicas.
+# Sets unwell to what is wrong. A daemon that has just ended is still listed as ready.
+healthy() {
+    asked=
+    for one in $(seq "$count"); do
+        member "$one" || continue
+        unwell="node$one is killed or cut off"
+        runs "$one" && ! apart "$pid" || return 1
+        [ -n "$asked" ] || ! listed=$(on "$one" node ls \
+            --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}' 2>/dev/null) || asked=$one
+    done
+    unwell="the swarm has no leader"
+    [ -n "$asked" ] &&
+        services=$(on "$asked" service ls --format '{{.Name}} {{.Replicas}}' 2>/dev/null) || return 1
+    unwell=$(echo "$listed" | awk '$2 != "Ready" || $3 == "Unreachable" {print $1, "is not ready"}'
+        echo "$services" | awk -F '[ /]' '$2 != $3 {print $1, "has", $2, "of", $3, "replicas"}')
+    [ -z "$unwell" ]
+}
+
+wait_until_healthy() {
+    need_lab
+    within "${1:-60}" 0 99999 || fail "wait takes a number of seconds, not \"$1\""
+    until_s=$(($(date +%s) + ${1:-60}))
+    until healthy; do
+        [ "$(date +%s)" -lt $until_s ] || fail "the swarm is not healthy: $unwell"
+        sleep 0.5
+    done
+    echo "the swarm is healthy"
 }
 
 crash() {
@@ -287,9 +414,9 @@ cut_off() {
 }
 
 heal() {
-    need_node 1
+    need_lab
     healed=
-    for one in 1 2 3 4 5; do
+    for one in $(seq "$count"); do
         if runs "$one" && apart "$pid"; then
             crash "$one" >/dev/null
             back "$one" >/dev/null
@@ -307,12 +434,14 @@ each() {
     for one; do "$deed" "$one"; done
 }
 
-help() { sed -n '4,12s/^# \{0,4\}//p' "$0"; }
+help() { sed -n '4,16s/^# \{0,4\}//p' "$0"; }
 
 verb=${1:-up}
 [ $# -eq 0 ] || shift
 case $verb in
-up | down | heal | help) $verb ;;
+up | address) $verb "$@" ;;
+down | heal | help) $verb ;;
+wait) wait_until_healthy "$@" ;;
 on) use "$@" ;;
 kill) each crash "$@" ;;
 back) each back "$@" ;;

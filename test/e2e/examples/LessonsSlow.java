@@ -35,10 +35,26 @@ class LessonsSlow {
     private static final String COMMANDS = """
             $ examples/lab.sh kill 9
             the lab has nodes 1 to 5, not "9"
+            $ examples/lab.sh wait
+            the swarm is healthy
+            $ examples/lab.sh on 1 service create -q --name one --constraint node.hostname==node4 \
+            busybox:lab sleep 1d
+            07koakfopgo7jzhjvjk4g2cp6
+            $ examples/lab.sh on 4 docker ps --filter name=one --format '{{.Image}}'
+            busybox:lab
+            $ examples/lab.sh on 5 docker container ls --filter name=one --format '{{.Image}}'
+            $ examples/lab.sh on 1 service rm one
+            one
+            $ examples/lab.sh on 4 raft status
+            Error response from daemon: This node is not a swarm manager. Worker nodes can't be \
+            used to view or modify cluster state. Please run this command on a manager node or \
+            promote the current node to a manager.
             $ examples/lab.sh back 4
             node4 runs already
             $ examples/lab.sh kill 4
             node4 is killed: its daemon got kill -9
+            $ examples/lab.sh wait 0
+            the swarm is not healthy: node4 is killed or cut off
             $ examples/lab.sh on 4 node ls
             node4 does not run: start it with examples/lab.sh back 4
             $ examples/lab.sh back 4
@@ -137,8 +153,14 @@ class LessonsSlow {
         return new CommandResult(result.command(), 0, out, "", result.ms());
     }
 
-    /// Any manager may win an election. A list of nodes is printed only while there is a leader.
+    /// Any manager may win an election, in any term and after any number of entries. A list of
+    /// nodes is printed only while there is a leader. An entry may have further changes.
     private static String anyLeader(String text) {
-        return text.replace("Leader ", "Reachable ");
+        return text.replace("Leader ", "Reachable ")
+                .replaceAll("(?m)^(Node:|Leader:) +node\\d", "$1 NODE")
+                .replaceAll("(?m)^(Voted for:|Term:|\\w+ index:|Committed:) +\\w+", "$1 ANY")
+                .replaceAll("(?m)^node\\d +\\d+ +\\d+ +(\\w+) +\\d+ ms", "NODE N N $1 N ms")
+                .replaceAll("(?m)^\\d+ +\\d+ +", "INDEX TERM ")
+                .replaceAll("Z  .*(update node node1 \\(manager, down, active\\)).*", "Z  $1");
     }
 }
