@@ -29,23 +29,25 @@ final class CommandContext {
     private final String version;
     /// Whether the mark of a reply was printed.
     private boolean marked;
-    /// The results of `login` by image, so that a helper is asked, and a warning is printed, once.
-    private final TreeMap<String, Headers> logins = new TreeMap<>();
+    /// The results of `login` by server, so that a helper is asked, and a warning is printed, once.
+    private final TreeMap<String, Headers> logins;
 
     CommandContext(Args args, Environment environment) {
-        this(args, environment, environment, VERSION);
+        this(args, environment, environment, VERSION, new TreeMap<>());
     }
 
-    private CommandContext(Args args, Environment environment, Api api, String version) {
+    private CommandContext(Args args, Environment environment, Api api, String version,
+            TreeMap<String, Headers> logins) {
         this.args = args;
         this.environment = environment;
         this.api = api;
         this.version = version;
+        this.logins = logins;
     }
 
     /// Returns a context for the newest version of an API, in which specs have all their fields.
     CommandContext newest(Api other) {
-        return new CommandContext(args, environment, other, "");
+        return new CommandContext(args, environment, other, "", logins);
     }
 
     /// Sends a request. Returns the reply with its body still to be read.
@@ -132,11 +134,11 @@ final class CommandContext {
     /// Returns the header with the user's login for the image's registry, if the user wants to send
     /// it.
     Headers login(String image) throws CommandException {
-        String name = image.split("@", 2)[0];
-        if (args.isSet("with-registry-auth") && !logins.containsKey(name)) {
-            logins.put(name, RegistryLogin.header(name, environment));
+        String server = RegistryLogin.server(image);
+        if (args.isSet("with-registry-auth") && !logins.containsKey(server)) {
+            logins.put(server, RegistryLogin.header(server, environment));
         }
-        return logins.getOrDefault(name, Headers.NONE);
+        return logins.getOrDefault(server, Headers.NONE);
     }
 
     void print(String text) {

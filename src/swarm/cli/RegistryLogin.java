@@ -27,11 +27,16 @@ final class RegistryLogin {
     private RegistryLogin() {
     }
 
-    /// Returns the header with the login. Without a login, prints a warning and returns none.
-    static Headers header(String image, Environment environment) throws CommandException {
+    /// Returns the name under which Docker stores the login for an image.
+    static String server(String image) {
         String first = image.substring(0, Math.max(0, image.indexOf('/')));
-        String registry = first.matches(".*[.:A-Z].*|localhost") ? host(first) : HUB;
-        String server = registry.equals(HUB) ? HUB_SERVER : first;
+        return first.matches(".*[.:A-Z].*|localhost") && !host(first).equals(HUB) ? first
+                : HUB_SERVER;
+    }
+
+    /// Returns the header with the login. Without a login, prints a warning and returns none.
+    static Headers header(String server, Environment environment) throws CommandException {
+        String registry = host(server);
         Json.Obj login = inVariable(server, environment);
         login = login.isEmpty() ? inFile(server, environment) : login;
         if (login.isEmpty()) {

@@ -156,6 +156,15 @@ class MoveTest {
         assertSaid("node a keeps its availability active; the file has pause");
     }
 
+    @Test void missingLoginIsReportedOnceForARegistry() {
+        old.call("POST /services/create",
+                "{'Name':'other','TaskTemplate':{'ContainerSpec':{'Image':'j'}}}");
+        export();
+        next.join("c");
+        assertEquals(0, importOpened("--with-registry-auth"), err());
+        assertEquals(1, err().lines().filter(line -> line.contains("no login")).count(), err());
+    }
+
     @Test void subnetInUseIsReplacedAndDockerGetsAConstraint() {
         export();
         next.ofDocker().join("c");
