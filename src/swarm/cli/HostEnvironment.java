@@ -102,6 +102,9 @@ final class HostEnvironment implements Environment {
     private String whyNot(ConnectException failure) {
         if (global.remote()) {
             String cause = failure.getMessage().substring(failure.getMessage().indexOf(": "));
+            if (cause.contains("PKIX path building failed") || cause.contains("does not chain")) {
+                return ": its certificate is not signed by ca.pem; check DOCKER_CERT_PATH.";
+            }
             return cause + (failure.getCause() instanceof SSLException
                     ? ". Is its certificate valid for this address, and signed by ca.pem?"
                     : ". Is it running with --api-addr?");

@@ -100,7 +100,7 @@ class ApiPortTest {
         assertEquals(lab.nodeId(), swarm(files, "info", "-f", "{{.Swarm.NodeID}}").ok().text());
         assertSays(swarm(files, "daemon", "--stop"), "run the command on that machine");
         TlsFiles other = TlsFiles.make(lab.dir().resolve("other"), TlsFiles.EC, "127.0.0.1");
-        assertSays(swarm(other, "node", "ls"), "signed by ca.pem?");
+        assertSays(swarm(other, "node", "ls"), ": its certificate is not signed by ca.pem;");
         Files.copy(Path.of(files.file("ca.pem")), Path.of(other.file("ca.pem")),
                 StandardCopyOption.REPLACE_EXISTING);
         assertSays(swarm(other, "node", "ls"), "refuses the certificate");
