@@ -23,6 +23,9 @@ import swarm.core.store.View;
 /// Departs: Docker shuts down the tasks of an unreachable node at once. Here the task that is first
 /// reported running is kept, so a node that was only disconnected for a while loses nothing.
 final class SlotReconciler {
+    /// How long a node that is back has to report that its task has ended.
+    private static final long REPORT_MS = 2_000;
+
     private final Restarter restarter;
     private final TaskTimers timers = new TaskTimers();
     private final StartFirstDrain drain;
@@ -67,7 +70,22 @@ final class SlotReconciler {
             return changes;
         }
         return changes.isEmpty() && wanted.size() > 1
+                && !awaitsReport(service, wanted, view, moment.nowMs())
                 ? removeDuplicates(service, wanted, view) : changes;
+    }
+
+    /// Returns whether two tasks on shared storage are stored as running, and have not been for
+    /// long. The older one may have ended with its host; its replacement must not stop for it.
+    private boolean awaitsReport(Service service, List<Task> wanted, View view, long now) {
+        Task oldest = wanted.getFirst();
+        if (Storage.of(oldest, service) != Storage.SHARED) {
+            return false;
+        }
+        if (candidates(service, wanted, view).size() < 2) {
+            timers.forget(oldest.id());
+            return false;
+        }
+        return !timers.passed(oldest, REPORT_MS, now);
     }
 
     /// Returns the current tasks of the slot if all are on unreachable nodes, otherwise nothing. An

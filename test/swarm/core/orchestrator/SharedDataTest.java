@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
@@ -75,6 +76,32 @@ final class SharedDataTest {
         db.leader.elect();
         db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
         assertEquals(Optional.of(db.spare), db.newest().nodeId());
+    }
+
+    @Test void replacementStaysIfTheOldTaskHasEndedWithItsHost() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
+        Task replacement = replaceAndBringBack(db);
+        db.leader.pass(500);
+        db.leader.report(db.first, TaskState.FAILED);
+        db.run(60_000);
+        assertEquals(replacement.id(), db.assertRunsOn(db.spare).id());
+    }
+
+    @Test void unprovedReplacementStopsSoonIfTheOldTaskStillRuns() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
+        Task replacement = replaceAndBringBack(db);
+        db.leader.pass(2_000);
+        assertTrue(db.leader.current(replacement).shouldStop());
+        assertEquals(db.first, db.leader.current(db.first));
+    }
+
+    private static Task replaceAndBringBack(DataFixture db) {
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.leader.pass(30_000);
+        Task replacement = db.newest();
+        db.leader.report(replacement, TaskState.RUNNING);
+        db.leader.setStatus(db.home, Node.State.READY);
+        return replacement;
     }
 
     @Test void forcedUpdateSpreadsTheReplicasAfterADrain() {
