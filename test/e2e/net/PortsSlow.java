@@ -214,7 +214,8 @@ class PortsSlow {
         net.sh(1, "while ip rule del pref 84; do :; done; true");
         Lab.await("the status names it", () -> lab.status().contains("cannot reach the containers "
                 + "on node3: no answer from 10.77.0.3 on 4789/udp; open this port"));
-        assertTrue(cluster.node(0).docker("info", "--format", "{{.Swarm.Error}}").ok().text()
+        Lab.await("the manager has noticed it too", () -> cluster.node(0)
+                .docker("info", "--format", "{{.Swarm.Error}}").ok().text()
                 .contains("cannot reach the containers on node3"));
         net.sh(2, "iptables -t raw -D PREROUTING 1");
         lab.awaitClientSeen("10.77.0.3:9080");
