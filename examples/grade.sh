@@ -35,7 +35,7 @@ survives_loss() {
     until four_on node2 || [ "$(date +%s)" -gt "$until_s" ]; do sleep 1; done
     four_on node2
     moved=$?
-    "$lab" back 3 && "$lab" wait && [ "$moved" -eq 0 ]
+    "$lab" back 3 2>/dev/null && "$lab" wait && [ "$moved" -eq 0 ]
 }
 
 point "the swarm is healthy" "$lab" wait

@@ -74,7 +74,8 @@ show() {
     on "$@"
 }
 
-quietly() { on "$@" >/dev/null; }
+# Runs it, and shows its warnings only if it fails.
+quietly() { warnings=$(on "$@" 2>&1 >/dev/null) || { echo "$warnings" >&2; return 1; }; }
 
 # Whether the daemon of node $1 runs, whose process id in its state becomes pid.
 runs() {

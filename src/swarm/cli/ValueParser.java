@@ -50,7 +50,7 @@ final class ValueParser {
     static Json read(String kind, String text, Environment environment) throws CommandException {
         return switch (kind) {
             case Flag.SWITCH -> new Json.Bool(bool(text));
-            case "uint" -> number(formed(text, "\\d{1,18}", "a number such as 3"));
+            case "uint" -> number(formed(text, "\\d{1,18}", "a whole number, 0 or more"));
             case "int" -> number(formed(text, "-?\\d{1,18}", "a number such as 3"));
             case "float" -> number(formed(text, "\\d{0,9}\\.?\\d{1,9}", "a number such as 0.5"));
             case "octal" -> Json.Num.of(

@@ -313,7 +313,7 @@ final class RoleReconciler implements AutoCloseable {
         certify(joined.certificate());
         credentials.epochs().adoptOwn(credentials.epochs().epoch());
         node.saveRaftId(raftId);
-        host.log().info("this node is a manager now, member " + raftId);
+        host.log().info("this node is a manager now");
     }
 
     private void resign() throws IOException {

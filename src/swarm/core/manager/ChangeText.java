@@ -19,7 +19,7 @@ import swarm.core.model.TaskState;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
-/// Puts the changes of a log into words: `update task web.1 (running, on node2)`.
+/// Puts the changes of a log into words: `update task web.1.x7k2 (running, on node2)`.
 ///
 /// The words are kinds, names, states and counts. No other field is ever copied, because an entry
 /// also has secrets, keys and tokens, and an error or an environment variable may quote them.
@@ -28,6 +28,8 @@ import swarm.core.store.View;
 /// that is older than the log is named by the view, and by its id if it is no longer there.
 final class ChangeText {
     private static final int SHORT_ID_LENGTH = 12;
+    /// So much of a task's id tells it from the others of its slot.
+    private static final int TASK_ID_LENGTH = 4;
 
     private final View view;
     /// By id, the names of the objects that the changes so far have written and not deleted.
@@ -88,7 +90,8 @@ final class ChangeText {
         return switch (object) {
             case Node node -> node.description().hostname();
             case Service service -> service.spec().name();
-            case Task task -> task.serviceName() + (task.slot() > 0 ? "." + task.slot() : "");
+            case Task task -> task.serviceName() + (task.slot() > 0 ? "." + task.slot() : "") + "."
+                    + task.key().substring(0, TASK_ID_LENGTH);
             case Dependency file -> file.spec().name();
             case Network network -> network.name();
             case Cluster _, DataLocation _ -> "";
@@ -98,7 +101,8 @@ final class ChangeText {
     private List<String> facts(TaskState state, TaskState desired, Optional<NodeId> node) {
         List<String> facts = new ArrayList<>(List.of(word(state)));
         node.ifPresent(id -> facts.add("on " + name(StoredObject.Kind.NODE, id.text())));
-        addIf(desired != TaskState.RUNNING && desired != state, facts, "desired " + word(desired));
+        addIf(desired == TaskState.READY || desired != TaskState.RUNNING && desired != state, facts,
+                "desired " + word(desired));
         return facts;
     }
 

@@ -35,8 +35,8 @@ class LogReaderTest {
                 "2 1 create swarm; create node node1 (manager, unknown, active)",
                 "3 2 a new leader begins its term"), all.subList(0, 3));
         String rest = String.join("\n", all);
-        assertTrue(rest.matches("(?s).* create service web \\(replicas 1\\)\n.* create task web.1 "
-                + ".* remove service web\n.*remove task web.1"), rest);
+        assertTrue(rest.matches("(?s).* create service web \\(replicas 1\\)\n.* create task "
+                + "(web.1.[0-9a-z]{4}) .* remove service web\n.*remove task \\1"), rest);
         assertEquals(all.subList(all.size() - 2, all.size()),
                 lines(read(single.manager, single.now, 2)));
         assertEquals(List.of(), read(single.manager, single.now, 0));
