@@ -172,7 +172,7 @@ public final class Agent {
                     .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
             case AgentInput.Probed probed ->
                 routes.tables().onProbed(probed.answered(), probed.filtered());
-            case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved);
+            case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved, now);
             case AgentInput.NumbersRestored restored -> routes.onNumbersRestored(restored.saved());
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
@@ -187,8 +187,9 @@ public final class Agent {
         }
     }
 
-    private void onRestored(SavedRoutes saved) {
+    private void onRestored(SavedRoutes saved, long now) {
         routes.tables().restore(saved, machines.ids());
+        attached.onAddressed(routes.tables().attachments(), now);
         machines.wakeAll();
     }
 

@@ -27,6 +27,8 @@ import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
 import swarm.core.model.Dependency;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
@@ -369,6 +371,24 @@ class AgentStepTest {
         long few = bytesOfAReplacement(100);
         long many = bytesOfAReplacement(10_000);
         assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
+    }
+
+    /// The list gives them their name server again.
+    @Test
+    void usersContainersAreListedAfterARestartWithoutManagers() {
+        Network network = TestObjects.network("front", 0, false);
+        NetworkEndpoint plain = new NetworkEndpoint(new TaskId("plain"), "10.0.0.5",
+                new NodeId("n1"), "10.77.0.1", List.of("plain"), List.of(), "", List.of(), true,
+                true, true);
+        List<AgentOutput> out = step(new AgentInput.RoutesRestored(new SavedRoutes(
+                new AgentMessage.Peers(true, List.of(), List.of(), true),
+                new AgentMessage.PortBackends(true, List.of(), List.of()),
+                new AgentMessage.Networks(true, 4789, List.of(new AgentMessage.NetworkUpdate(
+                        network.id(), Optional.of(network), List.of(plain), List.of()))),
+                List.of(), List.of())));
+        EngineCall list = new EngineCall.ListContainers(Container.ATTACHMENT, "", List.of("plain"));
+        assertTrue(out.stream().anyMatch(output ->
+                output instanceof AgentOutput.Call call && call.call().equals(list)), "" + out);
     }
 
     private long bytesOfAReplacement(int services) {
