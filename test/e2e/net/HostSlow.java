@@ -129,8 +129,15 @@ class HostSlow {
         assertEquals(before, net.sh(1, OUR_JUMPS));
     }
 
-    @Tag("soak")
     @Order(4)
+    @Test void foreignMasqueradeRuleLeavesNetworksAlone() throws IOException {
+        String other = lab.resolve(1, "web", "tasks.idle");
+        net.sh(1, "nft add rule ip nat POSTROUTING ip saddr 10.0.1.0/24 masquerade");
+        assertEquals(0, lab.exec(1, "web", "ping -c 1 -W 10 " + other).status());
+    }
+
+    @Tag("soak")
+    @Order(5)
     @Test void statusBlamesTheTunnelsPortOnlyIfItIsClosed() throws IOException {
         net.sh(1, "nft add table inet own; "
                 + "nft add chain inet own in '{ type filter hook input priority -1; }'; "
@@ -146,7 +153,7 @@ class HostSlow {
     }
 
     @Tag("soak")
-    @Order(5)
+    @Order(6)
     @Test void nodeThatLosesTheEnginesRulesIsNamedAndKeepsItsTasks() throws IOException {
         String container = cluster.engine(0).container("idle");
         net.sh(0, "nft flush ruleset");
@@ -161,7 +168,7 @@ class HostSlow {
         Lab.await("the status is clean", () -> !lab.status().contains("firewall"));
     }
 
-    @Order(6)
+    @Order(7)
     @Test void leaveRemovesEverything() throws IOException {
         cluster.node(1).swarm("leave").ok();
         assertEquals("", net.sh(1, "(nft list ruleset; ip link; ip rule; ip route show table all) "

@@ -17,7 +17,8 @@ import swarm.core.routes.NetworkTable;
 /// | nat | `SWARM-N-BLOCK` | new connections to a /24 | finds the service |
 /// | nat | `SWARM-N-ADDRESS` | new connections to a virtual address | chooses a task; the \
 /// address is hexadecimal |
-/// | nat | `SWARM-N-SELF` | packets to the bridge | lets a task reach itself by a virtual address |
+/// | nat | `SWARM-N-SELF` | packets to the bridge | lets a task reach itself by a virtual \
+/// address, and keeps the host's MASQUERADE rules off the network |
 /// | raw | `SWARM-N`, `SWARM-N-BLOCK` | UDP packets from the bridge | sets their zone, see \
 /// [Balancer] |
 /// | mangle | `SWARM-N` | packets from the bridge of an internal network | drops those to the \
@@ -53,11 +54,14 @@ record FirewallRules(Network network, long port, boolean closed) {
             raw.add("-d " + first + "/24 -j " + block);
             rules.block(block, tasks, before, last -> services(chain, block, tasks.values(), last));
         });
-        rules.enter("nat", "POSTROUTING", "-o " + network.bridge(), chain + "-SELF").addAll(
-                table.places().select(local).stream().filter(table::holdsAddress)
+        List<String> sources =
+                rules.enter("nat", "POSTROUTING", "-o " + network.bridge(), chain + "-SELF");
+        sources.addAll(table.places().select(local).stream().filter(table::holdsAddress)
                 .map(NetworkEndpoint::address).sorted()
                 .map(address -> "-s " + address + " -d " + address + " -j SNAT --to-source "
                         + network.gateway()).toList());
+        // Every node has the gateway's address, so a reply to that would not come back.
+        sources.add("-s " + network.subnet() + " " + SharedSubnets.IS_UNMARKED + " -j ACCEPT");
         if (network.spec().internal()) {
             rules.enter("mangle", "PREROUTING", from, chain).addAll(List.of(
                     "-d " + network.gateway() + " -p udp --dport 53 -j RETURN",

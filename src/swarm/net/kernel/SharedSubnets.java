@@ -40,6 +40,7 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
     /// Also the number of the routing table.
     private static final long MARK = 0x53000100L;
     private static final String IS_MARKED = "-m connmark --mark 0x" + Long.toHexString(MARK);
+    static final String IS_UNMARKED = "-m connmark ! --mark 0x" + Long.toHexString(MARK);
     /// The destination of a line of `ip -o route`, and its first next hop.
     private static final Pattern ROUTE =
             Pattern.compile("(default|[0-9./]+) .*?((?:via (?:inet6 )?\\S+ )?dev (\\S+))");
