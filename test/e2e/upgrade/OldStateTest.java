@@ -119,7 +119,8 @@ class OldStateTest {
     private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
         assertEquals(before.arr("networks"), client.list("/networks").stream()
-                .filter(network -> network.str("Scope").equals("swarm")).toList());
+                .filter(network -> network.str("Scope").equals("swarm"))
+                .map(network -> network.without("EnableIPv4")).toList());
         for (Json task : before.arr("tasks")) {
             Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();
             assertSame(task.asObj(), now, "ServiceID", "Slot", "NodeID", "Spec",
