@@ -30,6 +30,8 @@ final class ForwardingBench {
             events { }
             http {
                 access_log off; keepalive_requests 1000000; sendfile on;
+                client_body_temp_path %1$s/t; proxy_temp_path %1$s/t; fastcgi_temp_path %1$s/t;
+                uwsgi_temp_path %1$s/t; scgi_temp_path %1$s/t;
                 server { root %1$s; location = /small { return 200 ok; } }
             }
             """;
