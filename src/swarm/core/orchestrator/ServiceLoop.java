@@ -32,7 +32,7 @@ abstract class ServiceLoop implements ControlLoop {
     /// Services to check, because they or their slots changed, in order.
     private final SequencedSet<ServiceId> dirty = new LinkedHashSet<>();
     /// The changed nodes whose tasks have to be checked.
-    private final NodeSweep sweep = new NodeSweep();
+    private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
     /// The services that have a slot on each node.
     private final TreeSet<ServiceId> global = new TreeSet<>();
     /// Those of them that have changed, and the changed nodes. Their slots are not yet touched.

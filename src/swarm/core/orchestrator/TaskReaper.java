@@ -37,7 +37,7 @@ public final class TaskReaper implements ControlLoop {
     /// The tasks of all services.
     private final SlotIndex slots = new SlotIndex();
     /// The nodes that are down or removed, and whose tasks have to be checked.
-    private final NodeSweep sweep = new NodeSweep();
+    private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
     /// The time at which the dirty slots are checked. NEVER if there are none.
     private long tickAt = NEVER;
     /// Whether something became dirty since the last decision set `tickAt`.

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -33,7 +34,9 @@ public final class Updater implements ControlLoop {
     private final SequencedSet<ServiceId> touched = new LinkedHashSet<>();
     /// The services whose update has had a deadline at each time.
     private final TreeMap<Long, TreeSet<ServiceId>> due = new TreeMap<>();
-    private final NodeSweep sweep = new NodeSweep();
+    private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
+    /// A slot may have to return to a node that takes tasks again; see [Handover#isRecalled].
+    private final NodeSweep<DataLocation> homes = new NodeSweep<>(View::dataLocationsOn);
 
     /// Creates an updater that starts the tasks of this restarter.
     public Updater(Restarter restarter) {
@@ -60,7 +63,10 @@ public final class Updater implements ControlLoop {
                 }
                 touched.add(task.serviceId());
             });
-            case Node node -> sweep.add(node.id());
+            case Node node -> {
+                sweep.add(node.id());
+                homes.add(node.id());
+            }
             case StoredObject _ -> { }
         }
     }
@@ -80,12 +86,19 @@ public final class Updater implements ControlLoop {
         }
     }
 
+    private void onHomeOf(DataLocation data) {
+        update(data.service()).ifPresent(update ->
+                update.slots().touch(Slot.numbered(data.service(), data.slot())));
+        touched.add(data.service());
+    }
+
     @Override public List<Transaction> decide(View view, Moment moment) {
         while (!due.isEmpty() && due.firstKey() <= moment.nowMs()) {
             touched.addAll(due.pollFirstEntry().getValue());
         }
         if (touched.size() < CHECKS_MAX) {
             sweep.next(view).forEach(task -> onNodeOf(task, view));
+            homes.next(view).forEach(this::onHomeOf);
         }
         for (int checks = 0; checks < CHECKS_MAX && !touched.isEmpty(); ) {
             ServiceId id = touched.removeFirst();
@@ -102,7 +115,7 @@ public final class Updater implements ControlLoop {
     }
 
     @Override public long deadline() {
-        if (!touched.isEmpty() || !sweep.isEmpty()) {
+        if (!touched.isEmpty() || !sweep.isEmpty() || !homes.isEmpty()) {
             return 0;
         }
         return Math.min(restarter.deadline(), due.isEmpty() ? NEVER : due.firstKey());

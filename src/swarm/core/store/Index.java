@@ -54,6 +54,7 @@ enum Index {
     /// Networks by the nodes of their containers that are not tasks.
     NETWORKS_BY_NODE(of(Network.class, network ->
             each(network.attachments(), attachment -> Key.of(attachment.node().text())))),
+    DATA_LOCATIONS_BY_NODE(of(DataLocation.class, data -> List.of(Key.of(data.node().text())))),
     NETWORKS_BY_SUBNET(of(Network.class, network ->
             each(networks(network), found -> subnet(found.subnet())))),
     /// The subnets of networks, and of tasks that hold addresses.

@@ -229,6 +229,11 @@ public final class View {
         return dataLocationTable().all();
     }
 
+    /// Returns the locations of the slots whose data is on a node.
+    public List<DataLocation> dataLocationsOn(NodeId node) {
+        return dataLocationTable().find(Index.DATA_LOCATIONS_BY_NODE, Key.of(node.text()));
+    }
+
     /// Returns the outcome of a client's write; empty if it is unknown or too old.
     public Optional<Outcome> answer(String requestId) {
         return results.find(requestId);

@@ -56,6 +56,19 @@ final class DataRollbackTest {
         assertEquals(List.of(db.home, db.home), List.copyOf(db.nodesBySlot().values()));
     }
 
+    @Test void alsoIfTheNodeIsPausedAtTheTimeOfThatUpdate() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", NOT_HOME, ""));
+        db.run(3_000);
+        db.leader.setStatus(db.home, Node.Availability.PAUSE);
+        db.leader.update(DB, spec(1, "i", "", ""));
+        db.run(10_000);
+        db.assertRunsOn(db.spare);
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
     @Test void byItselfIfTheProgramFailsOnTheEmptyVolume() {
         String config = "'UpdateConfig':{'FailureAction':'rollback'}";
         DataFixture db = new DataFixture("", config);
