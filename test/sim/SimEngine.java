@@ -37,6 +37,11 @@ public final class SimEngine {
 
     private final RandomGenerator random;
     private final SortedMap<String, SimContainer> containers = new TreeMap<>();
+    /// Indexes of the containers: by name, those that may exit or change their health by
+    /// themselves, and those whose networks are not applied yet.
+    private final SortedMap<String, SimContainer> named = new TreeMap<>();
+    private final SortedMap<String, SimContainer> timed = new TreeMap<>();
+    private final List<SimContainer> unconnected = new ArrayList<>();
     /// The containers of users on the swarm's networks, by the id of their attachment.
     private final SortedMap<String, SimContainer> attached = new TreeMap<>();
     private final Agenda scheduled = new Agenda();
@@ -142,7 +147,7 @@ public final class SimEngine {
                 inputs.add(new AgentInput.FromEngine(new EngineEvent.Resync()));
             }
             scheduled.runOne(at);
-            for (SimContainer container : containers.values()) {
+            for (SimContainer container : timed.values()) {
                 advance(container, at);
             }
         }
@@ -154,7 +159,7 @@ public final class SimEngine {
     /// Returns the time of the next event.
     public long next() {
         long next = Math.min(wasDown ? downUntil : Long.MAX_VALUE, scheduled.next());
-        for (SimContainer container : containers.values()) {
+        for (SimContainer container : timed.values()) {
             next = Math.min(next, container.alive() ? Math.min(container.exitAt, container.healthAt)
                     : Long.MAX_VALUE);
         }
@@ -230,19 +235,21 @@ public final class SimEngine {
 
     public void removeByHand(String name) {
         byName(name).ifPresent(container -> {
-            containers.remove(container.id);
+            remove(container);
             sendEvent(container);
         });
     }
 
     /// Returns the effect of applying the networks to the bridges of the present containers.
     public Runnable connectBridges() {
-        List<SimContainer> present = List.copyOf(containers.values());
+        unconnected.removeIf(container -> container.connected);
+        List<SimContainer> present = List.copyOf(unconnected);
         return () -> present.forEach(container -> container.connected = true);
     }
 
     public void rename(String name, String to) {
         byName(name).ifPresent(container -> {
+            named.put(to, named.remove(name));
             container.name = to;
             sendEvent(container);
         });
@@ -276,7 +283,16 @@ public final class SimEngine {
         SimContainer container = new SimContainer("box" + ++lastContainer, request);
         container.state = running ? Container.State.RUNNING : Container.State.CREATED;
         containers.put(container.id, container);
+        named.putIfAbsent(container.name, container);
+        unconnected.add(container);
         return container.id;
+    }
+
+    private void remove(SimContainer container) {
+        containers.remove(container.id);
+        named.remove(container.name, container);
+        timed.remove(container.id);
+        unconnected.remove(container);
     }
 
     /// Creates a user's container. As in Docker its id is not its name, so the agent reports it.
@@ -298,7 +314,7 @@ public final class SimEngine {
     }
 
     /// Returns the names of the running containers that begin with a text.
-    List<String> running(String prefix) {
+    public List<String> running(String prefix) {
         List<String> names = new ArrayList<>();
         for (SimContainer container : containers.values()) {
             if (container.alive() && container.name.startsWith(prefix)) {
@@ -382,7 +398,7 @@ public final class SimEngine {
                 withContainer(start.container(), container -> start(container, now));
             case EngineCall.Stop stop -> noSuchContainer(stop.container());
             case EngineCall.Remove remove -> withContainer(remove.container(), container -> {
-                containers.remove(container.id);
+                remove(container);
                 return new EngineAnswer.Done();
             });
         };
@@ -435,6 +451,9 @@ public final class SimEngine {
                 container.healthAt = now + Long.parseLong(words.get(1));
             }
             default -> { }
+        }
+        if (Math.min(container.exitAt, container.healthAt) < Long.MAX_VALUE) {
+            timed.put(container.id, container);
         }
         sendEvent(container);
         return new EngineAnswer.Done();
@@ -495,8 +514,7 @@ public final class SimEngine {
     }
 
     private Optional<SimContainer> byName(String name) {
-        return containers.values().stream()
-                .filter(container -> container.name.equals(name)).findFirst();
+        return Optional.ofNullable(named.get(name));
     }
 
     private Optional<SimContainer> byNameOrId(String nameOrId) {

@@ -36,7 +36,6 @@ import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
 import swarm.core.agent.SavedTasks;
-import swarm.core.engine.Container;
 import swarm.core.model.DataPath;
 import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
@@ -228,9 +227,7 @@ public final class SimulatedAgents implements AutoCloseable {
         }
 
         synchronized List<String> running() {
-            return engine.containers().stream()
-                    .filter(container -> container.state() == Container.State.RUNNING)
-                    .map(Container::name).toList();
+            return engine.running("");
         }
 
         synchronized void kill(String container) {

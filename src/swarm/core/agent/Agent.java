@@ -47,10 +47,6 @@ public final class Agent {
     /// If a step is late by more than this, the process was suspended.
     private static final Suspension SUSPENSION = new Suspension(500);
 
-    /// Minimum time between two saves that only have new statuses. Lost statuses can be observed
-    /// again.
-    private static final long SAVE_MS = 1_000;
-
     /// Replaced when the host's addresses change.
     private AgentConfig self;
     private final ManagerSession session;
@@ -61,10 +57,8 @@ public final class Agent {
     private final DependencyStore held = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
-    private final TaskMachines machines = new TaskMachines();
-
-    /// The saved line of each task. A missing line is created at the next save.
-    private final SortedMap<TaskId, byte[]> lines = new TreeMap<>();
+    private final TaskMachines machines = new TaskMachines(calls);
+    private final SavedLines lines = new SavedLines(machines);
 
     /// True once this session has brought the full set of assignments. Nothing is removed before
     /// that.
@@ -72,11 +66,6 @@ public final class Agent {
 
     /// The number of the last assignments; 0 before the first, and after a full set was requested.
     private long assigned;
-
-    /// When unsaved statuses are to be saved (NEVER if there are none), and when they were last
-    /// saved.
-    private long saveAt = NEVER;
-    private long savedAt;
 
     /// True if no manager was answering at the last step.
     private boolean alone;
@@ -99,6 +88,7 @@ public final class Agent {
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
             machines.add(new TaskMachine(config, savedTask, true, now));
             held.use.put(savedTask.task());
+            lines.onChanged(savedTask.task().id());
         }
     }
 
@@ -119,7 +109,7 @@ public final class Agent {
         List<AgentOutput> made = advance(now, wallClock);
         routes.tick(now).forEach(output -> out.add(new AgentOutput.Traffic(output)));
         collect(now, out);
-        saveStatuses(now, out);
+        lines.takeDue(now).ifPresent(out::add);
         watch.description(now, routes.tables().dataPath(), ofParts()).ifPresent(session::describe);
         session.tick(now, out);
         if (session.live()) {
@@ -314,7 +304,7 @@ public final class Agent {
 
     private void accept(long number, List<AgentOutput> out) {
         held.dropUnused();
-        save(out);
+        out.add(lines.save());
         acknowledge(number, out);
     }
 
@@ -341,14 +331,14 @@ public final class Agent {
                 || machine.status().explains(task.status())) {
             reporter.put(task.id(), machine.status());
         }
-        lines.remove(task.id());
+        lines.onChanged(task.id());
     }
 
     private void forget(TaskId id) {
         machines.wake(id).ifPresent(TaskMachine::forget);
         held.use.remove(id);
         reporter.drop(id);
-        lines.remove(id);
+        lines.onChanged(id);
     }
 
     private void onAnswer(PendingCalls.Pending ended, AgentInput.CallFinished callFinished,
@@ -452,21 +442,23 @@ public final class Agent {
         attached.startCall(now).ifPresent(call ->
                 calls.start(new PendingCalls.Caller.OfAttached(), call, made));
         unassigned.startCalls(now, calls, made);
-        for (TaskMachine machine : machines.active()) {
-            machine.abandonPull().ifPresent(calls::end);
-            machine.planStop(routes.stillRouted(machine.id()), now);
-            routes.observe(machine.task(), machine.status(), machine.container());
-            machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
-            machine.advance(now, wallClock, alone, watch.platform(), held);
-            routes.prepare(machine.task(), machine.starting());
-            machine.nextCall(now)
-                    .filter(call -> calls.room(call) && !mustWait(machine.task(), call))
-                    .map(call -> routes.withPorts(machine.task(), call))
-                    .ifPresent(call -> machine.onCallStarted(calls.start(
-                            new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
-        }
+        machines.active().forEach(machine -> advance(machine, now, wallClock, made));
+        machines.wakeQueued(machine -> advance(machine, now, wallClock, made));
         machines.removeFinished().forEach(routes::onTaskRemoved);
         return made;
+    }
+
+    private void advance(TaskMachine machine, long now, Instant wallClock, List<AgentOutput> made) {
+        machine.abandonPull().ifPresent(calls::end);
+        machine.planStop(routes.stillRouted(machine.id()), now);
+        routes.observe(machine.task(), machine.status(), machine.container());
+        machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
+        machine.advance(now, wallClock, alone, watch.platform(), held);
+        routes.prepare(machine.task(), machine.starting());
+        machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine.task(), call))
+                .map(call -> routes.withPorts(machine.task(), call))
+                .ifPresent(call -> machine.onCallStarted(calls.start(
+                        new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
@@ -479,7 +471,7 @@ public final class Agent {
     /// managers cannot prevent that if they have given up the old task.
     private boolean mayHaveWriter(Task task) {
         Predicate<String> inSlot = name -> name.startsWith(task.slotPrefix());
-        return unassigned.anyMayRun(inSlot) || machines.active().stream()
+        return unassigned.anyMayRun(inSlot) || machines.all().stream()
                 .anyMatch(other -> other.ending() && inSlot.test(other.task().containerName()));
     }
 
@@ -494,50 +486,21 @@ public final class Agent {
         for (TaskMachine machine : List.copyOf(machines.active())) {
             List<TaskStatus> moves = machine.takeMoves();
             if (moves.isEmpty()) {
-                machines.idleIfDone(machine, now, alone);
+                machines.idleIfPossible(machine, now, alone);
             }
             if (machine.takeBootChange()) {
-                planSave(machine, machine.status().state().before(TaskState.RUNNING), now);
+                lines.plan(machine.id(), machine.status().state().before(TaskState.RUNNING), now);
             }
             for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
-                planSave(machine, status.state() == TaskState.COMPLETE, now);
+                lines.plan(machine.id(), status.state() == TaskState.COMPLETE, now);
                 out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
             }
         }
     }
 
-    /// Has a task saved again. That is `urgent` if it could not be observed again after a boot:
-    /// that the task has completed, and in which boot it starts.
-    private void planSave(TaskMachine machine, boolean urgent, long now) {
-        lines.remove(machine.id());
-        saveAt = Math.min(saveAt, urgent ? now : Math.max(now, savedAt + SAVE_MS));
-    }
-
-    private void saveStatuses(long now, List<AgentOutput> out) {
-        if (now >= saveAt) {
-            savedAt = now;
-            save(out);
-        }
-    }
-
-    /// Saves the tasks that may still run. Tasks that have ended as the managers want are left out.
-    private void save(List<AgentOutput> out) {
-        List<byte[]> all = new ArrayList<>();
-        for (TaskMachine machine : machines.all()) {
-            TaskState state = machine.status().state();
-            boolean over = state.terminal()
-                    && (machine.task().shouldStop() || state == machine.task().desiredState());
-            if (!over && !machine.forgotten()) {
-                all.add(lines.computeIfAbsent(machine.id(), _ -> SavedTasks.line(machine.saved())));
-            }
-        }
-        saveAt = NEVER;
-        out.add(new AgentOutput.Save(SavedTasks.toBytes(all)));
-    }
-
     private long deadlineAfter(long now) {
-        long next = Math.min(session.deadline(), saveAt);
+        long next = Math.min(session.deadline(), lines.deadline());
         next = Math.min(next, session.live() ? reporter.deadline() : NEVER);
         next = Math.min(next, alone ? NEVER : session.aloneAt());
         next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));

@@ -33,7 +33,7 @@ final class PendingCalls {
     record Pending(Caller caller, EngineCall call) { }
 
     /// A kind of call, with the most that may be in progress.
-    private enum Lane {
+    enum Lane {
         WORKING(8), STOPPING(128), PULLING(128), MONITORING(Integer.MAX_VALUE);
 
         private final int callsMax;
@@ -53,7 +53,11 @@ final class PendingCalls {
     private long last;
 
     boolean room(EngineCall call) {
-        return busy.getOrDefault(lane(call), 0) < lane(call).callsMax;
+        return room(lane(call));
+    }
+
+    boolean room(Lane lane) {
+        return busy.getOrDefault(lane, 0) < lane.callsMax;
     }
 
     /// Adds a call to the outputs `made`. Returns its number.
@@ -76,7 +80,7 @@ final class PendingCalls {
                 .anyMatch(open -> open.call() instanceof EngineCall.Inspect);
     }
 
-    private static Lane lane(EngineCall call) {
+    static Lane lane(EngineCall call) {
         return switch (call) {
             case EngineCall.Stop _ -> Lane.STOPPING;
             case EngineCall.EnsureImage _ -> Lane.PULLING;

@@ -1,6 +1,6 @@
 package swarm.core.agent;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,8 +63,8 @@ public record SavedTasks(List<SavedTask> tasks) {
 
     /// Joins the lines.
     static byte[] toBytes(Collection<byte[]> lines) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        lines.forEach(all::writeBytes);
-        return all.toByteArray();
+        ByteBuffer all = ByteBuffer.allocate(lines.stream().mapToInt(line -> line.length).sum());
+        lines.forEach(all::put);
+        return all.array();
     }
 }

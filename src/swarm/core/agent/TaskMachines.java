@@ -3,17 +3,25 @@ package swarm.core.agent;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import swarm.core.agent.PendingCalls.Lane;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 
 /// The machines of a node's tasks. Most tasks run or have ended, and change only when an input
-/// concerns them. Their machines are idle, and a step of the agent advances only the others.
+/// concerns them. Their machines are idle, and a step of the agent advances only the others. So
+/// are machines whose next call has to wait for other calls: a node may get thousands of tasks at
+/// once.
 ///
 /// Invariant: an idle machine does not change. A caller wakes the machine that it changes, and all
 /// of them if it changes something that running or ended tasks depend on.
@@ -27,6 +35,14 @@ final class TaskMachines {
 
     /// The idle ones by the id of their container.
     private final SortedMap<String, TaskMachine> idle = new TreeMap<>();
+
+    /// The idle ones that wait for room for a call, by its lane.
+    private final Map<Lane, TreeSet<TaskId>> queued = new EnumMap<>(Lane.class);
+    private final PendingCalls calls;
+
+    TaskMachines(PendingCalls calls) {
+        this.calls = calls;
+    }
 
     void add(TaskMachine machine) {
         all.put(machine.id(), machine);
@@ -42,16 +58,22 @@ final class TaskMachines {
         return all.values();
     }
 
+    /// Returns the machine of a task, to be read.
+    Optional<TaskMachine> find(TaskId id) {
+        return Optional.ofNullable(all.get(id));
+    }
+
     Collection<TaskMachine> active() {
         return active.values();
     }
 
     /// Makes the machine of a task active, and returns it.
     Optional<TaskMachine> wake(TaskId id) {
-        Optional<TaskMachine> found = Optional.ofNullable(all.get(id));
+        Optional<TaskMachine> found = find(id);
         found.ifPresent(machine -> {
             active.put(id, machine);
             machine.containerId().ifPresent(idle::remove);
+            queued.values().forEach(tasks -> tasks.remove(id));
         });
         return found;
     }
@@ -60,6 +82,7 @@ final class TaskMachines {
     Collection<TaskMachine> wakeAll() {
         active.putAll(all);
         idle.clear();
+        queued.clear();
         return active();
     }
 
@@ -71,15 +94,31 @@ final class TaskMachines {
                 || machine.task().containerName().equals(name)).toList();
     }
 
-    /// Makes a machine idle if it has nothing to do or to wait for.
-    void idleIfDone(TaskMachine machine, long now, boolean alone) {
-        TaskState state = machine.status().state();
-        if ((state == TaskState.RUNNING || state.terminal()) && !machine.forgotten()
-                && !machine.ending() && machine.nextCall(now).isEmpty()
-                && machine.deadline(now, alone) == NEVER) {
+    /// Wakes one queued machine after the other and lets it `advance`, while its lane has room.
+    void wakeQueued(Consumer<TaskMachine> advance) {
+        queued.forEach((lane, tasks) -> {
+            while (!tasks.isEmpty() && calls.room(lane)) {
+                advance.accept(wake(tasks.first()).orElseThrow());
+            }
+        });
+    }
+
+    /// Makes a machine idle if it has nothing to do or to wait for, except room for a call.
+    void idleIfPossible(TaskMachine machine, long now, boolean alone) {
+        Optional<EngineCall> call = machine.nextCall(now);
+        if (machine.deadline(now, alone) == NEVER
+                && call.map(next -> !calls.room(next)).orElseGet(() -> isDone(machine))) {
             active.remove(machine.id());
             machine.containerId().ifPresent(id -> idle.put(id, machine));
+            call.ifPresent(next -> queued.computeIfAbsent(PendingCalls.lane(next),
+                    _ -> new TreeSet<>()).add(machine.id()));
         }
+    }
+
+    private static boolean isDone(TaskMachine machine) {
+        TaskState state = machine.status().state();
+        return (state == TaskState.RUNNING || state.terminal()) && !machine.forgotten()
+                && !machine.ending();
     }
 
     /// Removes the machines that have finished, and returns their tasks.

@@ -50,6 +50,8 @@ class AgentStepTest {
     private static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
     private final Agent agent = new Agent(new AgentConfig(new NodeId("n1"), "cluster",
             "host", "", "", true, TlsInfo.NONE), SavedTasks.NONE, new Random(1), 0);
+    /// The numbers of the calls for images that are not answered.
+    private final List<Long> pulls = new ArrayList<>();
     private long now;
 
     @BeforeEach
@@ -373,6 +375,14 @@ class AgentStepTest {
         assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
     }
 
+    @Test
+    void answerCostsTheSameHoweverManyTasksWaitForTheEngine() {
+        grant("s");
+        long few = bytesOfAnAnswer(300);
+        long many = bytesOfAnAnswer(3_000);
+        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
+    }
+
     /// The list gives them their name server again.
     @Test
     void usersContainersAreListedAfterARestartWithoutManagers() {
@@ -405,6 +415,20 @@ class AgentStepTest {
         Stream.of(routes.peers(), routes.backends(), routes.networks())
                 .filter(message -> routes.peers().all() || message != routes.peers())
                 .forEach(message -> step(new AgentInput.FromManager(message)));
+    }
+
+    /// Assigns new tasks, and answers one of the calls for their images at a time.
+    private long bytesOfAnAnswer(int tasks) {
+        pulls.addAll(calls(step(assignAll("s", 1, IntStream.range(0, tasks)
+                .mapToObj(i -> TestObjects.task("t" + i, "n1", "run")).toArray(Task[]::new)))));
+        return Allocation.leastOf(() ->
+                step(new AgentInput.CallFinished(pulls.removeFirst(), new EngineAnswer.Done())));
+    }
+
+    private static List<Long> calls(List<AgentOutput> out) {
+        return out.stream().filter(output -> output instanceof AgentOutput.Call(
+                        long _, EngineCall.EnsureImage _))
+                .map(output -> ((AgentOutput.Call) output).callId()).toList();
     }
 
     private long bytesOfAnEvent(int tasks) {
