@@ -31,11 +31,15 @@ public final class EndpointIndex {
     public EndpointIndex with(List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes) {
         SharedMap<String, SharedMap<TaskId, NetworkEndpoint>> now = groups;
         for (SharedMap.Difference<TaskId, NetworkEndpoint> change : changes) {
+            List<String> present = change.now().map(keys).orElse(List.of());
             for (String key : change.before().map(keys).orElse(List.of())) {
-                now = now.withOptional(key, now.find(key).map(group -> group.without(change.key()))
-                        .filter(group -> !group.isEmpty()));
+                if (!present.contains(key)) {
+                    now = now.withOptional(key, now.find(key)
+                            .map(group -> group.without(change.key()))
+                            .filter(group -> !group.isEmpty()));
+                }
             }
-            for (String key : change.now().map(keys).orElse(List.of())) {
+            for (String key : present) {
                 now = now.with(key, now.find(key).orElseGet(SharedMap::empty)
                         .with(change.key(), change.now().orElseThrow()));
             }

@@ -1,7 +1,5 @@
 package swarm.core.routes;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -72,11 +70,9 @@ public final class NetworkTable {
         return endpoints;
     }
 
-    /// Returns the users' containers on a node, once for each network that they are attached to.
-    public static List<NetworkEndpoint> attachments(Collection<NetworkTable> tables, NodeId node) {
-        List<NetworkEndpoint> found = new ArrayList<>();
-        tables.forEach(table -> found.addAll(table.attached.find(node.text())));
-        return found;
+    /// Returns the users' containers on a node.
+    public List<NetworkEndpoint> attachments(NodeId node) {
+        return attached.find(node.text());
     }
 
     /// Returns the task at an address. If two have the same one, that is because an agent without a

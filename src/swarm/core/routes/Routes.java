@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.model.DataPath;
@@ -39,6 +38,7 @@ public final class Routes {
     /// The sum of the managers' messages. Replaced by `follow`.
     private KnownRoutes known = KnownRoutes.NONE;
     private final PlannedPorts ports = new PlannedPorts();
+    private final Neighbours neighbours;
 
     /// The running containers on this node that have ports for other nodes.
     private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
@@ -56,6 +56,7 @@ public final class Routes {
 
     Routes(NodeId node) {
         this.node = node;
+        this.neighbours = new Neighbours(node);
     }
 
     /// Continues with the saved tables. `tasks` are those that the agent still has.
@@ -109,6 +110,7 @@ public final class Routes {
     private void follow(KnownRoutes now) {
         boolean tunnelled = isTunnelled();
         ports.follow(known, now);
+        neighbours.follow(known, now);
         known = now;
         if (tunnelled != isTunnelled()) {
             planAll();
@@ -121,7 +123,7 @@ public final class Routes {
     }
 
     public List<NetworkEndpoint> attachments() {
-        return NetworkTable.attachments(known.networks().values(), node);
+        return neighbours.attachments();
     }
 
     /// Has the networks applied again, because the engine may have added a container's interface.
@@ -290,10 +292,6 @@ public final class Routes {
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
     private void watch(boolean all) {
-        TreeSet<NodeId> neighbours = new TreeSet<>();
-        known.networks().values().stream().filter(table -> !all && !table.network().encrypted())
-                .forEach(table -> table.places().samples()
-                        .forEach(endpoint -> neighbours.add(endpoint.node())));
         boolean probing = self().isPresent();
         if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
                 && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))

@@ -181,7 +181,7 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns the ids of users' containers on a node.
     public synchronized List<String> attachments(NodeId node) {
-        return NetworkTable.attachments(networks(), node).stream()
+        return networks().stream().flatMap(table -> table.attachments(node).stream())
                 .map(endpoint -> endpoint.task().text()).distinct().toList();
     }
 
