@@ -17,8 +17,11 @@ import swarm.json.Json;
 /// An entry that is not committed yet is returned as such. When its index is committed, the entry
 /// that then has the index is returned too: the same one, or that of a later leader.
 public final class LogReader {
+    /// So many entries before the first one to return are read for the names of removed objects.
+    private static final int EARLIER_MAX = 200;
+
     private final ChangeText text;
-    /// The first index to return. Earlier entries are read only for the names in them.
+    /// The first index to return.
     private final long start;
     /// The last index to return; Long.MAX_VALUE for a client that follows the log.
     private final long end;
@@ -36,6 +39,8 @@ public final class LogReader {
         status = first.status();
         text = new ChangeText(first.view());
         start = status.lastIndex() - tail + 1;
+        nextCommitted = Math.clamp(start, EARLIER_MAX, status.commitIndex() + EARLIER_MAX)
+                - EARLIER_MAX;
         end = follow ? Long.MAX_VALUE : status.lastIndex();
     }
 

@@ -57,6 +57,19 @@ class LogReaderTest {
     }
 
     @Test
+    void lastEntriesOfALongLogDoNotNeedAllOthers() {
+        SingleManager single = new SingleManager(10_000);
+        for (int i = 1; i <= 1_000; i++) {
+            single.write(i, "r" + i, secret("s" + i, "QUJD"));
+        }
+        LogReader reader = new LogReader(inspect(single.manager, single.now, Long.MAX_VALUE), 1,
+                false);
+        assertTrue(reader.from() > 700, "from " + reader.from());
+        assertEquals(List.of(single.log.size() + " 2 create secret s1000"),
+                lines(poll(reader, single.manager, single.now)));
+    }
+
+    @Test
     void logBeginsWhereItWasCompacted() {
         TestManagers group = new TestManagers(1, 100);
         TestManager only = group.leader();
