@@ -23,17 +23,20 @@ final class Neighbours {
         this.self = self;
     }
 
-    /// Follows the networks from one version of the routes to the next.
-    void follow(KnownRoutes before, KnownRoutes now) {
+    /// Follows the networks from one version of the routes to the next. Returns whether the set of
+    /// nodes may have changed.
+    boolean follow(KnownRoutes before, KnownRoutes now) {
+        boolean changed = false;
         for (var network : now.networks().since(before.networks())) {
             for (var task : endpoints(network.now()).since(endpoints(network.before()))) {
-                task.before().ifPresent(endpoint -> count(endpoint.node(), -1));
-                task.now().ifPresent(endpoint -> count(endpoint.node(), 1));
+                changed |= task.now().isPresent() && add(task.now().get().node());
+                changed |= task.before().isPresent() && remove(task.before().get().node());
             }
             attached.remove(network.key());
             network.now().map(table -> table.attachments(self)).filter(found -> !found.isEmpty())
                     .ifPresent(found -> attached.put(network.key(), found));
         }
+        return changed;
     }
 
     private static SharedMap<TaskId, NetworkEndpoint> endpoints(Optional<NetworkTable> table) {
@@ -41,10 +44,15 @@ final class Neighbours {
                 .orElseGet(SharedMap::empty);
     }
 
-    private void count(NodeId node, int change) {
-        if (nodes.merge(node, change, Integer::sum) == 0) {
-            nodes.remove(node);
-        }
+    /// Counts an endpoint, and returns whether it is the node's first.
+    private boolean add(NodeId node) {
+        return nodes.merge(node, 1, Integer::sum) == 1;
+    }
+
+    /// Returns whether the endpoint was the node's last.
+    private boolean remove(NodeId node) {
+        nodes.merge(node, -1, Integer::sum);
+        return nodes.remove(node, 0);
     }
 
     /// Whether a node has a container on one of this node's networks without encryption.

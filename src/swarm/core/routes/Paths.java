@@ -27,6 +27,8 @@ final class Paths {
     /// The nodes that are up, and the number of probes in a row that a node has missed.
     private final TreeSet<NodeId> answered = new TreeSet<>();
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
+    /// Whether a node had missed [#REPORTED] probes after the last one.
+    private boolean anyFailed;
     /// The nodes of the probe in progress; empty if there is none.
     private List<Peer> asked = List.of();
     /// The nodes that missed the last probe although the tunnel reaches them.
@@ -84,6 +86,7 @@ final class Paths {
         asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
                 : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
         changed |= answered.removeIf(node -> misses.getOrDefault(node, 0) >= SILENT);
+        anyFailed = misses.containsValue(REPORTED);
         asked = List.of();
         return changed;
     }
@@ -98,7 +101,7 @@ final class Paths {
 
     /// Returns which nodes do not answer although their daemons run, and the remedy.
     String problem(Peer self, long port) {
-        List<Peer> failed = !misses.containsValue(REPORTED) ? List.of() : watched.stream()
+        List<Peer> failed = !anyFailed ? List.of() : watched.stream()
                 .filter(peer -> peer.ready() && misses.getOrDefault(peer.node(), 0) >= REPORTED)
                 .toList();
         if (failed.isEmpty()) {

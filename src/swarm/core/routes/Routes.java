@@ -48,6 +48,10 @@ public final class Routes {
     /// True if the proxy's ports, or the kernel's tables, are to be output at the end of this step.
     private boolean portsDue;
     private boolean tablesDue;
+    /// True if the nodes to probe may have changed.
+    private boolean watchDue;
+    /// The peers without a tunnel to which the kernel cannot forward.
+    private List<Peer> unroutable = List.of();
     /// True if the proxy refuses the clients that the kernel is to forward. Otherwise they would
     /// pass by DOCKER-USER whenever a rule is missing.
     private boolean kernelOnly;
@@ -74,6 +78,7 @@ public final class Routes {
             planAll();
         }
         path = Optional.of(now);
+        watchDue = true;
     }
 
     public Optional<DataPath> dataPath() {
@@ -87,6 +92,8 @@ public final class Routes {
 
     public void onPeers(AgentMessage.Peers message) {
         follow(known.with(message));
+        unroutable = known.peers().values().stream()
+                .filter(peer -> !peer.tunnel() && !PortPlan.isRoutable(peer.address())).toList();
         portsDue = true;
     }
 
@@ -110,7 +117,7 @@ public final class Routes {
     private void follow(KnownRoutes now) {
         boolean tunnelled = isTunnelled();
         ports.follow(known, now);
-        neighbours.follow(known, now);
+        watchDue |= neighbours.follow(known, now);
         known = now;
         if (tunnelled != isTunnelled()) {
             planAll();
@@ -192,6 +199,7 @@ public final class Routes {
     /// Outputs what has become due in this step.
     void tick(long now, List<RouteOutput> out) {
         if (portsDue) {
+            watchDue = true;
             kernelOnly = isForwarding() && (kernelOnly || ports.forProxy().isEmpty());
             ports.plan(new PortPlan(node, isTunnelled() ? self() : Optional.empty(), path,
                     known.peers(), local, paths));
@@ -242,9 +250,8 @@ public final class Routes {
     }
 
     private Optional<String> unroutable() {
-        return known.peers().values().stream().filter(peer -> !peer.tunnel() && isForwarding()
-                        && ports.nodes().contains(peer.node())
-                        && !PortPlan.isRoutable(peer.address())).findFirst()
+        return unroutable.stream()
+                .filter(peer -> isForwarding() && ports.nodes().contains(peer.node())).findFirst()
                 .map(peer -> "cannot forward IPv4 clients to the tasks on " + peer.name() + " at "
                         + peer.address() + "; run `swarm update --port-forwarding proxy`");
     }
@@ -278,7 +285,9 @@ public final class Routes {
         } else {
             tunnelUntil = Math.min(tunnelUntil, now + LINGER_MS);
         }
-        watch(tunnelled);
+        if (watchDue) {
+            watch(tunnelled);
+        }
         List<RouteTables.LocalTask> tasks = local.values().stream().map(task ->
                 new RouteTables.LocalTask(task.task(), task.addresses(), task.ports().stream()
                         .filter(port -> !port.onHost()).toList(), task.closed())).toList();
@@ -292,6 +301,7 @@ public final class Routes {
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
     private void watch(boolean all) {
+        watchDue = false;
         boolean probing = self().isPresent();
         if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
                 && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))
