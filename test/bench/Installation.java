@@ -10,10 +10,22 @@ import java.nio.file.Path;
 /// own.
 record Installation(Path prefix) implements AutoCloseable {
     static Installation make() throws IOException {
-        Path root = Path.of(System.getProperty("test.dir")).getParent();
         Path prefix = Files.createTempDirectory("installed").toAbsolutePath();
-        CommandResult.run("make", "-C", root.toString(), "install", "PREFIX=" + prefix).ok();
+        CommandResult.run("make", "-C", root().toString(), "install", "PREFIX=" + prefix).ok();
         return new Installation(prefix);
+    }
+
+    /// Makes the daemons log their long steps.
+    void addStepTimer() throws IOException {
+        Path lib = prefix.resolve("lib/swarm");
+        TimedJar.patch(lib.resolve("swarm.jar"));
+        CommandResult.run("sh", root().resolve("src/install/cache.sh").toString(),
+                Path.of(System.getProperty("java.home"), "bin/java").toString(), lib.toString())
+                .ok();
+    }
+
+    private static Path root() {
+        return Path.of(System.getProperty("test.dir")).getParent();
     }
 
     String program() {

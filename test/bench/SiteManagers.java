@@ -33,6 +33,7 @@ final class SiteManagers implements AutoCloseable {
 
     SiteManagers(Installation installed) throws IOException {
         this.installed = installed;
+        installed.addStepTimer();
         this.net = TestNetwork.of(MANAGERS);
     }
 
@@ -56,7 +57,6 @@ final class SiteManagers implements AutoCloseable {
         Lab lab = labs.get(manager);
         List<String> command = new ArrayList<>(net.on(manager));
         command.addAll(List.of("env", "_JAVA_OPTIONS=-Xlog:gc:stderr "
-                + StepTimer.option(lab.dir().resolve("timer.jar")) + " "
                 + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
                 installed.program(), "daemon", "--engine", "none", "--hostname", "m" + manager));
         lab.startProgram(command);
