@@ -208,6 +208,7 @@ public final class Agent {
     }
 
     private void onMessage(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
+        session.onReceived(now);
         switch (message) {
             case AgentMessage.Session granted -> {
                 session.granted(granted, now);

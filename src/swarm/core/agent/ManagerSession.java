@@ -12,22 +12,24 @@ import swarm.runtime.Backoff;
 /// The agent's session with the managers. Decides when to dial a manager, to request a session and
 /// to send a heartbeat, and detects missing answers.
 ///
-/// A session outlives its links. If a heartbeat is not answered within 500 ms, or within twice the
-/// last response time on a slow line, the agent dials another link while it keeps the present one,
-/// and the session continues on the new link. This is necessary because TCP's own back-off after a
-/// lost packet can be longer than the time after which a node counts as down.
+/// A session outlives its links. If a heartbeat is not answered within half a period, or within
+/// twice the last response time on a slow line, the agent dials another link while it keeps the
+/// present one, and the session continues on the new link. This is necessary because TCP's own
+/// back-off after a lost packet can be longer than the time after which a node counts as down. A
+/// link on which other messages arrive is only busy, and is kept as long as possible.
 ///
 /// A manager that does not lead neither grants nor ends a session. It names the leader, which is
 /// then dialled at once. If there is no leader, the agent asks this manager again, and others too.
 final class ManagerSession {
     private static final long FIRST_PERIOD_MS = 1_000;
+    /// The shortest wait for an answer.
     private static final long UNANSWERED_MS = 500;
-    /// Upper limit of the waiting time on a slow line. It leaves time for another link before the
+    /// The longest wait on a slow line, in half periods. It leaves time for another link before the
     /// node counts as down.
-    private static final long UNANSWERED_MAX_MS = 1_500;
+    private static final int UNANSWERED_MAX = 3;
 
-    /// A registration waits for a commit, so it may take longer than a heartbeat.
-    private static final long REGISTER_MS = 2_000;
+    /// The wait for a session, in half periods. It is longer, because it includes a commit.
+    private static final int REGISTER_MAX = 4;
 
     /// Number of unanswered heartbeats after which the node counts as down, for the managers and
     /// for itself. The last one may be late by half a period, as in the managers' `Liveness`.
@@ -99,6 +101,8 @@ final class ManagerSession {
     private long unansweredSince = NEVER;
     /// Response time of the last heartbeat, in ms; 0 before the first answer.
     private long answerMs;
+    /// When the last message of any kind has arrived.
+    private long receivedAt = Long.MIN_VALUE;
 
     /// The slack of this host, and that of the leader that last answered a heartbeat; unlimited
     /// before the first answer.
@@ -165,6 +169,10 @@ final class ManagerSession {
     void ignoreGap(long gapMs) {
         heardAt += gapMs;
         unansweredSince = unansweredSince == NEVER ? NEVER : unansweredSince + gapMs;
+    }
+
+    void onReceived(long now) {
+        receivedAt = now;
     }
 
     void setSlack(long ms) {
@@ -312,15 +320,29 @@ final class ManagerSession {
         }
         if (id.isEmpty()) {
             long ask = description.isPresent() ? askAt : NEVER;
-            return askedAt == NEVER ? ask : askedAt + REGISTER_MS + slackMs();
+            return askedAt == NEVER ? ask : askedAt + registerMs();
         }
-        return unansweredSince == NEVER ? beatAt : Math.min(beatAt,
-                Math.max(unansweredSince + unansweredMs(), redial.notBefore()));
+        return Math.min(beatAt, Math.max(unansweredAt(), redial.notBefore()));
     }
 
-    /// The waiting time for the answer to a heartbeat, after which the agent dials another link.
-    private long unansweredMs() {
-        return Math.clamp(2 * answerMs, UNANSWERED_MS, UNANSWERED_MAX_MS) + slackMs();
+    /// Returns when the agent dials another link because a heartbeat has no answer; NEVER if all
+    /// have one.
+    private long unansweredAt() {
+        if (unansweredSince == NEVER) {
+            return NEVER;
+        }
+        long waitMs = Math.clamp(2 * answerMs, halfPeriodMs(), UNANSWERED_MAX * halfPeriodMs())
+                + slackMs();
+        long busyUntil = Math.min(receivedAt + waitMs, aloneAt() - periodMs);
+        return Math.max(unansweredSince + waitMs, busyUntil);
+    }
+
+    private long registerMs() {
+        return REGISTER_MAX * halfPeriodMs() + slackMs();
+    }
+
+    private long halfPeriodMs() {
+        return Math.max(UNANSWERED_MS, periodMs / 2);
     }
 
     /// Dials a manager, if the last dial was long enough ago. Every dial counts as failed until a
@@ -353,7 +375,7 @@ final class ManagerSession {
     }
 
     private void ask(long now, List<AgentOutput> out) {
-        if (askedAt != NEVER && now - askedAt >= REGISTER_MS + slackMs()) {
+        if (askedAt != NEVER && now - askedAt >= registerMs()) {
             askedAt = NEVER;
             redial("a registration was not answered", now, out);
         }
@@ -380,7 +402,7 @@ final class ManagerSession {
                 out.add(new AgentOutput.OpenStandbyLinks());
             }
         }
-        if (unansweredSince != NEVER && now - unansweredSince >= unansweredMs()) {
+        if (now >= unansweredAt()) {
             redial("a heartbeat was not answered", now, out);
         }
     }

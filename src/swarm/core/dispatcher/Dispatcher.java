@@ -318,7 +318,7 @@ public final class Dispatcher implements ControlLoop {
             List<Outgoing> told) {
         busy.values().removeIf(session -> {
             send(session, session.tell(committed, shared), told);
-            send(session, session.assign(committed, fullSets, moment.nowMs()), told);
+            send(session, session.assign(committed, fullSets, periodMs, moment.nowMs()), told);
             return session.idle();
         });
     }

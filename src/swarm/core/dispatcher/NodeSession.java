@@ -29,9 +29,10 @@ final class NodeSession {
     /// are sent as one message.
     private static final int WINDOW = 16;
 
-    /// If assignments are unacknowledged for this long, they are considered
-    /// lost, and all are sent again.
+    /// If assignments are unacknowledged for this long, or for this many heartbeat periods if that
+    /// is longer, they are considered lost, and all are sent again.
     private static final long LOST_MS = 5_000;
+    private static final int LOST_PERIODS = 5;
 
     private final String id;
     private final AgentId agent;
@@ -225,8 +226,9 @@ final class NodeSession {
 
     /// Returns the messages with routes, tasks and files, in this order. The routes must be those
     /// of the committed view. An agent that waits for a full set is sent nothing before it.
-    List<AgentMessage.ToAgent> assign(View committed, FullSets fullSets, long now) {
-        fullDue |= sent > acknowledged && now - movedAt >= LOST_MS;
+    List<AgentMessage.ToAgent> assign(View committed, FullSets fullSets, long periodMs, long now) {
+        fullDue |= sent > acknowledged
+                && now - movedAt >= Math.max(LOST_MS, LOST_PERIODS * periodMs);
         if (!granted || fullDue && !fullSets.admit()) {
             return List.of();
         }

@@ -266,6 +266,30 @@ class ManagerSessionTest {
         assertEquals(2, sent(AgentMessage.UpdateDescription.class));
     }
 
+    /// On another link the agent would need all its tasks and routes again, which delays the next
+    /// answer even more.
+    @Test
+    void linkThatIsBusyIsKeptUntilTheLastPeriod() {
+        grant();
+        while (now < 2_400) {
+            session.onReceived(now);
+            pass(100);
+        }
+        assertEquals(List.of(), redialTarget());
+        session.onReceived(now);
+        pass(101);
+        assertEquals(List.of(Optional.empty()), redialTarget());
+    }
+
+    @Test
+    void longerHeartbeatPeriodGivesTheLeaderMoreTimeToAnswer() {
+        session.granted(new AgentMessage.Session("s", new NodeId("n1"), 10_000), now);
+        pass(14_999);
+        assertEquals(List.of(), redialTarget());
+        pass(1);
+        assertEquals(List.of(Optional.empty()), redialTarget());
+    }
+
     private void answerHeartbeat(long slackMs) {
         session.heard(new AgentMessage.HeartbeatAck("s", 1_000, slackMs), now);
     }
