@@ -27,6 +27,7 @@ import swarm.json.JsonException;
 /// disconnects of one agent in order in the mailbox; `send` does not take it.
 public final class AgentLinks {
     private final Consumer<ManagerInput> manager;
+    private final AgentFrames frames = new AgentFrames();
 
     /// The newest link of each connected agent.
     private final Map<AgentId, Connection> callers = new ConcurrentHashMap<>();
@@ -43,8 +44,8 @@ public final class AgentLinks {
         /// The link that this one replaced, while it may still be open.
         private Optional<Connection> older = Optional.empty();
 
-        Connection(FrameChannel link) {
-            this.out = Outbox.start(link, AgentMessage.ToAgent::toBytes);
+        Connection(FrameChannel link, AgentFrames frames) {
+            this.out = Outbox.start(link, frames::encode);
             this.release = link.release();
         }
     }
@@ -68,7 +69,7 @@ public final class AgentLinks {
     /// @throws IOException if the link ends without a goodbye, or a message cannot be read
     public void serve(NodeId node, FrameChannel link) throws IOException {
         AgentId agent = new AgentId(node, new String(link.receive(), StandardCharsets.US_ASCII));
-        Connection connection = new Connection(link);
+        Connection connection = new Connection(link, frames);
         register(agent, connection);
         try {
             for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {

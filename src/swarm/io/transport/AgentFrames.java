@@ -1,0 +1,48 @@
+package swarm.io.transport;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import swarm.core.protocol.AgentMessage;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// Encodes a manager's messages to agents. The update of a network goes to every node on it, and is
+/// encoded only once. Otherwise that would be most of the leader's work when many tasks move, and
+/// the answers to heartbeats would wait behind it. Any thread may call it.
+final class AgentFrames {
+    /// The message without networks ends with these bytes. The list is inserted before them.
+    private static final byte[] END = {'}', '}'};
+    private static final byte[] FIELD = ",\"Networks\":".getBytes(StandardCharsets.US_ASCII);
+
+    /// The updates that some message or the leader still has. Guarded by this.
+    private final Map<AgentMessage.NetworkUpdate, byte[]> updates = new WeakHashMap<>();
+
+    /// Returns the same as [AgentMessage.ToAgent#toBytes].
+    byte[] encode(AgentMessage.ToAgent message, int release) {
+        if (!(message instanceof AgentMessage.Networks(boolean all, long port, var networks))
+                || networks.isEmpty() || release != Since.RELEASE) {
+            return message.toBytes(release);
+        }
+        byte[] empty = new AgentMessage.Networks(all, port, List.of()).toBytes(release);
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        frame.write(empty, 0, empty.length - END.length);
+        frame.writeBytes(FIELD);
+        char before = '[';
+        for (AgentMessage.NetworkUpdate update : networks) {
+            frame.write(before);
+            frame.writeBytes(encode(update));
+            before = ',';
+        }
+        frame.write(']');
+        frame.writeBytes(END);
+        return frame.toByteArray();
+    }
+
+    private synchronized byte[] encode(AgentMessage.NetworkUpdate update) {
+        return updates.computeIfAbsent(update, _ -> RecordCodec.toBytes(update, JsonView.LOG));
+    }
+}
