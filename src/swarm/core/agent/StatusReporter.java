@@ -13,7 +13,7 @@ import swarm.core.protocol.AgentMessage;
 /// is kept. One batch is sent at a time, and repeated until it is acknowledged. (swarmkit
 /// agent/reporter.go)
 final class StatusReporter {
-    private static final int BATCH = 200;
+    private static final int BATCH = 100;
     private static final long RESEND_MS = 2_000;
 
     /// The newest unacknowledged status of each task. Removed when it is stored.

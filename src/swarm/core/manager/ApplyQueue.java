@@ -13,7 +13,7 @@ import swarm.core.raft.RaftOutput;
 /// and does not count as lost.
 final class ApplyQueue {
     /// The bytes of entries to apply in one step: some milliseconds of work. An entry that changes
-    /// two hundred tasks is larger.
+    /// a hundred tasks is larger.
     private static final int STEP_BYTES = 32 << 10;
 
     private final Deque<RaftOutput> waiting = new ArrayDeque<>();

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
@@ -144,10 +145,12 @@ final class NetworkEndpoints {
         return hosts.getOrDefault(node.host(), new TreeMap<>()).keySet();
     }
 
-    /// Whether a node is to be sent a network. A node that was downgraded gets no encrypted one.
-    boolean isNeeded(String network, Node node) {
-        return networksOf(node).contains(network)
-                && (Release.encrypts(node) || !network(network).encrypted());
+    /// Returns the test whether a node is to be sent a network. A node that was downgraded gets no
+    /// encrypted one.
+    Predicate<String> neededBy(Node node) {
+        Set<String> own = networksOf(node);
+        return Release.encrypts(node) ? own::contains
+                : network -> own.contains(network) && !network(network).encrypted();
     }
 
     private Network network(String id) {

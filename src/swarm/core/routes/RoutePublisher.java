@@ -25,8 +25,8 @@ import swarm.core.store.View;
 /// It may need several steps to catch up with the view. Its state must not be sent before it has.
 public final class RoutePublisher {
     /// The most objects that a step reads besides those that have changed. Each takes some
-    /// microseconds.
-    private static final int READS_MAX = 500;
+    /// tens of microseconds.
+    private static final int READS_MAX = 250;
 
     private final StaleTasks stale = new StaleTasks();
     private final ServingTasks serving = new ServingTasks();

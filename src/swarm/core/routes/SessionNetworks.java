@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
@@ -47,8 +48,9 @@ final class SessionNetworks {
     private List<AgentMessage.NetworkUpdate> updates(Node node,
             SortedMap<String, AgentMessage.NetworkUpdate> changes) {
         List<AgentMessage.NetworkUpdate> updates = new ArrayList<>();
+        Predicate<String> needed = endpoints.neededBy(node);
         for (String network : candidates(node, changes.keySet())) {
-            if (!endpoints.isNeeded(network, node)) {
+            if (!needed.test(network)) {
                 if (sent.remove(network)) {
                     updates.add(AgentMessage.NetworkUpdate.left(network));
                 }

@@ -12,8 +12,9 @@ import swarm.core.store.View;
 
 /// One decision of the scheduler: its input, its changes, and the work done so far.
 final class Batch {
-    /// A decision begins no further group after it has compared this many nodes: a millisecond.
-    private static final int NODES_MAX = 3_000;
+    /// A decision begins no further group after it has compared this many nodes: some
+    /// milliseconds.
+    private static final int NODES_MAX = 2_000;
 
     final View view;
     final Moment moment;

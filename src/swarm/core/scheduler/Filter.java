@@ -30,9 +30,9 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     /// An earlier release would ignore the task's settings of the host.
     private static final Filter RELEASE = new Filter(
             "older version on NODES would ignore the swarm.* labels or OomScoreAdj",
-            (node, task) -> node.release().obeysHostSettings() || task.spec().host().isEmpty()
-                    && task.spec().containerSpec()
-                            .filter(container -> container.oomScoreAdj() != 0).isEmpty());
+            (node, task) -> task.spec().host().isEmpty() && task.spec().containerSpec()
+                    .filter(container -> container.oomScoreAdj() != 0).isEmpty()
+                    || node.release().obeysHostSettings());
 
     private static final Filter LOCAL_NETWORKS = new Filter(
             "older version on NODES knows only overlay networks",

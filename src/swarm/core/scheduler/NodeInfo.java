@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.GenericResource;
@@ -38,7 +40,8 @@ final class NodeInfo {
     private final List<GenericResource> taken = new ArrayList<>();
     /// Number of tasks on the node that should run or complete.
     private int active;
-    private final TreeMap<ServiceId, Integer> activeOf = new TreeMap<>();
+    /// The same by service. Hashed, because each placement looks at every node.
+    private final Map<ServiceId, Integer> activeOf = new LinkedHashMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
     private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
     /// The releases of the nodes, as far as they are known; kept by the scheduler.

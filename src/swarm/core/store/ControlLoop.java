@@ -49,8 +49,8 @@ public interface ControlLoop {
 
     /// Maximum number of changes in one decision. It keeps every step short: a task's change takes
     /// some tens of microseconds to apply and encode.
-    int BATCH_CHANGES = 200;
+    int BATCH_CHANGES = 100;
 
     /// Maximum number of services, slots or tasks that one decision checks, with or without result.
-    int CHECKS_MAX = 200;
+    int CHECKS_MAX = 100;
 }
