@@ -1,7 +1,7 @@
 #!/bin/sh
 # cache.sh JAVA LIB: writes the class caches (JEP 483) next to the jar in LIB: daemon.aot for the
 # daemon and swarm.aot for commands. Each is written by a run of the program itself: the `init` of a
-# swarm in a temporary directory, and a command there. Without the caches everything works but starts
+# swarm in a temporary directory, and commands there. Without the caches everything works but starts
 # slower, so no failure here is an error.
 java=$1 lib=$2
 work=$(mktemp -d) || exit 0
@@ -22,6 +22,8 @@ while [ ! -S "$work/socket" ] && kill -0 $! 2>/dev/null; do sleep 0.1; done
 for port in 12377 22377 32377; do
     (run "$@" init --advertise-addr "127.0.0.1:$port" --listen-addr "127.0.0.1:$port") && break
 done
+# The node has no engine, so the task only waits. A manager's first service then loads no classes.
+(run "$@" service create --detach --no-resolve-image --name cache none)
 (run -XX:TieredStopAtLevel=1 "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
 (run "$@" daemon --stop)
 wait

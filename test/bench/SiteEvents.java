@@ -5,6 +5,7 @@ import e2e.Lab;
 import e2e.campaign.SimulatedAgents;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,8 +17,9 @@ import swarm.json.Json;
 /// events of a site's life. An event lasts until all tasks are where they should be. Users send
 /// their requests to a follower.
 final class SiteEvents {
-    /// Docker's default. The simulated nodes share the processors with the managers.
-    private static final String HEARTBEAT = "5s";
+    /// Hundreds of simulated nodes share the processors with the managers, so they lag behind by
+    /// many seconds when all tasks move.
+    private static final String HEARTBEAT = "15s";
     private static final int SERVICES_PER_NODE = 50;
     private static final int NODES_MIN = 10;
     private static final int NODES_MAX = 200;
@@ -147,7 +149,7 @@ final class SiteEvents {
         awaitNodes(site, "down", count);
         List<String> free = IntStream.range(0, services()).filter(i -> !Site.hasVolume(i))
                 .mapToObj(Site::name).toList();
-        Set<String> names = Set.copyOf(free);
+        Set<String> names = new HashSet<>(free);
         await("the tasks run elsewhere", () -> nodes.running().stream().filter(container ->
                 names.contains(service(container))).count() == (long) free.size() * Site.REPLICAS);
     }
