@@ -293,6 +293,11 @@ public final class Dispatcher implements ControlLoop {
         return told;
     }
 
+    /// Whether [#nextMessages] will continue with routes that an earlier step has held back.
+    public boolean routesDue(long now) {
+        return routesAt <= now;
+    }
+
     /// Hands the changes of routes to the sessions. Returns false if they are held back.
     private boolean publishRoutes(View committed, long now) {
         if (!routes.refresh(committed)) {

@@ -131,6 +131,11 @@ final class Leadership {
                     new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
                             answer)), () -> writes.park(pending));
         }
+        if (dispatcher.routesDue(moment.nowMs())) {
+            // Sending them to all nodes is enough work for one step.
+            unasked = true;
+            return;
+        }
         for (int i = 0; i < PROPOSALS_PER_STEP && !paused(moment) && anyWanted(moment); i++) {
             boolean large = held.getFirst().changes() >= ControlLoop.BATCH_CHANGES / 2;
             proposeHeld(moment);
