@@ -11,7 +11,7 @@ cache=$lib/swarm.aot
 for word; do
     case $word in
     daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
-            -XX:G1PeriodicGCInterval=15000 -Xms12m -XX:MaxRAMPercentage=50
+            -XX:G1PeriodicGCInterval=15000 -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
             -XX:MaxHeapFreeRatio=20 -XX:MinHeapFreeRatio=10 -XX:TrimNativeHeapInterval=30000
             -XX:-UsePerfData -Xss512k -XX:CompileThresholdScaling=5'
             cache=$lib/daemon.aot ;;

@@ -45,10 +45,11 @@ final class DaemonLauncher {
     ///
     /// G1 collects old objects while the daemon runs, also when it is quiet (JEP 346). The serial
     /// collector would stop a large swarm's leader for as long as an election timeout. It is turned
-    /// off by name, because the environment may turn it on.
+    /// off by name, because the environment may turn it on. With its usual goal for the time
+    /// in pauses, G1 grows the heap of a busy leader to ten times what it needs.
     private static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
             "-XX:G1HeapRegionSize=1m", "-XX:G1PeriodicGCInterval=15000", "-Xms12m",
-            "-XX:MaxRAMPercentage=50", "-XX:MaxHeapFreeRatio=20",
+            "-XX:MaxRAMPercentage=50", "-XX:GCTimeRatio=1", "-XX:MaxHeapFreeRatio=20",
             "-XX:MinHeapFreeRatio=10", "-XX:TrimNativeHeapInterval=30000", "-XX:-UsePerfData",
             "-Xss512k", "-XX:CompileThresholdScaling=5");
 
