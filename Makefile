@@ -112,7 +112,8 @@ mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the test
 	@$(SIMULATOR) sim.Mutants '$(NAME)'
 
 bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
-	@$(APART) $(ON_PATH) -Dbench.form='$(FORM)' -Dbench.n='$(N)' bench.Bench '$(NAME)'
+	@$(APART) $(ON_PATH) -XX:MaxRAMPercentage=40 -Dbench.form='$(FORM)' -Dbench.n='$(N)' \
+		bench.Bench '$(NAME)'
 
 tidy: build/tests.stamp   ## check the rules of src/STYLE.md
 	@$(RUN) tidy.TidyTest tidy.PurityTest tidy.TripTest tidy.FaultsTest
