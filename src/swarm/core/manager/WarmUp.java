@@ -28,7 +28,7 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// Runs the first steps of a leader in memory: two managers elect one of them, its node registers,
-/// and a client creates a service.
+/// and a client creates a service with a network, a volume and a port.
 ///
 /// The JVM loads, links and compiles code when it first runs. Without the warm-up, a manager that
 /// has only followed would do this right after its election, while the swarm waits for its new
@@ -37,9 +37,11 @@ import swarm.core.store.View;
 public final class WarmUp {
     private static final MemberId LEADER = new MemberId(1);
     private static final MemberId VOTER = new MemberId(2);
-    private static final byte[] SERVICE = """
-            {"Name":"rehearsal","TaskTemplate":{"ContainerSpec":{"Image":"none"}},
-             "Mode":{"Replicated":{"Replicas":1}}}""".getBytes(StandardCharsets.UTF_8);
+    private static final String NETWORK = "{\"Name\":\"rehearsal\",\"Driver\":\"overlay\"}";
+    private static final String SERVICE = """
+            {"Name":"rehearsal","TaskTemplate":{"Networks":[{"Target":"rehearsal"}],
+             "ContainerSpec":{"Image":"none","Mounts":[{"Type":"volume","Source":"data",
+             "Target":"/data"}]}},"EndpointSpec":{"Ports":[{"TargetPort":80}]}}""";
     private static final long SCENE_MS = 200;
 
     private final TreeMap<MemberId, Manager> managers = new TreeMap<>();
@@ -76,13 +78,16 @@ public final class WarmUp {
         scene(new ManagerInput.ToRaft(new RaftInput.Campaign()));
         scene(new ManagerInput.FromAgent(new AgentId(node.id(), ""), "",
                 new AgentMessage.Register(node.description())));
-        if (ApiRouter.route(ApiRequest.of("POST", "/services/create", new TreeMap<>())
-                .with(SERVICE))
-                instanceof Route.Write write) {
-            scene(new ManagerInput.Write(1, "", write.operation(),
-                    now + Manager.REQUEST_MS));
-        }
+        create("/networks/create", NETWORK);
+        create("/services/create", SERVICE);
         return managers.get(LEADER).committed();
+    }
+
+    private void create(String path, String spec) {
+        if (ApiRouter.route(ApiRequest.of("POST", path, new TreeMap<>())
+                .with(spec.getBytes(StandardCharsets.UTF_8))) instanceof Route.Write write) {
+            scene(new ManagerInput.Write(1, path, write.operation(), now + Manager.REQUEST_MS));
+        }
     }
 
     /// Passes an input to the leader, then runs both managers for `SCENE_MS`.

@@ -17,5 +17,6 @@ final class WarmUpTest {
         Task task = end.tasks().getFirst();
         assertEquals(like.nodes().getFirst().id(), task.nodeId().orElseThrow());
         assertEquals(TaskState.ASSIGNED, task.status().state());
+        assertEquals(1, task.networks().size());
     }
 }
