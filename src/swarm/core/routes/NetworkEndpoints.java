@@ -2,7 +2,9 @@ package swarm.core.routes;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -40,7 +42,7 @@ final class NetworkEndpoints {
     private final TreeMap<String, List<TaskId>> containers = new TreeMap<>();
 
     /// By the address of a host, the number of its containers on each network; never 0.
-    private final TreeMap<String, TreeMap<String, Integer>> hosts = new TreeMap<>();
+    private final TreeMap<String, Map<String, Integer>> hosts = new TreeMap<>();
 
     /// Networks whose users' containers may have changed since `refreshContainers`.
     private final TreeSet<String> changedNetworks = new TreeSet<>();
@@ -130,7 +132,7 @@ final class NetworkEndpoints {
 
     private void count(Attached attached, int change) {
         String host = attached.endpoint().host();
-        TreeMap<String, Integer> counts = hosts.computeIfAbsent(host, _ -> new TreeMap<>());
+        Map<String, Integer> counts = hosts.computeIfAbsent(host, _ -> new LinkedHashMap<>());
         if (counts.merge(attached.network().id(), change, Integer::sum) == 0) {
             counts.remove(attached.network().id());
         }
@@ -142,7 +144,7 @@ final class NetworkEndpoints {
     /// Returns the ids of the networks that containers on a node's host are attached to. Several
     /// nodes of a test lab may share the host; each of them needs all of its networks.
     Set<String> networksOf(Node node) {
-        return hosts.getOrDefault(node.host(), new TreeMap<>()).keySet();
+        return hosts.getOrDefault(node.host(), new LinkedHashMap<>()).keySet();
     }
 
     /// Returns the test whether a node is to be sent a network. A node that was downgraded gets no

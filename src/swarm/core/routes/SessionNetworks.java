@@ -2,11 +2,11 @@ package swarm.core.routes;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
@@ -21,8 +21,9 @@ final class SessionNetworks {
 
     private final NetworkEndpoints endpoints;
 
-    /// The ids of the networks that were sent.
-    private final TreeSet<String> sent = new TreeSet<>();
+    /// The ids of the networks that were sent. Hashed, because each change is compared with the
+    /// networks of every node.
+    private final Set<String> sent = new LinkedHashSet<>();
 
     /// The node as it was when its networks were checked last; empty before the first time.
     private Optional<Node> sentTo = Optional.empty();
@@ -70,7 +71,7 @@ final class SessionNetworks {
         if (changed.size() < sent.size() && sentTo.equals(Optional.of(node))) {
             return changed;
         }
-        TreeSet<String> own = new TreeSet<>(sent);
+        Set<String> own = new LinkedHashSet<>(sent);
         own.addAll(endpoints.networksOf(node));
         return own;
     }
