@@ -20,7 +20,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import sim.SimEngine;
@@ -63,11 +62,6 @@ public final class SimulatedAgents implements AutoCloseable {
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     private static final long IDLE_MS = 60_000;
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    /// Limits the members that work at a time. Hundreds of busy threads would leave the managers
-    /// hardly any processor time, which nodes on other hosts cannot do.
-    private static final Semaphore WORKING =
-            new Semaphore(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2), true);
 
     private final List<Member> members = new ArrayList<>();
     /// The last error of any member that failed to open a link; "" for none.
@@ -250,17 +244,7 @@ public final class SimulatedAgents implements AutoCloseable {
         private void run() {
             try {
                 while (true) {
-                    Optional<AgentInput> input =
-                            Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS));
-                    WORKING.acquireUninterruptibly();
-                    try {
-                        work(input);
-                        for (int more = inputs.size(); more > 0; more--) {
-                            work(Optional.of(inputs.remove()));
-                        }
-                    } finally {
-                        WORKING.release();
-                    }
+                    work(Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS)));
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
