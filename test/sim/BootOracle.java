@@ -1,11 +1,13 @@
 package sim;
 
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
 import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -15,12 +17,16 @@ import swarm.core.protocol.AgentMessage;
 /// Checks the agents of one host, from their inputs and outputs and from what the engine knows:
 /// - After a loss of power or a reboot, a task starts only once a manager has sent it again.
 /// - A task completes only if its program has ended by itself.
-/// - A program that has succeeded since the last boot does not count as stopped by one.
+/// - A program that has succeeded since the last boot does not count as stopped by one, unless the
+///   agent asked for its start before it knew of that boot. It cannot tell then when it ran.
 final class BootOracle {
     private final SimEngine engine;
     /// The names of the containers whose tasks a manager has sent since the host has had power.
     private final TreeSet<String> confirmed = new TreeSet<>();
     private int powerLosses;
+    /// The boot that the engine has named last, and the one at the last start of each container.
+    private String knownBoot = "";
+    private final TreeMap<String, String> startedIn = new TreeMap<>();
 
     BootOracle(SimEngine engine) {
         this.engine = engine;
@@ -30,6 +36,9 @@ final class BootOracle {
         if (powerLosses != engine.powerLosses) {
             powerLosses = engine.powerLosses;
             confirmed.clear();
+        }
+        if (input instanceof AgentInput.CallFinished(long _, EngineAnswer.Described described)) {
+            knownBoot = described.boot();
         }
         List<Task> sent = switch (input) {
             case AgentInput.FromManager(AgentMessage.AssignAll all) -> all.tasks();
@@ -49,6 +58,7 @@ final class BootOracle {
     }
 
     private void checkStart(String id) {
+        startedIn.put(id, knownBoot);
         for (Container container : engine.containers()) {
             Violation.unless(!container.id().equals(id) || confirmed.contains(container.name()),
                     "a task starts after a boot, and no manager has confirmed it");
@@ -59,6 +69,8 @@ final class BootOracle {
         Violation.unless(status.state() != TaskState.COMPLETE || !engine.wasStopped(id),
                 "a task has completed, and its container was stopped");
         Violation.unless(!status.err().contains("its host or engine was stopped")
-                || !engine.isOfThisBoot(id), "a task has failed for a boot that was not");
+                || !engine.isOfThisBoot(id)
+                || !startedIn.getOrDefault(id, knownBoot).equals(knownBoot),
+                "a task has failed for a boot that was not");
     }
 }
