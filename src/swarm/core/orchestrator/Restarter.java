@@ -131,7 +131,8 @@ public final class Restarter {
         List<Transaction> due = new ArrayList<>();
         for (int i = 0; i < ControlLoop.BATCH_CHANGES && deadline() <= moment.nowMs(); i++) {
             TaskId id = queue.pollFirst().task();
-            Optional<Task> task = view.task(id).filter(t -> t.desiredState() == TaskState.READY);
+            Optional<Task> task = view.task(id)
+                    .filter(t -> starts.containsKey(id) && t.desiredState() == TaskState.READY);
             long dueAt = starts.getOrDefault(id, 0L);
             long startAt = task.map(ready -> dueAt + patienceMs(ready, view)).orElse(0L);
             if (moment.nowMs() < dueAt + OLD_TASK_MS && task.filter(held).isPresent()) {

@@ -57,6 +57,15 @@ final class StopFirstTest {
         assertStartsAMinuteAfterTheGracePeriod();
     }
 
+    /// The fixture fails if the store refuses the second start.
+    @Test void onlyOnceIfTheOldTaskEndsWhenTheWaitIsOver() {
+        Task old = running("");
+        leader.update(WEB, spec("j", ""));
+        leader.pass(GRACE_MS + 59_999);
+        leader.report(old, TaskState.SHUTDOWN);
+        assertDesired(TaskState.RUNNING);
+    }
+
     @Test void underANewLeader() {
         running("");
         leader.update(WEB, spec("j", ""));
