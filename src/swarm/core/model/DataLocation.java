@@ -18,7 +18,7 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
         implements StoredObject {
 
     /// The node that a slot has left, its data there, and the spec version of the task that moved.
-    /// `node` is set while a rollback leads back: from the update that caused the move to the next.
+    /// `node` is where a rollback leads back to, from the update that caused a move to the next.
     public record Move(String hostname, List<String> sources, Version specVersion,
             @Since(4) Optional<NodeId> node) { }
 
@@ -74,7 +74,7 @@ public record DataLocation(String key, Version version, Instant createdAt, Servi
         return left.node().flatMap(nodes).filter(former -> owner.isRolledBack()
                         && !former.drained() && owner.spec().taskTemplate().allows(former))
                 .map(former -> new DataLocation(key, version, createdAt, service, former.id(),
-                        left.hostname(), left.sources(), Optional.empty()))
+                        former.description().hostname(), left.sources(), Optional.empty()))
                 .orElseGet(() -> new DataLocation(key, version, createdAt, service, node, hostname,
                         sources, Optional.of(new Move(left.hostname(), left.sources(),
                                 left.specVersion(), Optional.empty()))));

@@ -180,7 +180,8 @@ final class DataLocations {
     }
 
     /// Returns what the slot has left behind once `task` has its data. An update has caused the
-    /// move if the task's version has not run on the old node.
+    /// move if the task's version has not run on the old node. After a further move of that
+    /// version a rollback still leads to the first node.
     private static Optional<DataLocation.Move> move(DataLocation old, Task task, List<Task> slot,
             View view) {
         Optional<NodeId> former = Optional.of(old.node());
@@ -192,8 +193,11 @@ final class DataLocations {
                 .findFirst()
                 .map(last -> !last.specVersion().equals(task.specVersion()))
                 .orElseGet(() -> former.flatMap(view::node).filter(task.spec()::allows).isEmpty());
+        Optional<NodeId> first = old.move()
+                .filter(earlier -> earlier.specVersion().equals(task.specVersion()))
+                .flatMap(DataLocation.Move::node);
         return Optional.of(new DataLocation.Move(old.hostname(), old.sources(), task.specVersion(),
-                byUpdate ? former : Optional.empty()));
+                first.isPresent() || !byUpdate ? first : former));
     }
 
     /// Returns whether the slot has a location for mounts that are not local. Version 0.4 stored

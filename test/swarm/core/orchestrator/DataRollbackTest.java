@@ -69,6 +69,18 @@ final class DataRollbackTest {
         db.assertRunsOn(db.home);
     }
 
+    @Test void alsoIfADrainHasMovedTheSlotAgain() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", NOT_HOME, ""));
+        db.run(PROVED_MS);
+        db.leader.node("n0");
+        db.leader.setStatus(db.spare, Node.Availability.DRAIN);
+        db.run(2 * PROVED_MS);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.home);
+    }
+
     @Test void byItselfIfTheProgramFailsOnTheEmptyVolume() {
         String config = "'UpdateConfig':{'FailureAction':'rollback'}";
         DataFixture db = new DataFixture("", config);
