@@ -196,7 +196,9 @@ final class DataOracle {
         }
         List<Task> later = others.stream().filter(other -> newer(other, task)).toList();
         boolean proved = later.stream().anyMatch(other -> proofs.contains(place(other)));
+        // A stop-first update begins again if it has lost the node of its new task.
         boolean elsewhere = later.stream().anyMatch(other -> wanted(other)
+                && (plan.overlaps() || last.nodeOf(other).filter(Node::down).isEmpty())
                 && other.nodeId().isPresent() && !other.nodeId().equals(task.nodeId())
                 && (shared() ? slot.node.down() : !other.nodeId().equals(
                         location(task.slot(), last)) && !service.rollingBack()));
