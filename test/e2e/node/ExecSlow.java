@@ -122,7 +122,7 @@ class ExecSlow {
         cluster.start(WORKER);
         awaitReachable();
         for (Process client : clients) {
-            assertFails(client, "the connection to the container was lost", Lab.PATIENCE_S);
+            assertFails(client, "the connection to the container was lost");
         }
     }
 
@@ -145,9 +145,11 @@ class ExecSlow {
                 InputStream copied = clients.get(2).getInputStream();
                 Thread.ofVirtual().start(new FutureTask<>(
                         () -> copied.transferTo(OutputStream.nullOutputStream())));
-                assertFails(clients.get(0), "the connection to the container was lost", 40);
-                assertFails(clients.get(1), "unexpected EOF", 20);
-                assertFails(clients.get(2), "unexpected EOF", 20);
+                Lab.await("all clients end", Duration.ofSeconds(40),
+                        () -> clients.stream().noneMatch(Process::isAlive));
+                assertFails(clients.get(0), "the connection to the container was lost");
+                assertFails(clients.get(1), "unexpected EOF");
+                assertFails(clients.get(2), "unexpected EOF");
             } finally {
                 clients.forEach(Process::destroyForcibly);
                 cluster.net().heal(lost);
@@ -193,8 +195,8 @@ class ExecSlow {
         return client;
     }
 
-    private static void assertFails(Process client, String error, long withinS) throws IOException {
-        Lab.await("the client ends", Duration.ofSeconds(withinS), () -> !client.isAlive());
+    private static void assertFails(Process client, String error) throws IOException {
+        Lab.await("the client ends", () -> !client.isAlive());
         String said = new String(client.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertTrue(client.exitValue() != 0 && said.contains(error), client + ": " + said);
     }
