@@ -1,6 +1,7 @@
 package swarm.core.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -22,6 +23,17 @@ class ClusterRecordTest extends DispatcherFixture {
         String session = register();
         receive(N1, new AgentMessage.Heartbeat(session));
         assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250, 0)));
+    }
+
+    @Test
+    void longerHeartbeatGivesAnAgentMoreTimeToAcknowledge() throws JsonException {
+        heartbeatMs(5_000);
+        receive(N1, new AgentMessage.Register(DESCRIPTION));
+        settle();
+        now += 24_999;
+        assertEquals(List.of(), nextMessages());
+        now++;
+        assertInstanceOf(AgentMessage.AssignAll.class, nextMessages().getLast());
     }
 
     private void heartbeatMs(long period) throws JsonException {

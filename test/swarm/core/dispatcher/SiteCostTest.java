@@ -1,6 +1,7 @@
 package swarm.core.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -107,6 +108,19 @@ class SiteCostTest extends DispatcherFixture {
                 .filter(outgoing -> outgoing.to().node().equals(node(0)))
                 .map(outgoing -> outgoing.message().getClass().getSimpleName())
                 .filter(kind -> !kind.equals("HeartbeatAck")).toList());
+    }
+
+    @Test void routesThatWereHeldBackBecomeDue() {
+        grow(100);
+        for (int i = 0; i < 2; i++) {
+            change(new Change.Create(running("more" + i, 0, 0)));
+            run();
+        }
+        assertFalse(dispatcher.routesDue(now));
+        now = dispatcher.deadline();
+        assertTrue(dispatcher.routesDue(now));
+        run();
+        assertFalse(dispatcher.routesDue(now));
     }
 
     @Test void steadyChangesAreSentFiveTimesASecond() {
