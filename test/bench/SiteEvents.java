@@ -89,11 +89,11 @@ final class SiteEvents {
         event(services() / UPDATED_PART + " services are updated", this::update);
         event("all nodes are drained", site -> setAll(site, "drain", 0));
         event("they are made active", site -> setAll(site, "active", tasks()));
-        event("all tasks are listed", _ -> listTasks());
         SiteCosts large = costs();
         int leader = managers.leader();
         event("the leader is killed", site -> kill(site, leader));
         event("it is started again", site -> restart(leader));
+        event("all tasks are listed", _ -> listTasks());
         event("all stacks are removed", this::removeAll);
         event(SMALL * Site.STACK + " services are deployed", site -> deploy(site, SMALL));
         print(large.beside(costs(), SMALL * Site.STACK, services()));

@@ -73,7 +73,10 @@ public final class ApiClient implements AutoCloseable {
     public long skip(String target) throws IOException {
         try (ClientResponse call = http.send(new Request("GET", target, Headers.NONE),
                 new byte[0])) {
-            new Response(call.status(), target).ok();
+            if (call.status() != 200) {
+                throw new AssertionError(target + ": status " + call.status() + ": " + new String(
+                        call.body().readAll(ANSWER_BYTES_MAX), StandardCharsets.UTF_8));
+            }
             return call.body().transferTo(OutputStream.nullOutputStream());
         }
     }

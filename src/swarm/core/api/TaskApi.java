@@ -69,14 +69,12 @@ final class TaskApi {
     /// index.
     private static Stream<Task> candidates(View view, Filters filters, TreeSet<ServiceId> services,
             TreeSet<NodeId> nodes) {
-        Stream<Task> tasks;
-        if (!services.isEmpty()) {
-            tasks = services.stream().flatMap(id -> view.tasksOf(id).stream());
-        } else if (!nodes.isEmpty()) {
-            tasks = nodes.stream().flatMap(id -> view.tasksOn(id).stream());
-        } else {
-            tasks = filters.candidates(view.taskTable());
+        if (services.isEmpty() && nodes.isEmpty()) {
+            return filters.candidates(view.taskTable());
         }
+        Stream<Task> tasks = services.isEmpty()
+                ? nodes.stream().flatMap(id -> view.tasksOn(id).stream())
+                : services.stream().flatMap(id -> view.tasksOf(id).stream());
         return tasks.filter(task -> nodes.isEmpty()
                 || task.nodeId().filter(nodes::contains).isPresent())
                 .sorted(Comparator.comparing(Task::id));
