@@ -153,9 +153,11 @@ class ClientsSlow {
     @Test void containerFindsNamesAfterItHasLeftItsFirstNetwork() throws IOException {
         docker(manager, "network create -d overlay --attachable first");
         docker(worker, "run -d --name moved --network first" + IDLE);
+        docker(worker, "network connect front moved");
         docker(worker, "network disconnect first moved");
         docker(manager, "network rm first");
-        docker(worker, "network connect front moved");
+        Lab.await("the node has dropped the network", () ->
+                cluster.engine(1).docker("network", "inspect", "first").status() != 0);
         Lab.await("it finds the service", () -> finds(worker, "moved", "tasks.web"));
         docker(worker, "rm -f moved");
     }
