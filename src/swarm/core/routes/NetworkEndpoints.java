@@ -171,9 +171,9 @@ final class NetworkEndpoints {
         return !changed.isEmpty();
     }
 
-    /// Returns the changes since the last call, by network id.
-    SortedMap<String, AgentMessage.NetworkUpdate> takeChanges() {
-        TreeMap<String, AgentMessage.NetworkUpdate> updates = new TreeMap<>();
+    /// Returns the changes since the last call, by network id. Every session looks into them.
+    Map<String, AgentMessage.NetworkUpdate> takeChanges() {
+        Map<String, AgentMessage.NetworkUpdate> updates = new LinkedHashMap<>();
         changed.forEach((network, endpoints) -> {
             List<NetworkEndpoint> news = new ArrayList<>();
             List<TaskId> gone = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
@@ -45,7 +45,7 @@ public final class RoutePublisher {
     /// What has changed between two calls of [#takeChanges]: the nodes, the tasks behind published
     /// ports, and the tasks on networks, by network id. All agents are sent the same objects.
     public record Changes(boolean peers, Optional<AgentMessage.PortBackends> backends,
-            SortedMap<String, AgentMessage.NetworkUpdate> networks) {
+            Map<String, AgentMessage.NetworkUpdate> networks) {
         static final Changes NONE =
                 new Changes(false, Optional.empty(), Collections.emptySortedMap());
     }

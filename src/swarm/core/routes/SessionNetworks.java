@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
@@ -41,13 +41,13 @@ final class SessionNetworks {
 
     /// Returns the message with those of the changes that concern the node; empty if none does.
     Optional<AgentMessage.Networks> changes(Node node, View committed,
-            SortedMap<String, AgentMessage.NetworkUpdate> changes) {
+            Map<String, AgentMessage.NetworkUpdate> changes) {
         return Optional.of(updates(node, changes)).filter(updates -> !updates.isEmpty())
                 .map(updates -> new AgentMessage.Networks(false, port(committed), updates));
     }
 
     private List<AgentMessage.NetworkUpdate> updates(Node node,
-            SortedMap<String, AgentMessage.NetworkUpdate> changes) {
+            Map<String, AgentMessage.NetworkUpdate> changes) {
         List<AgentMessage.NetworkUpdate> updates = new ArrayList<>();
         Predicate<String> needed = endpoints.neededBy(node);
         for (String network : candidates(node, changes.keySet())) {
