@@ -41,7 +41,11 @@ final class StatusProblems {
         found.checkNodes();
         TreeMap<String, String> names = new TreeMap<>();
         state.nodes().forEach(node -> names.put(node.str("ID"), SwarmState.hostname(node)));
-        state.services().forEach(service -> found.checkService(service, names));
+        TreeMap<String, List<Json.Obj>> byService = new TreeMap<>();
+        state.tasks().forEach(task ->
+                byService.computeIfAbsent(task.str("ServiceID"), _ -> new ArrayList<>()).add(task));
+        state.services().forEach(service -> found.checkService(service,
+                byService.getOrDefault(service.str("ID"), List.of()), names));
         return found.problems;
     }
 
@@ -122,12 +126,11 @@ final class StatusProblems {
         });
     }
 
-    private void checkService(Json.Obj service, TreeMap<String, String> names) {
+    private void checkService(Json.Obj service, List<Json.Obj> tasks,
+            TreeMap<String, String> names) {
         String name = SwarmState.name(service);
         Json.Obj count = service.obj("ServiceStatus");
         Json.Obj update = service.obj("UpdateStatus");
-        List<Json.Obj> tasks = state.tasks().stream()
-                .filter(task -> task.str("ServiceID").equals(service.str("ID"))).toList();
         List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task)).toList();
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
