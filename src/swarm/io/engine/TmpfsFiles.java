@@ -100,6 +100,15 @@ public final class TmpfsFiles {
         return old;
     }
 
+    /// Deletes the directories of a container that is being removed.
+    public void delete(String container) throws IOException {
+        for (Path dir : old()) {
+            if (dir.getFileName().toString().startsWith(ours + container + MARK)) {
+                Directories.delete(dir);
+            }
+        }
+    }
+
     /// Deletes the directories of containers that have ended. The list of containers must be newer
     /// than the list of directories.
     public static void sweep(List<Path> old, List<Container> containers) throws IOException {

@@ -75,7 +75,8 @@ public final class ProcessEngine implements Engine {
     private final SecureRandom random = new SecureRandom();
     private final ConcurrentSkipListMap<String, ProcessContainer> containers =
             new ConcurrentSkipListMap<>();
-    /// The newest watch, which is notified of possible changes. Replaced by any thread.
+    /// The newest watch, which is notified of possible changes; at first a closed one. Replaced by
+    /// any thread.
     private volatile ProcessWatch watch = new ProcessWatch(containers::values, _ -> { });
 
     private ProcessEngine(Path root, Map<String, String> environment) throws IOException {
@@ -83,6 +84,7 @@ public final class ProcessEngine implements Engine {
         this.environment = environment;
         this.files = new TmpfsFiles(root);
         this.boot = HostBoot.id();
+        watch.close();
     }
 
     /// Opens the engine with the tasks in this directory. Tasks that were only partly created or
@@ -121,18 +123,18 @@ public final class ProcessEngine implements Engine {
                 case EngineCall.Create create -> create(create.request());
                 case EngineCall.Inspect inspect -> with(inspect.container(),
                         task -> new EngineAnswer.Inspected(task.inspect()));
-                case EngineCall.Start start -> with(start.container(), this::start);
+                case EngineCall.Start start -> with(start.container(),
+                        task -> change(task, this::start));
                 case EngineCall.Stop stop -> with(stop.container(),
-                        task -> stop(task, stop.graceNs() / NANOS_PER_MS));
+                        task -> change(task, _ -> stop(task, stop.graceNs() / NANOS_PER_MS)));
                 case EngineCall.Remove remove -> {
                     Optional<ProcessContainer> task = find(remove.container());
-                    yield task.isEmpty() ? new EngineAnswer.Done() : remove(task.get());
+                    yield task.isEmpty() ? new EngineAnswer.Done()
+                            : change(task.get(), this::remove);
                 }
             };
         } catch (IOException e) {
             return failed(EngineAnswer.Cause.UNAVAILABLE, "the process engine failed: " + e);
-        } finally {
-            watch.lookNow();
         }
     }
 
@@ -145,6 +147,15 @@ public final class ProcessEngine implements Engine {
         Optional<ProcessContainer> task = find(nameOrId);
         return task.isPresent() ? operation.apply(task.get())
                 : failed(EngineAnswer.Cause.NOT_FOUND, "No such container: " + nameOrId);
+    }
+
+    /// Applies an operation that may change the task's state, also if it fails.
+    private EngineAnswer change(ProcessContainer task, Operation operation) throws IOException {
+        try {
+            return operation.apply(task);
+        } finally {
+            watch.lookAt(task);
+        }
     }
 
     @Override public Watch watch(Consumer<EngineEvent> listener) {
@@ -234,6 +245,7 @@ public final class ProcessEngine implements Engine {
                         TaskScript.places(spec, variables), spec.stopSignal(), ports),
                         TaskScript.of(dir.toString(), spec, variables));
         containers.put(task.id(), task);
+        watch.lookAt(task);
         return new EngineAnswer.Created(task.id());
     }
 
@@ -319,7 +331,7 @@ public final class ProcessEngine implements Engine {
                     + "\": executable file not found in $PATH");
         }
         Process script = task.run(environment);
-        script.onExit().thenRun(() -> watch.lookNow());
+        script.onExit().thenRun(() -> watch.lookAt(task));
         await(START_MS, () -> task.inspect().state() != Container.State.CREATED
                 || !script.isAlive());
         return task.inspect().state() == Container.State.CREATED
@@ -345,8 +357,8 @@ public final class ProcessEngine implements Engine {
             return failed(EngineAnswer.Cause.UNAVAILABLE, "the killed process does not end");
         }
         task.delete();
+        files.delete(task.kept().name());
         containers.remove(task.id());
-        shown();
         return new EngineAnswer.Done();
     }
 

@@ -2,6 +2,7 @@ package swarm.io.engine.process;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -11,8 +12,8 @@ import swarm.io.engine.Engine;
 import swarm.runtime.Time;
 
 /// Polls the tasks of the process engine and reports each change of state. Polling is needed
-/// because a daemon is not notified when a process that is not its child ends. `lookNow`
-/// triggers a check at once.
+/// because a daemon is not notified when a process that is not its child ends. `lookAt`
+/// has one task checked at once.
 final class ProcessWatch implements Engine.Watch {
     /// The interval. The end of a child is reported at once, so this is for tasks of former daemons
     /// and for stopped processes. Checking a task reads four small files: ten tasks cost less than
@@ -23,11 +24,11 @@ final class ProcessWatch implements Engine.Watch {
     private final Supplier<Collection<ProcessContainer>> tasks;
     private final Consumer<EngineEvent> listener;
     /// The states at the last check, by id. Used only by the watch's thread.
-    private TreeMap<String, Container.State> seen = new TreeMap<>();
-    /// Whether a task may have changed since the last check. Guarded by this.
-    private boolean nudged;
-    /// Whether the watch must end. Guarded by this.
-    private boolean closed;
+    private final TreeMap<String, Container.State> seen = new TreeMap<>();
+    /// The tasks that may have changed since their last check, by id. Guarded by this.
+    private final TreeMap<String, ProcessContainer> nudged = new TreeMap<>();
+    /// Whether the watch must end. Set while holding this.
+    private volatile boolean closed;
 
     ProcessWatch(Supplier<Collection<ProcessContainer>> tasks, Consumer<EngineEvent> listener) {
         this.tasks = tasks;
@@ -38,16 +39,22 @@ final class ProcessWatch implements Engine.Watch {
     void start() {
         Thread.ofVirtual().name("process-watch").start(() -> {
             listener.accept(new EngineEvent.Resync());
-            for (boolean open = true; open; open = pause()) {
-                look();
+            while (!closed) {
+                tasks.get().forEach(this::look);
+                long pollAt = Time.now() + POLL_MS + POLL_MS_PER_TASK * seen.size();
+                while (!closed && Time.now() < pollAt) {
+                    awaitNudged(pollAt).forEach(this::look);
+                }
             }
         });
     }
 
-    /// Triggers a check, because a task may have changed.
-    synchronized void lookNow() {
-        nudged = true;
-        notifyAll();
+    /// Triggers a check of a task that may have changed.
+    synchronized void lookAt(ProcessContainer task) {
+        if (!closed) {
+            nudged.put(task.id(), task);
+            notifyAll();
+        }
     }
 
     @Override public synchronized void close() {
@@ -55,21 +62,18 @@ final class ProcessWatch implements Engine.Watch {
         notifyAll();
     }
 
-    private void look() {
-        TreeMap<String, Container.State> now = new TreeMap<>();
-        for (ProcessContainer task : tasks.get()) {
-            Container.State before = seen.getOrDefault(task.id(), Container.State.REMOVING);
-            now.put(task.id(), before == Container.State.EXITED ? before : state(task));
-            if (now.get(task.id()) != before) {
-                listener.accept(new EngineEvent.ContainerChanged(task.id(), task.kept().name()));
-            }
+    private void look(ProcessContainer task) {
+        Container.State before = seen.getOrDefault(task.id(), Container.State.REMOVING);
+        Container.State now =
+                before == Container.State.EXITED && task.exists() ? before : state(task);
+        if (now == Container.State.REMOVING) {
+            seen.remove(task.id());
+        } else {
+            seen.put(task.id(), now);
         }
-        for (String id : seen.keySet()) {
-            if (!now.containsKey(id)) {
-                listener.accept(new EngineEvent.ContainerChanged(id, ""));
-            }
+        if (now != before) {
+            listener.accept(new EngineEvent.ContainerChanged(task.id(), task.kept().name()));
         }
-        seen = now;
     }
 
     private static Container.State state(ProcessContainer task) {
@@ -80,12 +84,12 @@ final class ProcessWatch implements Engine.Watch {
         }
     }
 
-    /// Waits until `lookNow` is called or the interval is over. Returns false
-    /// if the watch was closed.
-    private synchronized boolean pause() {
-        Time.await(this, Time.now() + POLL_MS + POLL_MS_PER_TASK * seen.size(),
-                () -> nudged || closed);
-        nudged = false;
-        return !closed;
+    /// Waits until `lookAt` is called, the watch is closed or the deadline is reached. Returns the
+    /// tasks to check.
+    private synchronized List<ProcessContainer> awaitNudged(long deadline) {
+        Time.await(this, deadline, () -> !nudged.isEmpty() || closed);
+        List<ProcessContainer> due = closed ? List.of() : List.copyOf(nudged.values());
+        nudged.clear();
+        return due;
     }
 }

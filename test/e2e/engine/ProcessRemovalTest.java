@@ -1,0 +1,50 @@
+package e2e.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.TempDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.HostSettings;
+import swarm.io.engine.TmpfsFiles;
+import swarm.io.engine.process.ProcessEngine;
+
+/// The removal of one task of the process engine among others.
+class ProcessRemovalTest {
+    /// The other task cannot be read, so a removal that looks at all tasks fails.
+    @Test
+    void aRemovalDeletesOwnSecretsAndReadsNoOtherTask() throws IOException {
+        Path root = TempDirectory.make("swp");
+        try (ProcessEngine engine = ProcessEngine.open(root, System.getenv())) {
+            String id = createWithSecret(engine, "one");
+            String other = createWithSecret(engine, "one1");
+            Path unreadable = Files.createDirectory(root.resolve(other).resolve("pid"));
+            EngineAnswer answer = engine.perform(new EngineCall.Remove(id));
+            List<Path> left = new TmpfsFiles(root).old();
+            Files.delete(unreadable);
+            engine.perform(new EngineCall.Remove(other));
+            assertEquals(new EngineAnswer.Done(), answer);
+            assertEquals(1, left.size());
+            assertTrue(left.getFirst().toString().contains("~one1~"));
+        } finally {
+            TempDirectory.remove(root);
+        }
+    }
+
+    private static String createWithSecret(ProcessEngine engine, String name) {
+        EngineCall.ContainerRequest plain = Specs.request(name, "true");
+        EngineCall.ContainerFile secret =
+                new EngineCall.ContainerFile("/run/secrets/key", "", "", 0, new byte[1]);
+        EngineAnswer answer = engine.perform(new EngineCall.Create(new EngineCall.ContainerRequest(
+                name, plain.spec(), plain.labels(), Optional.empty(), Optional.empty(), List.of(),
+                "", "default", List.of(), List.of(secret), HostSettings.NONE)));
+        return ((EngineAnswer.Created) answer).containerId();
+    }
+}
