@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -113,7 +114,14 @@ public final class ProcessEngine implements Engine {
         }
     }
 
+    /// Each call gets a platform thread. Reading files and starting processes would block the few
+    /// carriers of the virtual threads, on which the daemon's heartbeats and requests depend.
     @Override public EngineAnswer perform(EngineCall call) {
+        return CompletableFuture.supplyAsync(() -> answer(call),
+                Thread.ofPlatform().daemon().name("process-call")::start).join();
+    }
+
+    private EngineAnswer answer(EngineCall call) {
         try {
             return switch (call) {
                 case EngineCall.Describe _ -> describe();

@@ -37,7 +37,7 @@ final class ProcessWatch implements Engine.Watch {
 
     /// Starts reporting, on a thread of its own.
     void start() {
-        Thread.ofVirtual().name("process-watch").start(() -> {
+        Thread.ofPlatform().daemon().name("process-watch").start(() -> {
             listener.accept(new EngineEvent.Resync());
             while (!closed) {
                 tasks.get().forEach(this::look);
