@@ -12,7 +12,7 @@ esac
 seconds=$(($1 * 60))
 end=$(($(date +%s) + seconds))
 logs=build/soak
-rm -rf $logs && mkdir -p $logs
+rm -rf $logs && mkdir -p $logs/queue
 
 # part NAME SECONDS ARGUMENT...: runs make in a world of its own, and prints one line with the result.
 part() {
@@ -36,7 +36,11 @@ if ! sh test/e2e/debian.sh fetch; then
     echo "debian-13: FAILED, its files could not be fetched"
     touch $logs/failed
 fi
-part soak-tests $((seconds * 55 / 100)) e2e KIND=soak
+# These tests mostly wait, so three runners share their classes.
+for runner in 1 2 3; do
+    part "soak-tests-$runner" $((seconds * 55 / 100)) e2e KIND=soak QUEUE=$logs/queue &
+done
+wait
 if sh test/e2e/engine.sh fetch sid; then
     (
         export SWARM_TEST_DOCKERD='sid+containerd sid installed'
