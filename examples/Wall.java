@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
@@ -46,6 +47,8 @@ import swarm.json.JsonException;
 ///     chromium --headless --window-size=1120,600 --screenshot=examples/wall.png URL
 public final class Wall {
     private static final String API = "/v1.41";
+    /// The filter for tasks that need no update, which Docker's client uses for its progress bars.
+    private static final String UP_TO_DATE = Request.escaped("{\"_up-to-date\":{\"true\":true}}");
     private static final long POLL_MS = 1_000;
     /// How long a task that has ended stays on the page.
     private static final Duration SHOWN = Duration.ofSeconds(20);
@@ -74,7 +77,7 @@ public final class Wall {
 
     /// What one manager has answered. `error` is its own account of what is wrong.
     private record Copy(Endpoint from, String error, long term, List<Json.Obj> nodes,
-            List<Json.Obj> services, List<Json.Obj> tasks) {
+            List<Json.Obj> services, List<Json.Obj> tasks, List<Json.Obj> upToDate) {
         boolean led() {
             return nodes.stream().anyMatch(node -> node.obj("ManagerStatus").bool("Leader"));
         }
@@ -262,7 +265,7 @@ public final class Wall {
             try {
                 copies.add(new Copy(from, get(from, "/info").asObj().obj("Swarm").str("Error"),
                         term(from), list(from, "/nodes"), list(from, "/services?status=true"),
-                        list(from, "/tasks")));
+                        list(from, "/tasks"), list(from, "/tasks?filters=" + UP_TO_DATE)));
                 if (copies.getLast().led()) {
                     return copies.getLast();
                 }
@@ -284,7 +287,7 @@ public final class Wall {
                 daemons.addFirst(daemon);
                 follower.interrupt();
             }
-            next = state(copy.nodes(), copy.services(), copy.tasks()).with("term", copy.term())
+            next = state(copy).with("term", copy.term())
                     .with("services", new Json.Arr(copy.services().stream().map(Wall::count)
                             .sorted(Comparator.comparing(Json::text)).toList()))
                     .with("problem",
@@ -316,27 +319,31 @@ public final class Wall {
     }
 
     /// During an update, returns whether a task has the `new` template or an `old` one.
-    private static String age(Json.Obj task, Json.Obj service) {
+    private static String age(Json.Obj service, boolean upToDate) {
         if (update(service).isEmpty()) {
             return "";
         }
-        return task.obj("Spec").equals(service.obj("Spec").obj("TaskTemplate")) ? "new" : "old";
+        return upToDate ? "new" : "old";
     }
 
     /// Returns the page's view of the swarm: its nodes by name, each with its tasks, and the tasks
     /// that wait for a node.
-    private Json.Obj state(List<Json.Obj> nodes, List<Json.Obj> services, List<Json.Obj> tasks) {
+    private Json.Obj state(Copy copy) {
+        List<Json.Obj> nodes = copy.nodes();
+        TreeSet<String> upToDate = new TreeSet<>();
+        copy.upToDate().forEach(task -> upToDate.add(task.str("ID")));
         TreeMap<String, String> names = new TreeMap<>();
-        services.forEach(service -> names.put(service.str("ID"), service.obj("Spec").str("Name")));
+        copy.services().forEach(service ->
+                names.put(service.str("ID"), service.obj("Spec").str("Name")));
         TreeMap<String, Json.Obj> byId = new TreeMap<>();
-        services.forEach(service -> byId.put(service.str("ID"), service));
+        copy.services().forEach(service -> byId.put(service.str("ID"), service));
         nodes.forEach(node -> names.put(node.str("ID"), node.obj("Description").str("Hostname")));
         List<String> down = nodes.stream()
                 .filter(node -> node.obj("Status").str("State").equals("down"))
                 .map(node -> node.str("ID")).toList();
         TreeMap<String, List<Json>> boxes = new TreeMap<>();
         TreeMap<String, String> now = new TreeMap<>();
-        for (Json.Obj task : tasks.stream().sorted(Comparator.comparing((Json.Obj task) ->
+        for (Json.Obj task : copy.tasks().stream().sorted(Comparator.comparing((Json.Obj task) ->
                 names.getOrDefault(task.str("ServiceID"), "")).thenComparing(task ->
                 task.num("Slot")).thenComparing(task -> task.str("CreatedAt"))).toList()) {
             String name = names.getOrDefault(task.str("ServiceID"), "removed")
@@ -355,8 +362,8 @@ public final class Wall {
                 all.removeIf(box -> state.equals("failed") && box.asObj().str("state").equals(state)
                         && box.asObj().str("name").equals(name));
                 all.add(Json.obj().with("name", name).with("state", state).with("error", error)
-                        .with("age", age(task, byId.getOrDefault(task.str("ServiceID"),
-                                Json.obj()))));
+                        .with("age", age(byId.getOrDefault(task.str("ServiceID"), Json.obj()),
+                                upToDate.contains(task.str("ID")))));
             }
         }
         String leader = nodes.stream().filter(node -> node.obj("ManagerStatus").bool("Leader"))
