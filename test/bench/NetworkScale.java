@@ -1,5 +1,6 @@
 package bench;
 
+import e2e.CommandResult;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -46,7 +47,7 @@ final class NetworkScale {
             text.append(measure(NetworkScale.class, "" + services, "" + services,
                     "" + size.of(10, 1)));
         }
-        for (int services : size == RunSize.FULL ? List.of(100, 10_000) : List.<Integer>of()) {
+        for (int services : size == RunSize.FULL ? List.of(100, 10_000) : List.of(100)) {
             text.append(measure(SiteNode.class, "" + services, "40"));
         }
         return text.toString();
@@ -58,11 +59,8 @@ final class NetworkScale {
                 ip link add eth0 type veth peer name eth1
                 ip addr add 10.77.0.1/24 dev eth0
                 ip link set eth0 up
-                ip link add %s type bridge
-                ip addr add %s/16 dev %1$s
-                ip link set %1$s up
                 exec "$@"
-                """.formatted(NETWORK.bridge(), NETWORK.gateway()), "sh"), main, arguments);
+                """, "sh"), main, arguments);
         String text = new String(process.getInputStream().readAllBytes());
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException("the measurement failed");
@@ -73,6 +71,8 @@ final class NetworkScale {
     /// The arguments are the number of services, of tasks of each, and of changes to measure.
     public static void main(String[] words) throws IOException, InterruptedException {
         int services = Integer.parseInt(words[0]);
+        CommandResult.run("sh", "-ec", "ip link add %s up type bridge; ip addr add %s/16 dev %1$s"
+                .formatted(NETWORK.bridge(), NETWORK.gateway())).ok();
         int changes = Integer.parseInt(words[2]);
         NetworkScale scale = new NetworkScale(Integer.parseInt(words[1]));
         double before = heapMiB();
