@@ -17,10 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import sim.TestObjects;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
@@ -163,6 +167,54 @@ class OverlayTest {
                     """).strip());
         }
         assertEquals("", overlay.problem());
+    }
+
+    /// The kernel checks a whole table for each transaction. The check every ten seconds may write
+    /// a change in parts, so the fewest runs of three changes count.
+    @Test
+    void tasksOfSeveralNetworksChangeWithOneRunOfIptables(@TempDir Path dir)
+            throws IOException, InterruptedException {
+        apply(front, back);
+        TreeSet<Long> runs = new TreeSet<>();
+        for (int address = 13; address <= 15; address++) {
+            Path file = dir.resolve(address + ".jfr");
+            try (Recording recording = new Recording()) {
+                recording.enable("jdk.ProcessStart");
+                recording.start();
+                replaceRemoteTasks(address);
+                recording.dump(file);
+            }
+            runs.add(RecordingFile.readAllEvents(file).stream()
+                    .filter(event -> event.getString("command").contains("iptables-restore"))
+                    .count());
+        }
+        assertEquals(1, runs.first());
+        String rules = run("iptables -t nat -S");
+        assertTrue(rules.contains(" 10.0.1.15") && rules.contains(" 10.0.2.15"), rules);
+    }
+
+    @Test
+    void refusedRulesOfChangedTasksHaveAllRulesRepairedAtOnce()
+            throws IOException, InterruptedException {
+        apply(front, back);
+        run("iptables -t nat -F; iptables -t nat -X");
+        // The block of the new service also jumps to the chain of the first, which is gone.
+        NetworkEndpoint other = new NetworkEndpoint(new TaskId("t3"), "10.0.1.13", new NodeId("n2"),
+                "10.77.0.2", List.of("db.1"), List.of("db"), "10.0.1.3", List.of(), true, false,
+                false);
+        set(List.of(NetworkTable.of(front, overlay.endpoints(front.id()))
+                .with(List.of(other), List.of()),
+                NetworkTable.of(back, overlay.endpoints(back.id()))));
+        overlay.awaitTables();
+        assertEquals("", overlay.problem());
+        assertTrue(works("4097") && works("4098"));
+    }
+
+    /// Changes only the tasks of both networks, so the interfaces are not read again.
+    private void replaceRemoteTasks(int address) {
+        set(Stream.of(front, back).map(network -> NetworkTable.of(network,
+                List.of(task(network, 1, 11, 1), task(network, address, address, 2)))).toList());
+        overlay.awaitTables();
     }
 
     @Test

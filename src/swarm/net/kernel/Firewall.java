@@ -1,7 +1,10 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -64,10 +67,28 @@ final class Firewall {
             Ruleset before = rules(owner);
             changes = wanted.changes(before, forward);
         }
+        return restore(changes, Collections.singletonMap(owner, wanted));
+    }
+
+    /// Replaces the rules of several owners with one transaction for each table. The kernel checks
+    /// the whole table each time, which takes 15 ms with 20,000 rules. Returns false if it refuses
+    /// them, or if they need a new jump from FORWARD, whose position only [#write] finds.
+    boolean writeTogether(Map<String, Ruleset> wanted) throws IOException {
+        List<Ruleset> before = new ArrayList<>();
+        for (String owner : wanted.keySet()) {
+            before.add(rules(owner));
+        }
+        String changes = Ruleset.union(wanted.values()).changes(Ruleset.union(before), 1);
+        return wanted.isEmpty()
+                || !changes.contains("-I FORWARD ") && restore(changes, wanted).succeeded();
+    }
+
+    private Command.Result restore(String changes, Map<String, Ruleset> wanted)
+            throws IOException {
         TreeMap<String, Ruleset> all = known.orElseThrow();
         forget();
         Command.Result done = iptables.restore(changes);
-        all.put(owner, wanted);
+        all.putAll(wanted);
         known = Optional.of(all).filter(_ -> done.succeeded());
         return done;
     }

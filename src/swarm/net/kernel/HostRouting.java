@@ -37,15 +37,14 @@ final class HostRouting implements AutoCloseable {
             shared.write();
             written = Optional.of(new Written(networks, shared));
         }
-        writeRules(tables, interfaces);
+        firewall.write(SharedSubnets.OWNER, rules(tables, interfaces), false)
+                .orFail("cannot write the firewall rules for networks");
     }
 
-    /// Writes only the firewall's rules, for the routes that `apply` has found.
-    void writeRules(RouteTables tables, Interfaces interfaces) throws IOException {
-        firewall.write(SharedSubnets.OWNER, written.orElseThrow().shared().rules(
-                KernelNetworks.present(tables, interfaces),
-                KernelNetworks.local(tables, interfaces), firewall.rules(SharedSubnets.OWNER)),
-                false).orFail("cannot write the firewall rules for networks");
+    /// Returns the firewall's rules, for the routes that `apply` has found.
+    Ruleset rules(RouteTables tables, Interfaces interfaces) throws IOException {
+        return written.orElseThrow().shared().rules(KernelNetworks.present(tables, interfaces),
+                KernelNetworks.local(tables, interfaces), firewall.rules(SharedSubnets.OWNER));
     }
 
     /// @throws IOException if a routing rule of others keeps replies out of the tunnel

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import swarm.core.routes.RouteTables;
@@ -49,22 +50,12 @@ final class Kernel implements AutoCloseable {
             return "";
         }
         boolean check = Time.now() >= checkAt;
-        if (check) {
-            checkAt = Time.now() + Firewall.CHECK_MS;
-            firewall.forget();
-        }
+        boolean onlyTasks = !look && !check && !waits()
+                && last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isPresent();
         List<String> failures = new ArrayList<>();
-        Optional<Interfaces> known = last.filter(its -> !look && !check && !waits()
-                && its.tables().differsOnlyInTasks(tables)).map(Applied::interfaces);
-        attempt(failures, () -> {
-            Interfaces interfaces = known.isPresent() ? known.get() : Interfaces.read();
-            last = Optional.of(new Applied(tables, interfaces));
-            if (known.isPresent()) {
-                applyTasks(tables, interfaces, failures);
-            } else {
-                applyAll(tables, interfaces, check, failures);
-            }
-        });
+        if (!onlyTasks || !applyTasks(tables, last.get().interfaces())) {
+            attempt(failures, () -> applyAll(tables, check || onlyTasks, failures));
+        }
         last = last.filter(_ -> failures.isEmpty());
         used = wanted || !failures.isEmpty() || hasDevice();
         failures.add(firewall.problem());
@@ -77,17 +68,34 @@ final class Kernel implements AutoCloseable {
         checkAt = 0;
     }
 
-    private void applyTasks(RouteTables tables, Interfaces interfaces, List<String> failures)
-            throws IOException {
-        if (tables.owner()) {
-            attempt(failures, () -> routing.writeRules(tables, interfaces));
-            attempt(failures, () -> node.writeRules(tables, bound.get()));
+    /// Applies the changed tasks, with all their rules in one transaction. Returns false if that
+    /// has failed; then `applyAll` has to compare with the kernel, and finds the part that fails.
+    private boolean applyTasks(RouteTables tables, Interfaces interfaces) {
+        try {
+            TreeMap<String, Ruleset> rules = networks.writeTunnels(tables, interfaces);
+            if (tables.owner()) {
+                rules.put(SharedSubnets.OWNER, routing.rules(tables, interfaces));
+                rules.put(PortRules.OWNER, node.rules(tables, bound.get()));
+            }
+            if (!firewall.writeTogether(rules)) {
+                return false;
+            }
+            networks.publishNames(tables, interfaces);
+            last = Optional.of(new Applied(tables, interfaces));
+            return true;
+        } catch (IOException foundAgain) {
+            return false;
         }
-        networks.applyTasks(tables, interfaces);
     }
 
-    private void applyAll(RouteTables tables, Interfaces interfaces, boolean check,
-            List<String> failures) throws IOException {
+    private void applyAll(RouteTables tables, boolean check, List<String> failures)
+            throws IOException {
+        if (check) {
+            checkAt = Time.now() + Firewall.CHECK_MS;
+            firewall.forget();
+        }
+        Interfaces interfaces = Interfaces.read();
+        last = Optional.of(new Applied(tables, interfaces));
         if (tables.owner()) {
             attempt(failures, () -> routing.apply(tables, interfaces, check));
             attempt(failures, () -> node.applyRelay(tables, interfaces, check));

@@ -94,20 +94,25 @@ final class KernelNetworks {
         }
     }
 
-    /// Applies tables that differ only in their tasks from those that were applied last, with
-    /// success and on the same interfaces.
-    ///
-    /// @throws IOException with a one-sentence message if the kernel refuses something
-    void applyTasks(RouteTables tables, Interfaces interfaces) throws IOException {
-        List<NetworkTable> present = present(tables, interfaces);
-        for (NetworkTable table : present) {
+    /// Writes the tunnels for tables that differ only in their tasks from those that were applied
+    /// last, with success and on the same interfaces. Returns the rules of the changed networks by
+    /// owner, which the caller has to write before [#publishNames].
+    TreeMap<String, Ruleset> writeTunnels(RouteTables tables, Interfaces interfaces)
+            throws IOException {
+        TreeMap<String, Ruleset> rules = new TreeMap<>();
+        for (NetworkTable table : present(tables, interfaces)) {
             String device = Tunnel.device(table.network());
             if (!written.get(device).table().equals(table)) {
-                written.put(device,
-                        write(table, tables, interfaces, Optional.of(written.remove(device))));
+                written.put(device, writeTunnel(table, tables, interfaces,
+                        Optional.of(written.remove(device))));
+                rules.put(FirewallRules.chain(device), rules(table, tables, interfaces));
             }
         }
-        names.publish(present);
+        return rules;
+    }
+
+    void publishNames(RouteTables tables, Interfaces interfaces) throws IOException {
+        names.publish(present(tables, interfaces));
         names.writeRules(firewall, local(tables, interfaces), false);
     }
 
@@ -132,19 +137,31 @@ final class KernelNetworks {
         if (check || last.filter(its -> its.table().equals(table)
                 && its.peers().equals(tables.peers())).isEmpty()) {
             written.remove(device);
-            written.put(device, write(table, tables, interfaces,
-                    last.filter(_ -> interfaces.index(device) > 0)));
+            Written tunnel = writeTunnel(table, tables, interfaces,
+                    interfaces.index(device) > 0 ? last : Optional.empty());
+            firewall.write(FirewallRules.chain(device), rules(table, tables, interfaces), false)
+                    .orFail("cannot write the firewall rules for networks");
+            written.put(device, tunnel);
         }
         Mtu.set(interfaces, table.network().bridge(), tables.mtu(table.network()));
         names.serve(table.network());
     }
 
-    /// Changes what the kernel has of a network, which is `last` or, if that is empty, unknown.
-    private Written write(NetworkTable table, RouteTables tables, Interfaces interfaces,
-            Optional<Written> last) throws IOException {
+    private Ruleset rules(NetworkTable table, RouteTables tables, Interfaces interfaces)
+            throws IOException {
+        Network network = table.network();
+        boolean closed = network.encrypted() || table.places().samples().stream()
+                .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
+        Ruleset before = firewall.rules(FirewallRules.chain(Tunnel.device(network)));
+        return new FirewallRules(network, tables.port(network), closed)
+                .of(table, local(tables, interfaces), before);
+    }
+
+    /// Changes the tunnel of a network, which is as in `last` or, if that is empty, unknown.
+    private static Written writeTunnel(NetworkTable table, RouteTables tables,
+            Interfaces interfaces, Optional<Written> last) throws IOException {
         Network network = table.network();
         String device = Tunnel.device(network);
-        long port = tables.port(network);
         Predicate<NetworkEndpoint> local = local(tables, interfaces);
         List<String> own = table.places().samples().stream().filter(local)
                 .map(NetworkEndpoint::host).distinct().toList();
@@ -152,7 +169,7 @@ final class KernelNetworks {
                 && !IpAddress.isLoopback(host)).findFirst().orElse("");
         Optional<Written> before = last.filter(its -> its.from().equals(from));
         if (before.isEmpty()) {
-            createTunnel(network, from, port);
+            createTunnel(network, from, tables.port(network));
         }
         Function<NetworkEndpoint, Optional<String>> way =
                 to -> local.test(to) ? Optional.empty() : tables.way(network, to);
@@ -170,16 +187,10 @@ final class KernelNetworks {
                 Command.batch("bridge", wanted.hostChanges(there, device)))) {
             if (!done.succeeded() && before.isPresent()) {
                 // Somebody else has changed the entries.
-                return write(table, tables, interfaces, Optional.empty());
+                return writeTunnel(table, tables, interfaces, Optional.empty());
             }
             done.orFail("cannot set up the tunnel of network " + network.name());
         }
-        String owner = FirewallRules.chain(device);
-        boolean closed = network.encrypted() || table.places().samples().stream()
-                .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
-        firewall.write(owner, new FirewallRules(network, port, closed).of(table, local,
-                firewall.rules(owner)), false)
-                .orFail("cannot write the firewall rules for networks");
         return new Written(table, tables.peers(), own, from,
                 changed.isPresent() ? all.add(wanted) : wanted);
     }

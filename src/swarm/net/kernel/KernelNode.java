@@ -53,7 +53,9 @@ final class KernelNode {
     void applyPorts(RouteTables tables, Interfaces interfaces, Set<String> bound, boolean check)
             throws IOException {
         host = Optional.of(interfaces.host());
-        writeRules(tables, bound);
+        firewall.write(PortRules.OWNER, rules(tables, bound), true)
+                .orFail("cannot write the firewall rules for published ports (they need none after "
+                        + "`swarm update --port-forwarding proxy`)");
         boolean there = interfaces.index(PortTunnel.DEVICE) > 0;
         if (tables.forwarding().isPresent()) {
             PortTunnel tunnel = new PortTunnel(tables, tables.self().orElseThrow());
@@ -71,12 +73,9 @@ final class KernelNode {
         }
     }
 
-    /// Writes only the rules, for the host as `applyPorts` has found it.
-    void writeRules(RouteTables tables, Set<String> bound) throws IOException {
-        firewall.write(PortRules.OWNER, PortRules.of(tables, host.orElseThrow(), bound,
-                firewall.rules(PortRules.OWNER)), true)
-                .orFail("cannot write the firewall rules for published ports (they need none after "
-                        + "`swarm update --port-forwarding proxy`)");
+    /// Returns the firewall's rules, for the host as `applyPorts` has found it.
+    Ruleset rules(RouteTables tables, Set<String> bound) throws IOException {
+        return PortRules.of(tables, host.orElseThrow(), bound, firewall.rules(PortRules.OWNER));
     }
 
     private static void write(PortTunnel tunnel, String from, String link) throws IOException {

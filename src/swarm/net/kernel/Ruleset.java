@@ -2,6 +2,7 @@ package swarm.net.kernel;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,17 @@ final class Ruleset {
 
     boolean isEmpty() {
         return chains.isEmpty();
+    }
+
+    /// Returns the rules of several owners as one set.
+    static Ruleset union(Collection<Ruleset> parts) {
+        Ruleset all = new Ruleset();
+        for (Ruleset part : parts) {
+            all.chains.putAll(part.chains);
+            all.jumps.addAll(part.jumps);
+            all.blocks.putAll(part.blocks);
+        }
+        return all;
     }
 
     /// Returns our rules in the output of `iptables-save`, by the first chain of their owner.
