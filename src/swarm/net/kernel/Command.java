@@ -31,10 +31,11 @@ final class Command {
         static final Result NOTHING = new Result(true, "", "");
 
         /// Returns the output. If the program has failed, its first error is the cause in the
-        /// exception's message, which begins with `failure`. Warnings begin with `#`.
+        /// exception's message, which begins with `failure`. Warnings begin with `#`, and a line
+        /// that ends with a colon goes on in the next.
         String orFail(String failure) throws IOException {
             if (!succeeded) {
-                throw new IOException(failure + ": " + errors.lines()
+                throw new IOException(failure + ": " + errors.replaceAll(": *\n", ": ").lines()
                         .filter(line -> !line.startsWith("#")).findFirst().orElse(""));
             }
             return output;

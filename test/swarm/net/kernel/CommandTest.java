@@ -17,6 +17,14 @@ class CommandTest {
                 assertThrows(IOException.class, () -> done.orFail("cannot read")).getMessage());
     }
 
+    @Test void causeOnTheLineAfterTheProgramsNameIsReported() {
+        Command.Result done = new Command.Result(false, "", "iptables-restore v1.8.9 (nf_tables): "
+                + "\nline 2: CHAIN_DEL failed (Device or resource busy): chain b\nline 3: more");
+        assertEquals("cannot write: iptables-restore v1.8.9 (nf_tables): line 2: CHAIN_DEL failed "
+                + "(Device or resource busy): chain b",
+                assertThrows(IOException.class, () -> done.orFail("cannot write")).getMessage());
+    }
+
     @Test void programThatHangsIsKilledAndNamed() throws Exception {
         assertEquals("cannot configure the networks: sleep did not end within 1 s and was killed; "
                 + "it is tried again", assertThrows(IOException.class,
