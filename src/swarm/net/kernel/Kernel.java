@@ -18,6 +18,9 @@ import swarm.runtime.Time;
 ///
 /// Owned by one thread, but for [#checkNext].
 final class Kernel implements AutoCloseable {
+    /// How soon this daemon takes over the names from another one on this machine that has ended.
+    private static final long TAKE_OVER_MS = 1_000;
+
     private final Firewall firewall = new Firewall();
     private final KernelNode node = new KernelNode(firewall);
     private final HostRouting routing = new HostRouting(firewall);
@@ -49,12 +52,11 @@ final class Kernel implements AutoCloseable {
         if (!wanted && !used && !hasDevice()) {
             return "";
         }
-        boolean check = Time.now() >= checkAt;
-        boolean onlyTasks = !look && !check && !waits()
+        boolean onlyTasks = !look && Time.now() < checkAt && !waits()
                 && last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isPresent();
         List<String> failures = new ArrayList<>();
         if (!onlyTasks || !applyTasks(tables, last.get().interfaces())) {
-            attempt(failures, () -> applyAll(tables, check || onlyTasks, failures));
+            attempt(failures, () -> applyAll(tables, failures));
         }
         last = last.filter(_ -> failures.isEmpty());
         used = wanted || !failures.isEmpty() || hasDevice();
@@ -69,7 +71,7 @@ final class Kernel implements AutoCloseable {
     }
 
     /// Applies the changed tasks, with all their rules in one transaction. Returns false if that
-    /// has failed; then `applyAll` has to compare with the kernel, and finds the part that fails.
+    /// has failed; then `applyAll` compares with the kernel, and finds the part that fails.
     private boolean applyTasks(RouteTables tables, Interfaces interfaces) {
         try {
             TreeMap<String, Ruleset> rules = networks.writeTunnels(tables, interfaces);
@@ -77,24 +79,25 @@ final class Kernel implements AutoCloseable {
                 rules.put(SharedSubnets.OWNER, routing.rules(tables, interfaces));
                 rules.put(PortRules.OWNER, node.rules(tables, bound.get()));
             }
-            if (!firewall.writeTogether(rules)) {
-                return false;
+            if (firewall.writeTogether(rules)) {
+                networks.publishNames(tables, interfaces);
+                last = Optional.of(new Applied(tables, interfaces));
+                return true;
             }
-            networks.publishNames(tables, interfaces);
-            last = Optional.of(new Applied(tables, interfaces));
-            return true;
         } catch (IOException foundAgain) {
-            return false;
+            // The comparison reports it, if it lasts.
         }
+        checkNext();
+        return false;
     }
 
-    private void applyAll(RouteTables tables, boolean check, List<String> failures)
-            throws IOException {
+    private void applyAll(RouteTables tables, List<String> failures) throws IOException {
+        boolean check = Time.now() >= checkAt;
+        Interfaces interfaces = Interfaces.read();
         if (check) {
             checkAt = Time.now() + Firewall.CHECK_MS;
             firewall.forget();
         }
-        Interfaces interfaces = Interfaces.read();
         last = Optional.of(new Applied(tables, interfaces));
         if (tables.owner()) {
             attempt(failures, () -> routing.apply(tables, interfaces, check));
@@ -125,13 +128,16 @@ final class Kernel implements AutoCloseable {
         return Interfaces.any(name -> Tunnel.isDevice(name) || name.matches("swarm[01]"));
     }
 
-    /// Whether the kernel has to be checked from time to time.
-    boolean isUsed() {
-        return used;
+    /// Returns the time until the tables have to be applied again, in ms; 0 if they need not be.
+    long pauseMs() {
+        if (waits()) {
+            return TAKE_OVER_MS;
+        }
+        return used ? Math.max(TAKE_OVER_MS, checkAt - Time.now()) : 0;
     }
 
     /// Whether the tables have to be applied again soon.
-    boolean waits() {
+    private boolean waits() {
         return names.waits();
     }
 

@@ -22,8 +22,6 @@ import swarm.runtime.Time;
 public final class Overlay implements AutoCloseable {
     /// After a failure the thread tries again, because the cause may have been removed.
     private static final long RETRY_MS = 5_000;
-    /// How soon this daemon takes over the names from another one on this machine that has ended.
-    private static final long TAKE_OVER_MS = 1_000;
     private static final Path STATUS = Path.of("/proc/self/status");
     /// The bit of the capability CAP_NET_ADMIN.
     private static final int NET_ADMIN = 12;
@@ -212,8 +210,7 @@ public final class Overlay implements AutoCloseable {
 
     /// Waits for the next request or for the time to try again; empty after `close`.
     private synchronized Optional<Work> next() throws InterruptedException {
-        long retryMs = !problem.isEmpty() ? RETRY_MS : kernel.waits() ? TAKE_OVER_MS
-                : kernel.isUsed() ? Firewall.CHECK_MS : 0;
+        long retryMs = problem.isEmpty() ? kernel.pauseMs() : RETRY_MS;
         while (applied == requested && !closed) {
             wait(retryMs);
             if (retryMs > 0) {
