@@ -2,6 +2,7 @@ package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -10,6 +11,7 @@ import e2e.TempDirectory;
 import e2e.TestEngine;
 import e2e.TestRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,6 +120,43 @@ class ImageStoresSlow {
         service(CLASSIC, "update -d --force app");
         assertEquals(second, spec("app", "ContainerSpec.Image"), "the older build is not taken");
         service(CLASSIC, "rm app");
+    }
+
+    private static String deploy(int node, String image) throws IOException {
+        Path file = Files.writeString(ENGINES.get(node).resolve("stack.yml"), """
+                version: "3.8"
+                services:
+                  web: {image: "%s", command: sleep 1d, stop_signal: KILL, deploy: {mode: global}}
+                """.formatted(image));
+        return NODES.get(node).docker("stack", "deploy", "-c", file.toString(), "shop").ok().err();
+    }
+
+    /// A site without a registry often has a build on each host, and Docker changes nothing here.
+    @Test
+    void aStackDoesNotGoBackToTheOlderBuildOfAnotherManager() throws IOException {
+        String image = "127.0.0.1:1/shop:latest";
+        build(CONTAINERD, image, "1");
+        build(CLASSIC, image, "2");
+        deploy(CLASSIC, image);
+        awaitEverywhere("shop_web", "2");
+        String recorded = spec("shop_web", "ContainerSpec.Image");
+        String platforms = spec("shop_web", "Placement.Platforms");
+
+        String warning = deploy(CONTAINERD, image);
+        assertEquals(recorded, spec("shop_web", "ContainerSpec.Image"));
+        assertEquals(platforms, spec("shop_web", "Placement.Platforms"));
+        assertTrue(warning.contains("keeps " + recorded), warning);
+
+        build(CONTAINERD, image, "3");
+        deploy(CONTAINERD, image);
+        awaitEverywhere("shop_web", "3");
+        deploy(CLASSIC, image);
+        assertNotEquals(recorded, spec("shop_web", "ContainerSpec.Image"));
+
+        sh(CLASSIC, "docker tag " + image + " " + image);
+        deploy(CLASSIC, image);
+        awaitEverywhere("shop_web", "2");
+        NODES.get(CLASSIC).docker("stack", "rm", "shop").ok();
     }
 
     @Test

@@ -16,19 +16,25 @@ import swarm.io.engine.docker.DockerImages;
 import swarm.io.engine.docker.ImageOrigins;
 import swarm.json.Json;
 import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// Chooses the digest that a service records, on the manager whose socket the client uses. It is
 /// the registry's. If no registry has the image and it was built here, it is the image's id.
 ///
-/// Clients ask for the digest when the user names an image. Two kinds of update need more, and are
-/// revised before they go to the leader:
+/// Clients ask for the digest when the user names an image. Three kinds of update need more, and
+/// are revised before they go to the leader:
 ///
 /// - A forced update takes a build that is newer than the service's digest. Docker runs that build
 ///   too, because it records no digest for it.
 /// - An update that drops the digest while no registry answers keeps the digest. Each node would
 ///   otherwise go back to the image that has the tag there.
+/// - A stack that is deployed on a manager with an older build keeps its digest too. Docker changes
+///   nothing then.
 public record ImageResolver(ImageOrigins origins, View view) {
     private static final String AUTH = "x-registry-auth";
+    /// The label in which `docker stack deploy` keeps the image as the stack's file names it.
+    private static final String STACK_IMAGE = "com.docker.stack.image";
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 
     /// An update as the leader gets it. `warning` is for the client, or empty.
@@ -87,21 +93,55 @@ public record ImageResolver(ImageOrigins origins, View view) {
         boolean tagged = name.equals(recorded) || name.lastIndexOf(':') > name.lastIndexOf('/');
         boolean forced = wanted.equals(recorded) && task.num("ForceUpdate") != old.forceUpdate();
         boolean dropped = wanted.equals(name) && !name.equals(recorded);
-        if (!tagged || !forced && !dropped || update.value("rollback").equals("previous")) {
+        if (!tagged || update.value("rollback").equals("previous")) {
+            return new Revised(update, "");
+        }
+        if (namesOnlyATag(spec) && isOlderBuild(wanted, service)) {
+            return keep(update, spec, old, "this manager's build of " + name + " is older than "
+                    + "the service's image (tag it again to use it)");
+        }
+        if (!forced && !dropped) {
             return new Revised(update, "");
         }
         String auth = update.header(AUTH).isEmpty() ? old.container().registryAuth()
                 : update.header(AUTH);
         Optional<ImageOrigins.Own> newer = origins.own(name).filter(own -> newer(own, service));
         if (dropped && newer.isEmpty() && origins.published(name, auth).isEmpty()) {
-            return new Revised(with(update, spec, withImage(task, recorded)), "no registry answers "
-                    + "for image " + name + ", so the service keeps " + recorded);
+            return keep(update, spec, old, "no registry answers for image " + name);
         }
         if (forced && newer.isPresent() && !pulled(recorded) && recordable(newer.get())
                 && origins.published(name, auth).isEmpty()) {
             return new Revised(with(update, spec, withBuild(task, name, newer.get())), "");
         }
         return new Revised(update, "");
+    }
+
+    /// Returns the update with the image and the platforms that the service has.
+    private static Revised keep(ApiRequest update, Json.Obj spec, TaskSpec old, String reason) {
+        String recorded = old.container().image();
+        Json.Obj task = withImage(spec.obj("TaskTemplate"), recorded,
+                RecordCodec.toJson(old.placementOrAnywhere(), JsonView.API).asObj()
+                        .arr("Platforms"));
+        return new Revised(with(update, spec, task), reason + ", so the service keeps " + recorded);
+    }
+
+    /// Whether a spec is from a stack's file that leaves the digest to the client.
+    private static boolean namesOnlyATag(Json.Obj spec) {
+        return spec.obj("Labels").str(STACK_IMAGE).matches("[^@]+");
+    }
+
+    /// Whether `wanted` is this manager's build of the service's tag, and the service has a later
+    /// image from elsewhere. Between two builds of this manager the tag decides, and no clock.
+    private boolean isOlderBuild(String wanted, Service service) throws IOException {
+        String recorded = service.spec().taskTemplate().container().image();
+        String name = DockerImages.name(recorded);
+        if (wanted.equals(recorded) || name.equals(recorded) || !wanted.startsWith(name + "@")) {
+            return false;
+        }
+        Optional<ImageOrigins.Own> own = origins.own(name);
+        return own.isPresent() && wanted.endsWith(own.get().id()) && !newer(own.get(), service)
+                && origins.built(own.get())
+                && (origins.own(recorded).isEmpty() || pulled(recorded));
     }
 
     /// Whether an image got its name after the service had recorded its own image. The service had
@@ -131,12 +171,13 @@ public record ImageResolver(ImageOrigins origins, View view) {
     private static Json.Obj withBuild(Json.Obj task, String name, ImageOrigins.Own build) {
         Json platform = Json.obj().with("OS", build.os()).with("Architecture",
                 build.architecture().equals("arm") ? "" : build.architecture());
-        return withImage(task, name + "@" + build.id()).with("Placement",
-                task.obj("Placement").with("Platforms", new Json.Arr(List.of(platform))));
+        return withImage(task, name + "@" + build.id(), List.of(platform));
     }
 
-    private static Json.Obj withImage(Json.Obj task, String image) {
-        return task.with("ContainerSpec", task.obj("ContainerSpec").with("Image", image));
+    private static Json.Obj withImage(Json.Obj task, String image, List<Json> platforms) {
+        Json.Obj placement = task.obj("Placement").with("Platforms", new Json.Arr(platforms));
+        return task.with("ContainerSpec", task.obj("ContainerSpec").with("Image", image))
+                .with("Placement", placement);
     }
 
     private static ApiRequest with(ApiRequest update, Json.Obj spec, Json.Obj task) {
