@@ -12,14 +12,17 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -191,6 +194,34 @@ class OverlayTest {
         assertEquals(1, runs.first());
         String rules = run("iptables -t nat -S");
         assertTrue(rules.contains(" 10.0.1.15") && rules.contains(" 10.0.2.15"), rules);
+    }
+
+    /// A thread that waits ten seconds after each change repairs the kernel after twenty.
+    @Test
+    void changeOfTasksDoesNotPostponeTheCheck(@TempDir Path dir)
+            throws IOException, InterruptedException {
+        apply(front, back);
+        TreeSet<Duration> timeouts = new TreeSet<>();
+        AtomicInteger changes = new AtomicInteger();
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.JavaMonitorWait").withoutThreshold();
+            recording.start();
+            Lab.await("the thread has waited between two changes", () -> {
+                replaceRemoteTasks(13 + changes.getAndIncrement() % 2);
+                recording.dump(dir.resolve("waits.jfr"));
+                RecordingFile.readAllEvents(dir.resolve("waits.jfr")).stream()
+                        .filter(OverlayTest::isWaitForWork)
+                        .forEach(wait -> timeouts.add(wait.getDuration("timeout")));
+                return !timeouts.isEmpty();
+            });
+        }
+        assertTrue(timeouts.first().isPositive() && timeouts.last().toSeconds() < 10,
+                timeouts.toString());
+    }
+
+    private static boolean isWaitForWork(RecordedEvent wait) {
+        return "networks".equals(wait.getThread().getJavaName())
+                && wait.getClass("monitorClass").getName().equals(Overlay.class.getName());
     }
 
     @Test

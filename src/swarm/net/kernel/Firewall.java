@@ -88,8 +88,10 @@ final class Firewall {
         TreeMap<String, Ruleset> all = known.orElseThrow();
         forget();
         Command.Result done = iptables.restore(changes);
-        all.putAll(wanted);
-        known = Optional.of(all).filter(_ -> done.succeeded());
+        if (done.succeeded()) {
+            all.putAll(wanted);
+            known = Optional.of(all);
+        }
         return done;
     }
 

@@ -52,16 +52,19 @@ final class Kernel implements AutoCloseable {
         if (!wanted && !used && !hasDevice()) {
             return "";
         }
-        boolean onlyTasks = !look && Time.now() < checkAt && !waits()
+        boolean onlyTasks = !look && Time.now() < checkAt && !names.waits()
                 && last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isPresent();
         List<String> failures = new ArrayList<>();
         if (!onlyTasks || !applyTasks(tables, last.get().interfaces())) {
             attempt(failures, () -> applyAll(tables, failures));
         }
-        last = last.filter(_ -> failures.isEmpty());
+        if (!failures.isEmpty()) {
+            last = Optional.empty();
+        }
         used = wanted || !failures.isEmpty() || hasDevice();
         failures.add(firewall.problem());
-        tables.forwarding().ifPresent(its -> failures.add(firewall.user().problem(its.ports())));
+        tables.forwarding().ifPresent(
+                forwarding -> failures.add(firewall.user().problem(forwarding.ports())));
         return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");
     }
 
@@ -130,15 +133,10 @@ final class Kernel implements AutoCloseable {
 
     /// Returns the time until the tables have to be applied again, in ms; 0 if they need not be.
     long pauseMs() {
-        if (waits()) {
+        if (names.waits()) {
             return TAKE_OVER_MS;
         }
         return used ? Math.max(TAKE_OVER_MS, checkAt - Time.now()) : 0;
-    }
-
-    /// Whether the tables have to be applied again soon.
-    private boolean waits() {
-        return names.waits();
     }
 
     /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.

@@ -220,7 +220,7 @@ public final class Overlay implements AutoCloseable {
         Work work = new Work(requested, tables.orElseThrow(), look || applied == requested,
                 afterwards);
         look = false;
-        return Optional.of(work).filter(_ -> !closed);
+        return closed ? Optional.empty() : Optional.of(work);
     }
 
     private void finish(long request, String failure) {
