@@ -156,6 +156,12 @@ class ImageStoresSlow {
         sh(CLASSIC, "docker tag " + image + " " + image);
         deploy(CLASSIC, image);
         awaitEverywhere("shop_web", "2");
+
+        // The warning's remedy. Both clients send the stack's labels with it.
+        service(CONTAINERD, "update -d --image " + image + " shop_web");
+        assertNotEquals(recorded, spec("shop_web", "ContainerSpec.Image"));
+        NODES.get(CLASSIC).docker("service", "update", "-d", "--image", recorded, "shop_web").ok();
+        assertEquals(recorded, spec("shop_web", "ContainerSpec.Image"));
         NODES.get(CLASSIC).docker("stack", "rm", "shop").ok();
     }
 

@@ -96,9 +96,11 @@ public record ImageResolver(ImageOrigins origins, View view) {
         if (!tagged || update.value("rollback").equals("previous")) {
             return new Revised(update, "");
         }
-        if (namesOnlyATag(spec) && isOlderBuild(wanted, service)) {
-            return keep(update, spec, old, "this manager's build of " + name + " is older than "
-                    + "the service's image (tag it again to use it)");
+        if (deploysATag(spec) && isOldBuild(wanted, service)) {
+            return new Revised(withRecordedImage(update, spec, old), "this manager's build is "
+                    + "older than the service's last change, so the service keeps " + recorded
+                    + "; to use the build, run `swarm service update --image " + name + " "
+                    + service.spec().name() + "`");
         }
         if (!forced && !dropped) {
             return new Revised(update, "");
@@ -107,7 +109,8 @@ public record ImageResolver(ImageOrigins origins, View view) {
                 : update.header(AUTH);
         Optional<ImageOrigins.Own> newer = origins.own(name).filter(own -> newer(own, service));
         if (dropped && newer.isEmpty() && origins.published(name, auth).isEmpty()) {
-            return keep(update, spec, old, "no registry answers for image " + name);
+            return new Revised(withRecordedImage(update, spec, old), "no registry answers for "
+                    + "image " + name + ", so the service keeps " + recorded);
         }
         if (forced && newer.isPresent() && !pulled(recorded) && recordable(newer.get())
                 && origins.published(name, auth).isEmpty()) {
@@ -116,23 +119,17 @@ public record ImageResolver(ImageOrigins origins, View view) {
         return new Revised(update, "");
     }
 
-    /// Returns the update with the image and the platforms that the service has.
-    private static Revised keep(ApiRequest update, Json.Obj spec, TaskSpec old, String reason) {
-        String recorded = old.container().image();
-        Json.Obj task = withImage(spec.obj("TaskTemplate"), recorded,
-                RecordCodec.toJson(old.placementOrAnywhere(), JsonView.API).asObj()
-                        .arr("Platforms"));
-        return new Revised(with(update, spec, task), reason + ", so the service keeps " + recorded);
-    }
-
-    /// Whether a spec is from a stack's file that leaves the digest to the client.
-    private static boolean namesOnlyATag(Json.Obj spec) {
-        return spec.obj("Labels").str(STACK_IMAGE).matches("[^@]+");
+    /// Whether a spec comes from `stack deploy`, and the file names no digest. `service update`
+    /// sends the label too, but not the empty privileges, because they are not stored.
+    private static boolean deploysATag(Json.Obj spec) {
+        Json.Obj container = spec.obj("TaskTemplate").obj("ContainerSpec");
+        return spec.obj("Labels").str(STACK_IMAGE).matches("[^@]+")
+                && container.find("Privileges").orElse(Json.NULL) != Json.NULL;
     }
 
     /// Whether `wanted` is this manager's build of the service's tag, and the service has a later
     /// image from elsewhere. Between two builds of this manager the tag decides, and no clock.
-    private boolean isOlderBuild(String wanted, Service service) throws IOException {
+    private boolean isOldBuild(String wanted, Service service) throws IOException {
         String recorded = service.spec().taskTemplate().container().image();
         String name = DockerImages.name(recorded);
         if (wanted.equals(recorded) || name.equals(recorded) || !wanted.startsWith(name + "@")) {
@@ -165,6 +162,13 @@ public record ImageResolver(ImageOrigins origins, View view) {
 
     private boolean recordable(ImageOrigins.Own image) throws IOException {
         return ApiRouter.findImagesById(view.nodes()) && origins.built(image);
+    }
+
+    /// Returns the update with the image and the platforms that the service has.
+    private static ApiRequest withRecordedImage(ApiRequest update, Json.Obj spec, TaskSpec old) {
+        Json placement = RecordCodec.toJson(old.placementOrAnywhere(), JsonView.API);
+        return with(update, spec, withImage(spec.obj("TaskTemplate"), old.container().image(),
+                placement.asObj().arr("Platforms")));
     }
 
     /// Nodes name the architecture `arm` in many ways, so it is left open, as clients do.
