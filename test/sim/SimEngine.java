@@ -1,6 +1,5 @@
 package sim;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import swarm.core.engine.EngineEvent;
 import swarm.core.model.HostSettings;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
-import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Resources;
 
@@ -32,8 +30,9 @@ import swarm.core.model.Resources;
 public final class SimEngine {
     private static final int KILLED = 137;
     private static final int TERMINATED = 143;
-    private static final long FIRST_PORT = 32_768;
     private static final long TIMEOUT_MS = 5_000;
+    /// The interval of health checks.
+    private static final long PROBE_MS = 2_000;
 
     private final RandomGenerator random;
     private final SortedMap<String, SimContainer> containers = new TreeMap<>();
@@ -47,7 +46,12 @@ public final class SimEngine {
     private final Agenda scheduled = new Agenda();
     private final SortedMap<String, Integer> starts = new TreeMap<>();
     private final List<EngineCall> calls = new ArrayList<>();
+    private final SimVolumes volumes = new SimVolumes();
+    private final TreeSet<String> images = new TreeSet<>();
     private long lastContainer;
+
+    /// The time of the last [#run].
+    private long clock;
 
     /// The time until which the engine is unreachable. Calls then fail at
     /// once, or hang if `hanging`.
@@ -72,36 +76,6 @@ public final class SimEngine {
 
     /// One call in `lossy` loses its answer, or fails without an effect; 0 for none.
     private int lossy;
-
-    /// A container. Its fields are replaced when its state changes.
-    private static final class SimContainer {
-        private final String id;
-        private final EngineCall.ContainerRequest request;
-        private String name;
-        /// Whether the networks were applied after the container was created.
-        private boolean connected;
-        private Container.State state = Container.State.CREATED;
-        private long restarts;
-        private long exitCode;
-        private long startedAt;
-        private long exitAt = Long.MAX_VALUE;
-        private long exitWith;
-        private int startBoot;
-        /// Whether its program has ended by itself.
-        private boolean finished;
-        private Optional<Container.Health> health = Optional.empty();
-        private long healthAt = Long.MAX_VALUE;
-
-        SimContainer(String id, EngineCall.ContainerRequest request) {
-            this.id = id;
-            this.request = request;
-            this.name = request.name();
-        }
-
-        boolean alive() {
-            return state == Container.State.RUNNING || state == Container.State.PAUSED;
-        }
-    }
 
     private final List<AgentInput> inputs = new ArrayList<>();
 
@@ -140,6 +114,7 @@ public final class SimEngine {
 
     /// Does everything that is due, and returns the inputs for the agent.
     public List<AgentInput> run(long now) {
+        clock = now;
         while (next() <= now) {
             long at = next();
             if (wasDown && at >= downUntil) {
@@ -195,7 +170,7 @@ public final class SimEngine {
         if (kills) {
             boots++;
             containers.values().stream().filter(SimContainer::alive)
-                    .forEach(container -> exit(container, onSignal(container, KILLED)));
+                    .forEach(container -> exit(container, container.onSignal(KILLED)));
         }
     }
 
@@ -206,10 +181,6 @@ public final class SimEngine {
         containers.values().stream().filter(SimContainer::alive)
                 .forEach(container -> exit(container, KILLED));
         down(now, 1, false, true);
-    }
-
-    private static long onSignal(SimContainer container, long otherwise) {
-        return container.request.spec().args().getLast().equals("polite") ? 0 : otherwise;
     }
 
     /// Whether the container's program was ended from outside.
@@ -255,16 +226,49 @@ public final class SimEngine {
         });
     }
 
+    /// Pauses a container, or lets it continue. As in Docker, a pause ends the health checks and
+    /// sets the health to unhealthy, where it stays until a probe passes.
     public void pause(String name, boolean on) {
         byName(name).filter(SimContainer::alive).ifPresent(container -> {
             container.state = on ? Container.State.PAUSED : Container.State.RUNNING;
+            if (on) {
+                container.health = container.health.map(_ -> Container.Health.UNHEALTHY);
+                timed.remove(container.id);
+            } else {
+                container.exitAt = Math.max(container.exitAt, clock);
+                container.health.ifPresent(_ -> container.healthAt = Math.max(clock + PROBE_MS,
+                        container.healthAt == Long.MAX_VALUE ? 0 : container.healthAt));
+                timed.put(container.id, container);
+            }
             sendEvent(container);
         });
     }
 
+    /// Does what `docker system prune --all` does: removes the containers that do not run, and the
+    /// networks and images that no other container uses.
+    public void prune() {
+        containers.values().stream().filter(container -> !container.alive()).toList()
+                .forEach(container -> removeByHand(container.name));
+        images.retainAll(containers.values().stream()
+                .map(container -> container.request.spec().image()).toList());
+    }
+
+    /// Does what `docker network prune` does. Only a running container keeps a network.
+    public void pruneNetworks() {
+        List<String> used = containers.values().stream().filter(SimContainer::alive)
+                .flatMap(container -> container.request.networks().stream())
+                .map(endpoint -> endpoint.network().id()).toList();
+        containers.values().forEach(container -> container.networkPruned |= container.request
+                .networks().stream().anyMatch(endpoint -> !used.contains(endpoint.network().id())));
+    }
+
+    public SimVolumes volumes() {
+        return volumes;
+    }
+
     public void startByHand(String name) {
         byName(name).filter(container -> !container.alive()).ifPresent(container -> {
-            container.state = Container.State.RUNNING;
+            begin(container, clock);
             sendEvent(container);
         });
     }
@@ -281,7 +285,9 @@ public final class SimEngine {
     /// Creates a container and returns its id. Tests add those of other owners, and leftovers.
     public String addContainer(EngineCall.ContainerRequest request, boolean running) {
         SimContainer container = new SimContainer("box" + ++lastContainer, request);
-        container.state = running ? Container.State.RUNNING : Container.State.CREATED;
+        if (running) {
+            begin(container, clock);
+        }
         containers.put(container.id, container);
         named.putIfAbsent(container.name, container);
         unconnected.add(container);
@@ -289,6 +295,9 @@ public final class SimEngine {
     }
 
     private void remove(SimContainer container) {
+        if (container.alive()) {
+            exit(container, KILLED);
+        }
         containers.remove(container.id);
         named.remove(container.name, container);
         timed.remove(container.id);
@@ -310,7 +319,7 @@ public final class SimEngine {
     }
 
     public List<Container> containers() {
-        return containers.values().stream().map(SimEngine::inspected).toList();
+        return containers.values().stream().map(SimContainer::inspected).toList();
     }
 
     /// Returns the names of the running containers that begin with a text.
@@ -325,7 +334,7 @@ public final class SimEngine {
     }
 
     public Optional<Container> find(String name) {
-        return byName(name).map(SimEngine::inspected);
+        return byName(name).map(SimContainer::inspected);
     }
 
     /// Returns how often containers with this name were started.
@@ -379,20 +388,18 @@ public final class SimEngine {
                     new Resources(4_000_000_000L, 1L << 33),
                     new Node.Engine("sim", new TreeMap<>(), List.of()), "boot" + boots);
             case EngineCall.ListContainers list when list.label().equals(Container.ATTACHMENT) ->
-                new EngineAnswer.Listed(attached.values().stream().map(SimEngine::inspected)
+                new EngineAnswer.Listed(attached.values().stream().map(SimContainer::inspected)
                         .toList());
             case EngineCall.ListContainers list ->
                 new EngineAnswer.Listed(containers.values().stream()
                         .filter(container -> list.value()
                         .equals(container.request.labels().get(list.label())))
-                        .map(SimEngine::inspected).toList());
+                        .map(SimContainer::inspected).toList());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
                     .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList());
             case EngineCall.Inspect inspect -> withContainer(inspect.container(),
-                    container -> new EngineAnswer.Inspected(inspected(container)));
-            case EngineCall.EnsureImage image -> image.image().equals("missing")
-                    ? new EngineAnswer.Failed(EngineAnswer.Cause.NOT_FOUND,
-                            "No such image: missing") : new EngineAnswer.Done();
+                    container -> new EngineAnswer.Inspected(container.inspected()));
+            case EngineCall.EnsureImage image -> pull(image.image());
             case EngineCall.Create create -> create(create.request());
             case EngineCall.Start start ->
                 withContainer(start.container(), container -> start(container, now));
@@ -408,7 +415,18 @@ public final class SimEngine {
         return byNameOrId(name).map(effect).orElseGet(() -> noSuchContainer(name));
     }
 
+    private EngineAnswer pull(String image) {
+        if (image.equals("missing")) {
+            return notFound("No such image: missing");
+        }
+        images.add(image);
+        return new EngineAnswer.Done();
+    }
+
     private EngineAnswer create(EngineCall.ContainerRequest request) {
+        if (!images.contains(request.spec().image())) {
+            return notFound("No such image: " + request.spec().image());
+        }
         if (byNameOrId(request.name()).isPresent()) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.CONFLICT, "name in use");
         }
@@ -421,6 +439,9 @@ public final class SimEngine {
     private EngineAnswer start(SimContainer container, long now) {
         if (container.alive()) {
             return new EngineAnswer.Done();
+        }
+        if (container.networkPruned) {
+            return notFound("network not found");
         }
         Violation.unless(container.connected || container.request.networks().isEmpty(),
                 container.name + " starts before its network works");
@@ -438,20 +459,10 @@ public final class SimEngine {
             }
         }
         starts.merge(container.request.name(), 1, Integer::sum);
-        container.state = Container.State.RUNNING;
+        begin(container, now);
         container.startedAt = now;
         container.startBoot = boots;
-        switch (words.getFirst()) {
-            case "exit" -> {
-                container.exitWith = Long.parseLong(words.get(1));
-                container.exitAt = now + Long.parseLong(words.get(2));
-            }
-            case "sick", "well" -> {
-                container.health = Optional.of(Container.Health.STARTING);
-                container.healthAt = now + Long.parseLong(words.get(1));
-            }
-            default -> { }
-        }
+        container.planProgram(now);
         if (Math.min(container.exitAt, container.healthAt) < Long.MAX_VALUE) {
             timed.put(container.id, container);
         }
@@ -472,7 +483,7 @@ public final class SimEngine {
                 : 1 + random.nextLong(50);
         scheduled.add(now + durationMs, () -> {
             if (container.alive()) {
-                exit(container, stubborn ? KILLED : onSignal(container, TERMINATED));
+                exit(container, stubborn ? KILLED : container.onSignal(TERMINATED));
                 sendEvent(container);
             }
             answer(callerLife, callId, new EngineAnswer.Done());
@@ -492,7 +503,13 @@ public final class SimEngine {
         }
     }
 
-    private static void exit(SimContainer container, long code) {
+    private void begin(SimContainer container, long now) {
+        container.state = Container.State.RUNNING;
+        volumes.onStart(container.request, now);
+    }
+
+    private void exit(SimContainer container, long code) {
+        volumes.onExit(container.request);
         container.state = Container.State.EXITED;
         container.exitCode = code;
         container.exitAt = Long.MAX_VALUE;
@@ -509,8 +526,11 @@ public final class SimEngine {
     }
 
     private static EngineAnswer noSuchContainer(String name) {
-        return new EngineAnswer.Failed(EngineAnswer.Cause.NOT_FOUND,
-                "No such container: " + name);
+        return notFound("No such container: " + name);
+    }
+
+    private static EngineAnswer notFound(String message) {
+        return new EngineAnswer.Failed(EngineAnswer.Cause.NOT_FOUND, message);
     }
 
     private Optional<SimContainer> byName(String name) {
@@ -519,25 +539,5 @@ public final class SimEngine {
 
     private Optional<SimContainer> byNameOrId(String nameOrId) {
         return Optional.ofNullable(containers.get(nameOrId)).or(() -> byName(nameOrId));
-    }
-
-    private static Container inspected(SimContainer container) {
-        return new Container(container.id, container.name, container.request.labels(),
-                container.state,
-                container.alive() ? 100 + container.restarts : 0, container.exitCode, false, "",
-                Optional.of(Instant.EPOCH).filter(_ -> container.startedAt > 0), Optional.empty(),
-                container.health, container.request.hostPorts().stream()
-                        .map(port -> bound(port, container)).toList(),
-                Optional.of(new PortAddresses(container.request.address(), container.id))
-                        .filter(_ -> !container.request.hostPorts().stream()
-                                .allMatch(PortConfig::onHost)));
-    }
-
-    /// Chooses the number of a port that was requested without one.
-    private static PortConfig bound(PortConfig port, SimContainer container) {
-        return port.publishedPort() != 0 ? port : new PortConfig("", port.protocolOrTcp(),
-                port.targetPort(), FIRST_PORT + Long.parseLong(container.id.substring(3))
-                        + 1_000 * container.restarts,
-                port.publishMode());
     }
 }

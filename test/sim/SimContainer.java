@@ -1,0 +1,84 @@
+package sim;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
+
+/// A container of [SimEngine]. Its fields are replaced when its state changes.
+final class SimContainer {
+    private static final long FIRST_PORT = 32_768;
+
+    final String id;
+    final EngineCall.ContainerRequest request;
+    String name;
+    /// Whether the networks were applied after the container was created.
+    boolean connected;
+    /// Whether one of its networks was removed, so that it cannot start.
+    boolean networkPruned;
+    Container.State state = Container.State.CREATED;
+    long restarts;
+    long exitCode;
+    long startedAt;
+    long exitAt = Long.MAX_VALUE;
+    long exitWith;
+    int startBoot;
+    /// Whether its program has ended by itself.
+    boolean finished;
+    Optional<Container.Health> health = Optional.empty();
+    long healthAt = Long.MAX_VALUE;
+
+    SimContainer(String id, EngineCall.ContainerRequest request) {
+        this.id = id;
+        this.request = request;
+        this.name = request.name();
+    }
+
+    boolean alive() {
+        return state == Container.State.RUNNING || state == Container.State.PAUSED;
+    }
+
+    /// Sets the times at which a program that starts now exits, or gets its health.
+    void planProgram(long now) {
+        List<String> words = request.spec().args();
+        switch (words.getFirst()) {
+            case "exit" -> {
+                exitWith = Long.parseLong(words.get(1));
+                exitAt = now + Long.parseLong(words.get(2));
+            }
+            case "sick", "well" -> {
+                health = Optional.of(Container.Health.STARTING);
+                healthAt = now + Long.parseLong(words.get(1));
+            }
+            default -> { }
+        }
+    }
+
+    /// Returns the exit code after the stop signal.
+    long onSignal(long otherwise) {
+        return request.spec().args().getLast().equals("polite") ? 0 : otherwise;
+    }
+
+    Container inspected() {
+        return new Container(id, name, request.labels(),
+                state,
+                alive() ? 100 + restarts : 0, exitCode, false, "",
+                Optional.of(Instant.EPOCH).filter(_ -> startedAt > 0), Optional.empty(),
+                health, request.hostPorts().stream()
+                        .map(this::bound).toList(),
+                Optional.of(new PortAddresses(request.address(), id))
+                        .filter(_ -> !request.hostPorts().stream()
+                                .allMatch(PortConfig::onHost)));
+    }
+
+    /// Chooses the number of a port that was requested without one.
+    private PortConfig bound(PortConfig port) {
+        return port.publishedPort() != 0 ? port : new PortConfig("", port.protocolOrTcp(),
+                port.targetPort(), FIRST_PORT + Long.parseLong(id.substring(3))
+                        + 1_000 * restarts,
+                port.publishMode());
+    }
+}

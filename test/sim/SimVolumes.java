@@ -1,0 +1,55 @@
+package sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineCall.ContainerRequest;
+import swarm.core.model.Mount;
+import swarm.core.model.TaskId;
+
+/// The named volumes and bound directories of one host, by name or path. They outlast containers,
+/// prunes and boots. A container writes to each one that it has mounted writable, while it runs.
+public final class SimVolumes {
+    /// One start of a container.
+    public record Writer(String container, TaskId task, long startedAt) { }
+
+    private final SortedMap<String, List<Writer>> wrote = new TreeMap<>();
+    private final SortedMap<String, List<Writer>> writing = new TreeMap<>();
+
+    /// Returns the volumes that are not empty.
+    public List<String> names() {
+        return List.copyOf(wrote.keySet());
+    }
+
+    /// Returns all writers that the volume has had, in the order of their starts.
+    public List<Writer> wrote(String volume) {
+        return List.copyOf(wrote.getOrDefault(volume, List.of()));
+    }
+
+    /// Returns the writers that run or are paused, in the order of their starts.
+    public List<Writer> writing(String volume) {
+        return List.copyOf(writing.getOrDefault(volume, List.of()));
+    }
+
+    void onStart(ContainerRequest request, long now) {
+        Writer writer = new Writer(request.name(),
+                new TaskId(request.labels().getOrDefault(Container.TASK, "")), now);
+        for (String volume : writable(request)) {
+            wrote.computeIfAbsent(volume, _ -> new ArrayList<>()).add(writer);
+            writing.computeIfAbsent(volume, _ -> new ArrayList<>()).add(writer);
+        }
+    }
+
+    void onExit(ContainerRequest request) {
+        for (String volume : writable(request)) {
+            writing.get(volume).removeIf(writer -> writer.container.equals(request.name()));
+        }
+    }
+
+    private static List<String> writable(ContainerRequest request) {
+        return request.spec().mounts().stream().filter(mount -> !mount.readOnly())
+                .map(Mount::source).filter(source -> !source.isEmpty()).distinct().toList();
+    }
+}
