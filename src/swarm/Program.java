@@ -5,7 +5,7 @@ package swarm;
 ///
 /// Leaves to others: the earlier versions, and what their nodes can do (`core.model.Release`).
 public final class Program {
-    public static final String VERSION = "0.5.0";
+    public static final String VERSION = "0.6.0";
 
     private Program() { }
 }

@@ -16,7 +16,7 @@ import java.lang.annotation.Target;
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
 public @interface Since {
     /// The number of this release. It is increased with the first change after a publication.
-    int RELEASE = 4;
+    int RELEASE = 5;
 
     /// The number of the release.
     int value();

@@ -18,8 +18,10 @@ public enum Release {
     R2("0.1"),
     /// Versions, settings of the host, encrypted networks, ports in the kernel, the relay.
     R3("0.4.0"),
+    /// Typed problems, networks that are not overlay networks, long replies in parts.
+    R4("0.5.0"),
     /// This program.
-    R4(Program.VERSION);
+    R5(Program.VERSION);
 
     private final String version;
 
