@@ -11,28 +11,19 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Lists that are sent in parts, by the leader and through a follower of this or the last release.
+/// Lists that are sent in parts, by the leader and through a follower.
 class LongListsSlow {
     /// A config of the largest size, in base 64.
     private static final String DATA = "eHh4".repeat(340_000);
-    /// The list of this many is larger than the largest frame, once it is in base 64 again.
-    private static final int MANY = 40;
 
     @Test
     void listInPartsPassesThroughAFollower() throws IOException {
         assertEachManagerLists(2);
     }
 
-    @Tag("soak")
-    @Test
-    void listThatFitsIntoNoFramePassesThroughAFollower() throws IOException {
-        assertEachManagerLists(MANY);
-    }
-
-    private static void assertEachManagerLists(int count) throws IOException {
+    static void assertEachManagerLists(int count) throws IOException {
         try (TestCluster cluster = TestCluster.of(2, 0)) {
             cluster.unhurried();
             create(cluster.node(0), count);
@@ -43,31 +34,7 @@ class LongListsSlow {
         }
     }
 
-    /// With three managers, the leader is of the last release first, and then of this one.
-    @Tag("soak")
-    @Test
-    void managersOfTheLastReleaseSendAndReceiveLists() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, ReleasedJar.of(ReleasedJar.LAST))) {
-            cluster.unhurried();
-            create(cluster.node(0), 2);
-            upgrade(cluster, 1);
-            assertListed(cluster.node(1), 2);
-            upgrade(cluster, 0);
-            while (cluster.awaitOtherLeader(1, -1) == 2) {
-                cluster.node(2).stop();
-                cluster.start(2);
-            }
-            assertListed(cluster.node(2), 2);
-        }
-    }
-
-    private static void upgrade(TestCluster cluster, int node) throws IOException {
-        cluster.node(node).stop();
-        cluster.node(node).install(System.getProperty("swarm.jar"));
-        cluster.start(node);
-    }
-
-    private static void create(Lab manager, int count) throws IOException {
+    static void create(Lab manager, int count) throws IOException {
         try (ApiClient api = new ApiClient(manager)) {
             for (int i = 0; i < count; i++) {
                 api.ask("POST", "/configs/create",
@@ -87,7 +54,7 @@ class LongListsSlow {
     }
 
     /// The second request shows that the links are usable after the list.
-    private static void assertListed(Lab manager, int count) throws IOException {
+    static void assertListed(Lab manager, int count) throws IOException {
         try (ApiClient api = new ApiClient(manager)) {
             assertEquals(count, api.list("/configs").stream()
                     .filter(config -> config.obj("Spec").str("Data").equals(DATA)).count());

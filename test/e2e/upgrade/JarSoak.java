@@ -12,13 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An upgrade by `cp new.jar swarm.jar`: the file that running daemons were started from has other
 /// bytes from then on.
-@Tag("soak")
-class JarSlow {
+class JarSoak {
     /// Three managers that run from a copy of the jar, which is then overwritten in place.
     private static TestCluster overwritten() throws IOException {
         String built = System.getProperty("swarm.jar");

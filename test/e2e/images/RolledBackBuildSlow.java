@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /// A forced update after a rollback, for an image that no registry has.
-class RolledBackBuildTest {
+class RolledBackBuildSlow {
     private static final String NAME = "127.0.0.1:1/rolled:1";
 
     private static String build(String version) throws IOException {

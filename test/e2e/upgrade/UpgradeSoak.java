@@ -10,37 +10,44 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A swarm of an earlier release becomes one of this version node by node, while clients write and
 /// tasks run as processes. `StackUpgradeSlow` does the same with containers.
-class UpgradeSlow {
-    /// The first release with several nodes.
-    private static final String FIRST = "eb74e20";
+class UpgradeSoak {
     private static final String THIS = System.getProperty("swarm.jar");
     private static final int MANAGERS = 3;
+    private static final String WAY_OUT = "upgrade the swarm to 0.5.0 first";
 
-    @Test
-    void swarmIsUpgradedFromItsLeaderOnWithoutLoss() throws IOException {
-        upgrade(ReleasedJar.LAST, true);
-    }
-
-    @Tag("soak")
-    @Test
-    void firstReleaseIsUpgradedFromItsLeaderOnWithoutLoss() throws IOException {
-        upgrade(FIRST, true);
-    }
-
-    @Tag("soak")
-    @Test
-    void firstReleaseIsUpgradedUpToItsLeaderWithoutLoss() throws IOException {
-        upgrade(FIRST, false);
+    /// The upgraded manager has no leader until the others follow it.
+    @ParameterizedTest
+    @ValueSource(strings = {"eb74e20", "1d59ab1"})
+    void olderDaemonIsRefusedWithTheWayOut(String commit) throws IOException {
+        try (TestCluster cluster = TestCluster.of(MANAGERS, ReleasedJar.of(commit))) {
+            cluster.heartbeat("60s");
+            cluster.createWeb(0);
+            TreeMap<String, String> tasks = cluster.runningTasks(0);
+            for (int node = 0; node < MANAGERS; node++) {
+                cluster.node(node).stop();
+                cluster.node(node).install(THIS);
+                cluster.start(node);
+                boolean mixed = node < MANAGERS - 1;
+                Lab.await("the status names an old node: " + mixed, () -> mixed == cluster.node(0)
+                        .swarm("status").out().replaceAll("\\s+", " ").contains(WAY_OUT));
+                Lab.await("the old daemon has the reason",
+                        () -> !mixed || cluster.node(MANAGERS - 1).logText().contains(WAY_OUT));
+            }
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(tasks, cluster.runningTasks(0));
+        }
     }
 
     /// The one before the last goes back to the released version once, and forth again.
-    private static void upgrade(String commit, boolean leaderFirst) throws IOException {
-        String released = ReleasedJar.of(commit);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void swarmIsUpgradedWithoutLoss(boolean leaderFirst) throws IOException {
+        String released = ReleasedJar.of(ReleasedJar.LAST);
         try (TestCluster cluster = TestCluster.of(MANAGERS, released)) {
             cluster.unhurried();
             cluster.createWeb(0);

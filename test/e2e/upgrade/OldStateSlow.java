@@ -9,7 +9,7 @@ import e2e.node.AutolockTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -18,10 +18,11 @@ import swarm.json.JsonException;
 /// `golden/state` were left by daemons that were stopped, killed or locked; the file beside each
 /// has what the API showed before. Tasks that were processes are gone: each is replaced. Tasks
 /// that were containers are opened without an engine, and stay as they were.
-@Tag("e2e")
-class OldStateTest {
+class OldStateSlow {
     private static final String NETWORKS = "023258c-networks";
     private static final String DATA = "1d59ab1-data";
+    private static final String MOVE = "bbc81235-move";
+    private static final String MOVE_PASSPHRASE = "grüße aus 0.5.0";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -32,14 +33,6 @@ class OldStateTest {
             lab.swarm("ca", "--rotate", "-q").ok();
             lab.swarm("update", "--task-history-limit", "2").ok();
             assertEquals("active", AutolockTest.state(lab));
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void killedNodeOfTheFirstReleaseContinues() throws IOException {
-        try (Lab lab = lab("e5d232d-killed", 1)) {
-            assertWhole(lab.start("--hostname", "n1"), "e5d232d-killed");
         }
     }
 
@@ -60,7 +53,6 @@ class OldStateTest {
         }
     }
 
-    @Tag("soak")
     @Test
     void fourNodesOfTheSecondReleaseFindEachOther() throws IOException {
         try (Lab first = lab("eb74e20-four", 1); Lab second = lab("eb74e20-four", 2);
@@ -90,6 +82,35 @@ class OldStateTest {
     @Test
     void backupOfTheFourthReleaseIsRestored() throws IOException {
         assertRestored(DATA, "grüße aus 0.4.0");
+    }
+
+    @Test
+    void killedNodeOfTheFifthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(MOVE);
+    }
+
+    @Test
+    void backupOfTheFifthReleaseIsRestored() throws IOException {
+        assertRestored(MOVE, MOVE_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheFifthReleaseIsImported() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start("--hostname", "node1", "--engine", "none");
+                ApiClient client = new ApiClient(lab)) {
+            String address = "127.0.0.1:" + Lab.freePort();
+            lab.swarm("init", "--advertise-addr", address, "--listen-addr", address).ok();
+            Path input = Files.writeString(lab.dir().resolve("passphrase"), MOVE_PASSPHRASE + "\n");
+            lab.shell("swarm import --no-resolve-image '" + GOLDEN.resolve(MOVE + ".export")
+                    + "' < '" + input + "'").ok();
+            for (String kind : List.of("services", "secrets", "configs")) {
+                for (Json object : shown(MOVE).arr(kind)) {
+                    Json.Obj spec = object.asObj().obj("Spec");
+                    assertSame(spec, client.read("/" + kind + "/" + spec.str("Name")).ok().json()
+                            .asObj().obj("Spec"), "Labels", "Mode", "EndpointSpec", "Data");
+                }
+            }
+        }
     }
 
     private static void assertOpens(String recorded) throws IOException {
@@ -130,7 +151,7 @@ class OldStateTest {
     }
 
     /// A lab with the state directory of one of the recorded nodes.
-    private static Lab lab(String recorded, int node) throws IOException {
+    static Lab lab(String recorded, int node) throws IOException {
         Lab lab = Lab.ofProcesses();
         Files.createDirectory(lab.state());
         lab.with("tar", "-xzf", GOLDEN.resolve(recorded + ".tar.gz").toString(), "-C",
@@ -146,7 +167,7 @@ class OldStateTest {
         }
     }
 
-    private static void assertWhole(Lab lab, String recorded) throws IOException {
+    static void assertWhole(Lab lab, String recorded) throws IOException {
         Json.Obj before = shown(recorded);
         try (ApiClient client = new ApiClient(lab)) {
             assertObjects(client, before, "nodes", "services", "secrets", "configs");

@@ -28,7 +28,7 @@ import swarm.io.engine.docker.DockerImages;
 
 /// Images that come from another node, with a real dockerd. The other node is this test: it has
 /// saved the image before it was removed from the engine.
-class ImageLoadTest {
+class ImageLoadSlow {
     private static final String NAME = "only.here:1";
 
     private String host;

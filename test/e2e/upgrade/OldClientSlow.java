@@ -10,15 +10,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client that was written against `swarm.json` and `swarm.http` of a release runs with this jar.
-@Tag("e2e")
-class OldClientTest {
-    @Test
-    void wallOfTheFourthReleaseShowsTheSwarm() throws IOException {
-        String source = ReleasedJar.source("1d59ab1", "examples/Wall.java");
+class OldClientSlow {
+    @ParameterizedTest
+    @ValueSource(strings = {"1d59ab1", ReleasedJar.LAST})
+    void wallOfAReleaseShowsTheSwarm(String commit) throws IOException {
+        String source = ReleasedJar.source(commit, "examples/Wall.java");
         try (Lab lab = Lab.ofProcesses().start("--engine", "none")) {
             String address = "127.0.0.1:" + Lab.freePort();
             lab.swarm("init", "--advertise-addr", address, "--listen-addr", address).ok();
