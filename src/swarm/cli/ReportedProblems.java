@@ -1,14 +1,12 @@
 package swarm.cli;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
-/// Reads the typed problems in the daemon's answers. An earlier release answers without them, and
-/// so does any manager whose leader is of such a release; then [Phrases] reads the messages.
+/// Reads the typed problems in the daemon's answers. A message without one counts as `OTHER`.
 final class ReportedProblems {
     private static final String PROBLEMS = "Problems";
 
@@ -18,18 +16,14 @@ final class ReportedProblems {
     /// Returns the problems in `/info`: those of the node that answers, and of the managers.
     static List<Problem> ofInfo(Json.Obj info) {
         Json.Obj swarm = info.obj("Swarm");
-        List<Problem> all = new ArrayList<>(typed(swarm));
-        if (all.isEmpty()) {
-            all.addAll(Phrases.ofError(swarm.str("Error")));
-            swarm.arr("Warnings").forEach(warning -> all.add(Phrases.ofWarning(warning.asStr())));
-        }
-        return all;
+        return swarm.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(swarm.str("Error"))
+                : typed(swarm);
     }
 
     static List<Problem> ofNode(Json.Obj node) {
         Json.Obj status = node.obj("Status");
-        return status.arr(PROBLEMS).isEmpty() ? Phrases.ofNode(SwarmState.hostname(node),
-                status.str("State"), status.str("Message")) : typed(status);
+        return status.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(status.str("Message"))
+                : typed(status);
     }
 
     /// Returns the error of a task of this service, if it is of this kind.

@@ -49,9 +49,10 @@ final class StatusProblems {
         return found.problems;
     }
 
-    /// Returns whether the node is missing because of a certificate. Its daemon runs then.
+    /// Returns whether the node's daemon runs, and is refused for a certificate or its version.
     private boolean isRejected(Json.Obj node) {
-        return state.problems().stream().anyMatch(problem -> problem.is(Kind.CERTIFICATE)
+        return state.problems().stream().anyMatch(problem ->
+                (problem.is(Kind.CERTIFICATE) || problem.is(Kind.OUTDATED))
                 && problem.subject().equals(SwarmState.hostname(node)));
     }
 

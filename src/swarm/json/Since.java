@@ -17,6 +17,8 @@ import java.lang.annotation.Target;
 public @interface Since {
     /// The number of this release. It is increased with the first change after a publication.
     int RELEASE = 5;
+    /// The oldest release that may run in one swarm with this one. Files of all releases are read.
+    int OLDEST_PEER = 4;
 
     /// The number of the release.
     int value();

@@ -1,6 +1,7 @@
 package swarm.node;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.WriteAnswers;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.raft.MemberId;
@@ -81,6 +83,8 @@ public final class LocalManager implements AutoCloseable {
     private final Histogram commitTimes = new Histogram();
     /// When a handshake last failed at a certificate, in monotonic ms, by the peer's address.
     private final Map<String, Long> rejected = new ConcurrentHashMap<>();
+    /// The nodes whose last connection was refused because their release is too old.
+    private final Set<NodeId> outdated = ConcurrentHashMap.newKeySet();
     /// The manager's port; open from `start` to `close`.
     private Optional<LinkServer> port = Optional.empty();
 
@@ -139,6 +143,7 @@ public final class LocalManager implements AutoCloseable {
     /// Checks incoming links against the node records of the store.
     private final class AccessCheck implements LinkServer.AccessCheck {
         @Override public Optional<String> refusal(Protocol protocol, Optional<NodeSubject> peer) {
+            peer.ifPresent(node -> outdated.remove(new NodeId(node.nodeId())));
             return AccessRules.refusal(protocol, peer, state.cluster(),
                     protocol == Protocol.RAFT ? member(peer) : standing(peer));
         }
@@ -149,9 +154,19 @@ public final class LocalManager implements AutoCloseable {
             }
         }
 
+        @Override public void onOutdated(NodeSubject peer) {
+            outdated.add(new NodeId(peer.nodeId()));
+        }
+
         @Override public boolean knows(NodeSubject peer) {
             return standing(Optional.of(peer)) != AccessRules.PeerStatus.UNKNOWN;
         }
+    }
+
+    /// Returns a problem for each member that this manager refuses as too old.
+    public List<Problem> outdatedNodes() {
+        return outdated.stream().sorted().flatMap(id -> view().node(id).stream())
+                .map(node -> Problem.outdated(node.description().hostname())).toList();
     }
 
     /// Returns the addresses from which handshakes have lately failed at a certificate.
@@ -367,7 +382,7 @@ public final class LocalManager implements AutoCloseable {
             throws IOException {
         ManagerOutput.Reply latest = read(deadline());
         return latest instanceof ManagerOutput.ReadView now ? new ManagerOutput.Answer(now.token(),
-                new ContainerForwarder(streams, agents).connect(now.view(), node, asker, client))
+                new ContainerForwarder(streams).connect(now.view(), node, asker, client))
                 : latest;
     }
 

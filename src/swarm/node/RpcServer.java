@@ -21,7 +21,6 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.protocol.Greeting;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.Moment;
@@ -88,8 +87,6 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
                     .map(why -> RpcReply.error(503, why)).orElse(RpcReply.DONE);
             case RpcRequest.IssueCertificate issueCertificate ->
                 issueCertificate(requestOf(issueCertificate.request(), link));
-            case RpcRequest.HadLeader _ -> credentials.epochs().status().leader()
-                    == Greeting.Leader.NONE ? new RpcReply.NotLeader("") : RpcReply.DONE;
             case RpcRequest.Forward forward -> handle(forward);
             case RpcRequest.AttachContainer attach -> write(NetworkAttachments
                     .attach(attach.network(), attach.container().on(link.peerNode())));

@@ -65,8 +65,10 @@ class StatusTest {
 
     private void lose(int node, String state, String message) {
         Json.Obj old = nodes.get(node - 1).asObj();
-        Json.Obj lost = old.with("Status",
-                Json.obj().with("State", state).with("Message", message));
+        Problem.Kind kind = state.equals("down") ? Problem.Kind.NODE_DOWN
+                : state.equals("disconnected") ? Problem.Kind.ENGINE : Problem.Kind.OTHER;
+        Json.Obj lost = old.with("Status", typed(Json.obj().with("State", state)
+                .with("Message", message), kind.about("node" + node, message)));
         nodes.set(node - 1, old.obj("ManagerStatus").isEmpty() ? lost : lost.with("ManagerStatus",
                 Json.obj().with("Reachability", "unreachable")));
     }
@@ -86,9 +88,10 @@ class StatusTest {
     }
 
     private void script(String error, String query) {
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", Json.obj()
+        Problem.Kind kind = query.isEmpty() ? Problem.Kind.PORTS : Problem.Kind.NO_LEADER;
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
                 .with("LocalNodeState", "active").with("ControlAvailable", true)
-                .with("Error", error)));
+                .with("Error", error), kind.ifAny(error).toArray(Problem[]::new))));
         world.respondWith("GET /nodes" + query, 200, new Json.Arr(nodes));
         world.respondWith("GET /services?status=true" + query.replace('?', '&'), 200,
                 new Json.Arr(services));
@@ -183,16 +186,6 @@ class StatusTest {
             assertTrue(shown.contains(expected), shown);
         }
         assertFalse(world.events.contains("GET /nodes"));
-    }
-
-    @Test
-    void phrasesOfEarlierReleasesAreUnderstood() {
-        have(1, 2);
-        lose(2, "down", "node left the swarm");
-        lose(3, "unknown", "its daemon was stopped; the node keeps its tasks for 30 seconds");
-        script("", "");
-        assertTrue(shown().contains("node2 left the swarm, but is still listed."), this::shown);
-        assertTrue(shown().contains("30 seconds Start the daemon there. "), this::shown);
     }
 
     @Test
@@ -299,9 +292,9 @@ class StatusTest {
         nodes.set(0, nodes.getFirst().asObj().with("ManagerStatus",
                 Json.obj().with("Reachability", "reachable")));
         script("", "?stale=1");
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", Json.obj()
-                .with("ControlAvailable", true).with("Error", "port 80 is in use")
-                .with("Warnings", Json.arr(List.of("2 managers. Use an odd number.")))));
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
+                .with("ControlAvailable", true), Problem.Kind.PORTS.of("port 80 is in use"),
+                Problem.Kind.EVEN_MANAGERS.of("2 managers. Use an odd number."))));
         world.respondWith("GET /nodes", 503, Json.obj().with("message", "no leader"));
         assertTrue(shown().contains(", 2 problems ! port 80 is in use ! no leader "), this::shown);
     }
@@ -337,6 +330,7 @@ class StatusTest {
         lose(2, "down", "heartbeat failure");
         nodes.set(1, nodes.get(1).asObj()
                 .with("Description", Json.obj().with("Hostname", "pc$1")));
+        type(nodes, 1, Problem.Kind.NODE_DOWN.about("pc$1", "heartbeat failure"));
         script("", "");
         assertEquals(0, world.run("status"), world.err::toString);
         assertTrue(world.out.toString().contains("`swarm node rm pc$1`"), world.out.toString());

@@ -191,11 +191,6 @@ final class ManagerSession {
         description = Optional.of(now);
     }
 
-    /// Has the description sent again, changed or not.
-    void describeAgain() {
-        described = Optional.empty();
-    }
-
     /// Drops the session, and requests another one with the next description. The grant then
     /// proves that this description is committed.
     void registerAgain() {

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import swarm.core.model.Node;
-import swarm.core.model.Release;
 
 /// The route table: maps the method and path of a request to a [Route]. A path may begin with an
 /// API version, which both this program and the engine must support. Requests that are not about
@@ -55,12 +53,6 @@ public final class ApiRouter {
         return request.method().equals("GET")
                 && (filters.contains("\"is-task\"") || filters.contains("\"network\""))
                 && parts(request.path()).equals(List.of("containers", "json"));
-    }
-
-    /// Whether a service may name an image by its id: all nodes that are ready would find it.
-    public static boolean findImagesById(List<Node> nodes) {
-        return nodes.stream().filter(node -> node.status().state() == Node.State.READY)
-                .allMatch(Release::findsImagesById);
     }
 
     /// Returns the image whose digest a client wants to know, which it asks before it creates or

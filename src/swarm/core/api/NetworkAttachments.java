@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import swarm.core.model.Network;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.model.TaskNetwork;
 import swarm.core.scheduler.AddressAllocator;
 import swarm.core.store.Change;
@@ -33,11 +32,6 @@ public final class NetworkAttachments {
             if (!network.isOverlay()) {
                 return new WriteResult.Propose(List.of(),
                         answer(new TaskNetwork(network, List.of())));
-            }
-            if (network.encrypted()
-                    && latestView.node(container.node()).filter(Release::encrypts).isEmpty()) {
-                return refused(403, name, "it is encrypted, and this node runs an older version; "
-                        + "upgrade it first");
             }
             String chosen = container.address();
             AddressAllocator allocator = new AddressAllocator(latestView);

@@ -23,9 +23,8 @@ final class NodeApi {
         return Filters.list(request, FILTERS, filters -> (view, quorum) ->
                 filters.unknownValue("role", List.of("worker", "manager"))
                 .or(() -> filters.unknownValue("membership", List.of("pending", "accepted")))
-                .orElseGet(() -> NodeVersions.added(ApiResponse.list(() -> view.nodes().stream()
-                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum))),
-                        quorum)));
+                .orElseGet(() -> ApiResponse.list(() -> view.nodes().stream()
+                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum)))));
     }
 
     /// Whether a node matches the filters. `label` means the engine's labels, `node.label` the
@@ -40,9 +39,8 @@ final class NodeApi {
     }
 
     static Route inspect(String id) {
-        return new Route.Read((view, quorum) -> NodeVersions.added(Lookup.node(view, id)
-                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed),
-                quorum));
+        return new Route.Read((view, quorum) -> Lookup.node(view, id)
+                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed));
     }
 
     /// Returns the state that the API shows. If the node is reachable but its engine is not, that
@@ -58,6 +56,10 @@ final class NodeApi {
         json = json.with("Status", ProblemsJson.added(json.obj("Status"), NodeProblems.of(node)));
         if (state(node) == Node.State.DISCONNECTED) {
             json = json.with("Status", json.obj("Status").with("State", "disconnected"));
+        }
+        if (quorum.versions().containsKey(node.id())) {
+            json = json.with("Description", json.obj("Description")
+                    .with("SwarmVersion", quorum.versions().get(node.id())));
         }
         if (node.relayed()) {
             json = json.with("Status", json.obj("Status").with("Relayed", true));

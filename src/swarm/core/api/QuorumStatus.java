@@ -10,7 +10,7 @@ import swarm.core.model.NodeId;
 /// The state of the managers that is not in the store, as seen by `self`, the manager that answers.
 /// `reachable` has the managers that it monitors. `problem` says why the swarm has no leader; it is
 /// empty if nothing prevents one. The store is known to have been current at `asOf`. `versions`
-/// has the nodes whose version of this program is known.
+/// has the nodes whose version of this program is known, and is empty unless they differ.
 public record QuorumStatus(NodeId self, Optional<NodeId> leader,
         SortedMap<NodeId, Boolean> reachable, String problem, Instant asOf,
         SortedMap<NodeId, String> versions) {

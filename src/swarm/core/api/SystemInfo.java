@@ -74,10 +74,11 @@ public final class SystemInfo {
     }
 
     /// Returns `/info` of a manager with a problem for each missing node that has one of the
-    /// addresses from which handshakes fail at a certificate. These are not errors of this node.
+    /// addresses from which handshakes fail at a certificate, and with the `outdated` nodes.
+    /// These are not errors of this node.
     public static Json.Obj withRejected(Json.Obj info, View view, QuorumStatus quorum,
-            Set<String> addresses) {
-        List<Problem> problems = new ArrayList<>();
+            Set<String> addresses, List<Problem> outdated) {
+        List<Problem> problems = new ArrayList<>(outdated);
         for (Node node : addresses.isEmpty() ? List.<Node>of() : view.nodes()) {
             String name = node.description().hostname();
             boolean missing = node.status().state() != Node.State.READY && !node.left()

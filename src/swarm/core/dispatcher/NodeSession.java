@@ -92,7 +92,7 @@ final class NodeSession {
         this.node = agent.node();
         this.addr = addr;
         this.description = register.description();
-        this.routes = new SessionRoutes(publisher, id, node, register);
+        this.routes = new SessionRoutes(publisher, id, node);
     }
 
     String id() {

@@ -10,7 +10,6 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.RootRotation;
 import swarm.core.model.Node;
-import swarm.core.model.Release;
 import swarm.core.orchestrator.ConstraintEnforcer;
 import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
@@ -18,7 +17,6 @@ import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
-import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Raft;
@@ -58,7 +56,6 @@ final class Leadership {
     /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
     private Optional<FirstView> unread;
     private final Dispatcher dispatcher = new Dispatcher();
-    private final Scheduler scheduler = new Scheduler();
     private final MemberReconciler members = new MemberReconciler();
     /// The view with every proposed entry applied; replaced by each proposal.
     private View latestView;
@@ -86,7 +83,7 @@ final class Leadership {
         Restarter restarter = new Restarter();
         this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), scheduler, new TaskReaper(), new RootRotation()),
+                new Updater(restarter), new Scheduler(), new TaskReaper(), new RootRotation()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
         releases.onLeading();
@@ -95,9 +92,6 @@ final class Leadership {
     /// Takes a message of a node's agent.
     void onAgent(ManagerInput.FromAgent input, long now) {
         releases.onAgent(input);
-        if (input.message() instanceof AgentMessage.Register register) {
-            scheduler.onRegistered(input.agent().node(), Release.ofAgent(register.version()));
-        }
         releases.readable(latestView, input.message()).ifPresent(message ->
                 dispatcher.onMessage(input.agent(), input.addr(), message, now));
         unasked = true;

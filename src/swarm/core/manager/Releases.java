@@ -12,7 +12,6 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -32,7 +31,7 @@ import swarm.json.Since;
 /// without the unreadable parts.
 ///
 /// The release of a member is known from the links to it. A member without a link since the start
-/// of this process may run the first release. Once the log contains a record of a release, every
+/// of this process may run the oldest one. Once the log contains a record of a release, every
 /// member can read that release.
 ///
 /// Also keeps the versions that agents report, which are only shown to users.
@@ -62,26 +61,17 @@ final class Releases {
 
     void onAgent(ManagerInput.FromAgent input) {
         if (input.message() instanceof AgentMessage.Register register) {
-            registered.put(input.agent().node(),
-                    register.version().isEmpty() ? Release.R1.version() : register.version());
+            registered.put(input.agent().node(), register.version());
         }
     }
 
-    /// Returns the status with the versions that this manager knows. The leader knows those of the
-    /// agents. A follower knows its own, and that of a leader which is too old to show any.
+    /// Returns the status with the versions of the nodes, if this manager leads and they differ.
     QuorumStatus withVersions(QuorumStatus quorum, View view) {
-        TreeMap<NodeId, String> versions = new TreeMap<>();
-        if (raft.isLeader()) {
-            versions.putAll(registered);
-            versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
-        } else {
-            raft.leader().map(heard::get).map(Release::of)
-                    .filter(release -> !release.reportsVersion())
-                    .ifPresent(release -> quorum.leader()
-                            .ifPresent(leader -> versions.put(leader, release.version())));
-        }
+        TreeMap<NodeId, String> versions = new TreeMap<>(registered);
+        versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
         versions.put(self.node(), Program.VERSION);
-        return quorum.withVersions(versions);
+        return raft.isLeader() && !versions.values().stream().allMatch(Program.VERSION::equals)
+                ? quorum.withVersions(versions) : quorum;
     }
 
     /// Returns the refusal of a client's write that some manager cannot read; empty if all can.
@@ -141,7 +131,7 @@ final class Releases {
     }
 
     private int release(MemberId member) {
-        return heard.getOrDefault(member, 1);
+        return heard.getOrDefault(member, Since.OLDEST_PEER);
     }
 
     /// Returns the other managers and their names: the members of the Raft group and the nodes

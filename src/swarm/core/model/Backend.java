@@ -7,16 +7,15 @@ import swarm.json.Since;
 
 /// A running task behind published ports: its name, the address at which its engine has bound them,
 /// and its ports. In each port `publishedPort` is the swarm's port, and `targetPort` is the port at
-/// `address` that reaches the task. `node` is empty if the leader is of an earlier release.
+/// `address` that reaches the task. `node` is empty in routes that version 0.1 has saved.
 ///
-/// Ports that are open only at some addresses are in `limited` instead of `ports`, so that a node
-/// of an earlier release does not open them at all.
+/// Ports that are open only at some addresses are in `limited` instead of `ports`.
 public record Backend(TaskId task, String name, String address, List<PortConfig> ports,
         @Since(3) Optional<NodeId> node, @Since(3) Optional<Limited> limited) {
     /// Ports that nodes open only at their addresses in a subnet.
     public record Limited(Subnet subnet, List<PortConfig> ports) { }
 
-    /// A backend as earlier releases send it.
+    /// A backend without a node, whose ports are open at all addresses.
     public Backend(TaskId task, String name, String address, List<PortConfig> ports) {
         this(task, name, address, ports, Optional.empty(), Optional.empty());
     }

@@ -34,7 +34,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     public enum Availability { ACTIVE, PAUSE, DRAIN }
 
     /// The machine's report about itself. `problems` are those of its parts other than the engine;
-    /// `causes` has them in one line, which is all that earlier releases read and send. `stopping`
+    /// `causes` has them in one line, which is all that earlier releases have stored. `stopping`
     /// announces that the daemon stops in order while its containers go on.
     public record Description(String hostname, Placement.Platform platform, Resources resources,
             Engine engine, @JsonName("TLSInfo") TlsInfo tlsInfo,

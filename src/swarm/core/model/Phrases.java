@@ -1,16 +1,12 @@
 package swarm.core.model;
 
-import java.util.List;
 import java.util.Optional;
 
 /// The phrases that are protocol, and the only class that reads them. They must never change.
 ///
-/// Releases before the fourth send and store no [Problem], and recognise these phrases instead. A
-/// record also loses its problems while a manager of such a release is in the swarm. So the phrases
-/// are still written, and are read where there is no typed problem.
+/// Some are Docker's. The others are in stored records that have no [Problem].
 public final class Phrases {
-    /// The stored status message of a node that has left. A field cannot replace it, because a
-    /// node must be able to leave while an earlier release reads the log.
+    /// The stored status message of a node that has left.
     public static final String LEFT = "node left the swarm";
     /// The beginning of the error of a task whose program never ran.
     static final String START_FAILED = "starting container failed";
@@ -26,9 +22,6 @@ public final class Phrases {
     public static final String SEE_MOVING = "see MOVING FROM DOCKER in `man swarm-swarm`";
 
     private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
-    private static final String NO_LEADER = "does not have a leader";
-    private static final String EVEN_MANAGERS = "Use an odd number.";
-    private static final String DAEMON_STOPPED = "daemon was stopped";
     private static final String DATA_AWAITED = "waiting for data on ";
     private static final String DATA_LEFT = "old data is on ";
 
@@ -60,37 +53,6 @@ public final class Phrases {
                     + "copy it from `swarm join-token` on a manager";
             case INVALID_KEY -> "; an unlock key has 52 characters and begins with SWMKEY-1-";
             default -> "";
-        };
-    }
-
-    /// Reads the error of `/info`.
-    public static List<Problem> ofError(String error) {
-        return (error.contains(NO_LEADER) ? Problem.Kind.NO_LEADER : Problem.Kind.OTHER)
-                .ifAny(error);
-    }
-
-    /// Reads a warning of `/info`.
-    public static Problem ofWarning(String warning) {
-        return (warning.endsWith(EVEN_MANAGERS) ? Problem.Kind.EVEN_MANAGERS : Problem.Kind.OTHER)
-                .of(warning);
-    }
-
-    /// Reads the status of a node, as the API shows it.
-    public static List<Problem> ofNode(String hostname, String state, String message) {
-        Problem.Kind kind = nodeKind(state, message);
-        return kind == Problem.Kind.OTHER && message.isEmpty() ? List.of()
-                : List.of(kind.about(hostname, message));
-    }
-
-    private static Problem.Kind nodeKind(String state, String message) {
-        if (saysLeft(message)) {
-            return Problem.Kind.NODE_LEFT;
-        }
-        return switch (state) {
-            case "down" -> Problem.Kind.NODE_DOWN;
-            case "disconnected" -> Problem.Kind.ENGINE;
-            default -> message.contains(DAEMON_STOPPED) ? Problem.Kind.DAEMON_STOPPED
-                    : Problem.Kind.OTHER;
         };
     }
 

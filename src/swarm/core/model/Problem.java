@@ -28,6 +28,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// A certificate is not valid by the clock of this node or of the subject.
         CERTIFICATE("Compare the clocks of the hosts, for example with `date -u`."),
 
+        /// The subject runs a release that is too old for this one.
+        OUTDATED,
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
                 + "`swarm node rm %1$s`."),
@@ -73,7 +75,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "mends it."),
         TASKS_FAIL,
 
-        /// Reported without a kind, by an earlier release.
+        /// Reported or stored without a kind.
         OTHER;
 
         private final String remedy;
@@ -115,6 +117,13 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         private String word() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
+    public static Problem outdated(String node) {
+        return Kind.OUTDATED.about(node, node + " runs a version before 0.5.0, which is too old; "
+                + "upgrade the swarm to 0.5.0 first, or all hosts together while their containers "
+                + "keep running (see `man swarm-upgrade`)");
     }
 
     public boolean is(Kind other) {

@@ -1,6 +1,5 @@
 package swarm.core.protocol;
 
-import java.time.Instant;
 import java.util.List;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.Route;
@@ -39,11 +38,6 @@ public sealed interface RpcRequest {
 
     /// Check whether this node is reachable at this address.
     record DialBack(String addr, NodeId node) implements RpcRequest { }
-
-    /// From a node of release 2 that has met a newer epoch: whether the manager had a leader at
-    /// that time. The reply is yes if it has one now, and never no, which could end the epoch.
-    @Since(2)
-    record HadLeader(Instant at) implements RpcRequest { }
 
     /// This node leaves the swarm; `joinedMs` says which membership is meant. A manager repeats the
     /// request until it has been removed from raft.

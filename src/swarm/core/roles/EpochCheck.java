@@ -152,7 +152,7 @@ final class EpochCheck {
                 .anyMatch(other -> other.leader() != Greeting.Leader.NONE)) {
             return Verdict.WAIT;
         }
-        // A manager of an earlier release does not tell its writes.
+        // A manager that does not tell its writes may have any.
         if (!rival.writes().equals(survey.writes())
                 || others.stream().anyMatch(other -> other.writes().isEmpty())) {
             return Verdict.REFUSE;

@@ -10,13 +10,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
-import swarm.core.model.Release;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
@@ -145,14 +143,6 @@ final class NetworkEndpoints {
     /// nodes of a test lab may share the host; each of them needs all of its networks.
     Set<String> networksOf(Node node) {
         return hosts.getOrDefault(node.host(), new LinkedHashMap<>()).keySet();
-    }
-
-    /// Returns the test whether a node is to be sent a network. A node that was downgraded gets no
-    /// encrypted one.
-    Predicate<String> neededBy(Node node) {
-        Set<String> own = networksOf(node);
-        return Release.encrypts(node) ? own::contains
-                : network -> own.contains(network) && !network(network).encrypted();
     }
 
     private Network network(String id) {

@@ -19,7 +19,7 @@ import swarm.core.model.TaskId;
 /// @param port       the UDP port of the tunnels
 /// @param owner      true if this daemon keeps the rules and devices that a machine has only once.
 ///                   The daemons of a test lab do not.
-/// @param peers      all nodes, this one too; none if the leader is of an earlier release
+/// @param peers      all nodes, this one too; none if this node has no data path
 /// @param forwarding present if the node has the tunnel for published ports
 public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeId, Peer> peers,
         Optional<Forwarding> forwarding, List<NetworkTable> networks) {

@@ -86,7 +86,7 @@ public final class Routes {
     }
 
     /// Whether the managers have given this node its number.
-    public boolean isNumbered() {
+    private boolean isNumbered() {
         return known.peers().containsKey(node) && known.peers().get(node).number() > 0;
     }
 

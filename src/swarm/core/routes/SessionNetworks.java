@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
@@ -49,9 +48,9 @@ final class SessionNetworks {
     private List<AgentMessage.NetworkUpdate> updates(Node node,
             Map<String, AgentMessage.NetworkUpdate> changes) {
         List<AgentMessage.NetworkUpdate> updates = new ArrayList<>();
-        Predicate<String> needed = endpoints.neededBy(node);
+        Set<String> needed = endpoints.networksOf(node);
         for (String network : candidates(node, changes.keySet())) {
-            if (!needed.test(network)) {
+            if (!needed.contains(network)) {
                 if (sent.remove(network)) {
                     updates.add(AgentMessage.NetworkUpdate.left(network));
                 }

@@ -8,26 +8,19 @@ import swarm.core.protocol.AgentMessage;
 /// One agent's part in the rounds of [Withdrawals]: the rounds that it has confirmed, and which of
 /// its tasks it was told to keep running.
 final class SessionRounds {
-    /// Whether the agent confirms rounds. Agents of earlier releases do not, and are not awaited.
-    private boolean confirms;
     /// The last round that the agent was asked to confirm, and the last that it has; 0 for none.
     private long asked;
     private long confirmed;
     /// The tasks that the agent was last told to keep running; empty before the first message.
     private Optional<List<TaskId>> told = Optional.empty();
 
-    SessionRounds(boolean confirms) {
-        this.confirms = confirms;
-    }
-
     void onConfirmed(long round) {
-        confirms = true;
         confirmed = Math.max(confirmed, round);
     }
 
     /// Returns the last round that does not wait for this agent.
     long settled() {
-        return confirms && confirmed < asked ? confirmed : Long.MAX_VALUE;
+        return confirmed < asked ? confirmed : Long.MAX_VALUE;
     }
 
     /// Returns the request to confirm the tables that were just sent, if a task waits for that.

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 
@@ -14,7 +13,7 @@ public final class SessionRoutes {
     private final String session;
     private final NodeId node;
     private final SessionNetworks networks;
-    private final SessionRounds rounds;
+    private final SessionRounds rounds = new SessionRounds();
 
     /// The changes of this step, until they are sent.
     private RoutePublisher.Changes changes = RoutePublisher.Changes.NONE;
@@ -22,13 +21,11 @@ public final class SessionRoutes {
     /// The version of the [Peers] that the agent was sent last; -1 if none.
     private long peersVersion = -1;
 
-    public SessionRoutes(RoutePublisher publisher, String session, NodeId node,
-            AgentMessage.Register register) {
+    public SessionRoutes(RoutePublisher publisher, String session, NodeId node) {
         this.publisher = publisher;
         this.session = session;
         this.node = node;
         this.networks = new SessionNetworks(publisher.endpoints);
-        this.rounds = new SessionRounds(Release.ofAgent(register.version()).confirmsRoutes());
     }
 
     /// Takes the changes for the next [#messages]. That must follow in the same step, or else be

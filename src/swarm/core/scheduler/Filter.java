@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import swarm.core.model.Constraint;
 import swarm.core.model.GenericResource;
+import swarm.core.model.IpAddress;
 import swarm.core.model.Mount;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
-import swarm.core.model.Release;
 import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
@@ -26,19 +26,6 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     /// Departs: in Docker a node without its engine is down.
     private static final Filter ENGINE = new Filter("container engine not usable on NODES",
             (node, _) -> node.node().engineError().isEmpty() && !node.node().lacksEngineRules());
-
-    /// An earlier release would ignore the task's settings of the host.
-    private static final Filter RELEASE = new Filter(
-            "older version on NODES would ignore the swarm.* labels or OomScoreAdj",
-            (node, task) -> task.spec().host().isEmpty() && task.spec().containerSpec()
-                    .filter(container -> container.oomScoreAdj() != 0).isEmpty()
-                    || node.release().obeysHostSettings());
-
-    private static final Filter LOCAL_NETWORKS = new Filter(
-            "older version on NODES knows only overlay networks",
-            (node, task) -> node.release().makesLocalNetworks()
-                    || task.spec().networks().stream()
-                            .allMatch(network -> network.nodeLocal().isEmpty()));
 
     private static final Filter MAX_TASKS = new Filter(
             "limit of " + NodeInfo.TASKS_MAX + " tasks per node reached on NODES",
@@ -63,8 +50,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
 
     /// The same without the limit of replicas per node.
     static List<Filter> exceptMaxReplicas(Task task, View view) {
-        return List.of(READY, ENGINE, RELEASE, LOCAL_NETWORKS, encryption(task, view), MAX_TASKS,
-                RESOURCES, plugins(task), constraints(task), platforms(task), HOST_PORTS);
+        return List.of(READY, ENGINE, encryption(task, view), MAX_TASKS, RESOURCES, plugins(task),
+                constraints(task), platforms(task), HOST_PORTS);
     }
 
     /// Returns whether the task may run on the node.
@@ -90,12 +77,13 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
         return reason.replace("NODES", nodes);
     }
 
-    /// The node can keep the task's networks encrypted.
+    /// The node has the data path that the task's encrypted networks need, or no other host.
     private static Filter encryption(Task task, View view) {
         boolean needed = task.spec().networks().stream().anyMatch(network ->
                 view.network(network.target()).filter(Network::encrypted).isPresent());
-        return new Filter("older version on NODES cannot encrypt a network",
-                (node, _) -> !needed || Release.encrypts(node.node()));
+        return new Filter("no data path for an encrypted network on NODES",
+                (node, _) -> !needed || node.node().description().dataPath().isPresent()
+                        || IpAddress.isLoopback(node.node().status().addr()));
     }
 
     private static boolean hasResources(NodeInfo node, Task task) {

@@ -7,13 +7,10 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
-import swarm.core.model.NodeId;
 import swarm.core.model.PortConfig;
-import swarm.core.model.Release;
 import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -44,17 +41,9 @@ final class NodeInfo {
     private final Map<ServiceId, Integer> activeOf = new LinkedHashMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
     private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
-    /// The releases of the nodes, as far as they are known; kept by the scheduler.
-    private final SortedMap<NodeId, Release> releases;
 
-    NodeInfo(Node node, SortedMap<NodeId, Release> releases) {
+    NodeInfo(Node node) {
         this.node = node;
-        this.releases = releases;
-    }
-
-    /// Returns the node's release; the first until it has registered.
-    Release release() {
-        return releases.getOrDefault(node.id(), Release.R1);
     }
 
     Node node() {

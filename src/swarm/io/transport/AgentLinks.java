@@ -7,11 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.wire.FrameChannel;
 import swarm.json.JsonException;
@@ -40,13 +38,11 @@ public final class AgentLinks {
     /// One link of one agent.
     private static final class Connection {
         private final Outbox<AgentMessage.ToAgent> out;
-        private final int release;
         /// The link that this one replaced, while it may still be open.
         private Optional<Connection> older = Optional.empty();
 
         Connection(FrameChannel link, AgentFrames frames) {
             this.out = Outbox.start(link, frames::encode);
-            this.release = link.release();
         }
     }
 
@@ -95,12 +91,6 @@ public final class AgentLinks {
                 .filter(agent -> agent.node().equals(node)).toList();
         there.forEach(agent -> send(agent, message));
         return !there.isEmpty();
-    }
-
-    /// Whether the node is connected in a release that lacks this ability.
-    public boolean lacks(NodeId node, Predicate<Release> ability) {
-        return callers.entrySet().stream().anyMatch(caller -> caller.getKey().node().equals(node)
-                && !ability.test(Release.of(caller.getValue().release)));
     }
 
     /// Closes all links, because this node is no longer a manager.

@@ -3,7 +3,6 @@ package swarm.io.transport;
 import java.io.IOException;
 import java.util.Optional;
 import swarm.core.api.ApiResponse;
-import swarm.core.model.Release;
 import swarm.core.protocol.RpcReply;
 import swarm.io.wire.Link;
 import swarm.json.Content;
@@ -17,8 +16,7 @@ public final class ReplyFrames {
     private ReplyFrames() { }
 
     public static void send(Link link, RpcReply reply) throws IOException {
-        if (reply instanceof RpcReply.Result(ApiResponse response)
-                && Release.of(link.release()).readsParts()) {
+        if (reply instanceof RpcReply.Result(ApiResponse response)) {
             send(link, response);
         } else {
             link.send(reply.frame(link.release()));

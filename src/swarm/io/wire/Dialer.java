@@ -11,7 +11,9 @@ import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.model.HostPort;
+import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
+import swarm.json.Since;
 
 /// Connects to a node's port: TCP, TLS handshake and greetings. Failures are
 /// explained in one sentence.
@@ -72,7 +74,7 @@ public final class Dialer {
     ///     running, the process is not
     /// @throws java.net.SocketTimeoutException if the remote node did not respond in time
     /// @throws SSLException if either node rejected the other's certificate
-    /// @throws RefusedException if the remote port refused the link
+    /// @throws RefusedException if the remote port refused the link, or is of too old a release
     public Link dial(String addr, Protocol protocol, long connectMs) throws IOException {
         return connect(addr, protocol, connectMs, link -> {
             link.send(config.epochs().greeting().frame(link.release()));
@@ -87,8 +89,7 @@ public final class Dialer {
         try {
             return Optional.of(connect(addr, protocol, CONNECT_MS, link -> {
                 try (link) {
-                    link.send(config.epochs().question(writes, link.release())
-                            .frame(link.release()));
+                    link.send(config.epochs().question(writes).frame(link.release()));
                     return Greeting.of(link.greeting());
                 }
             }));
@@ -114,6 +115,9 @@ public final class Dialer {
             Link link = Link.handshake(plain, over(tls, plain, to, protocol),
                     handshakeMs << Math.min(timeouts, DOUBLINGS_MAX));
             checkManager(link);
+            if (link.release() < Since.OLDEST_PEER) {
+                throw new RefusedException(Problem.outdated("the node at " + addr).cause());
+            }
             return exchange.on(link);
         } catch (IOException e) {
             boolean connected = plain.isConnected();

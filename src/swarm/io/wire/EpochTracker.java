@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.ca.NodeSubject;
 import swarm.core.model.Epoch;
-import swarm.core.model.Release;
 import swarm.core.protocol.Greeting;
 import swarm.core.roles.EpochStatus;
 import swarm.core.roles.EpochStatus.ManagerState;
@@ -175,21 +174,14 @@ public final class EpochTracker {
         return greeting("", Optional.empty());
     }
 
-    /// The greeting that only asks a node of that release for its own, and about these writes.
-    Greeting question(List<String> writes, int release) {
-        return Release.of(release).comparesWrites() ? greeting("", Optional.of(writes))
-                : new Greeting(Epoch.NONE, "");
+    /// The greeting that only asks a node for its own, and about these writes.
+    Greeting question(List<String> writes) {
+        return greeting("", Optional.of(writes));
     }
 
     /// The greeting of this node's port. `refusal` is empty if the link is accepted.
-    Greeting reply(Greeting dialer, Optional<NodeSubject> peer, int release, String refusal) {
+    Greeting reply(Greeting dialer, Optional<NodeSubject> peer, String refusal) {
         boolean fromManager = peer.filter(NodeSubject::manager).isPresent();
-        long number = dialer.epoch().number();
-        if (fromManager && !Release.of(release).comparesWrites() && number > 0
-                && number < epoch().number() && !refusal.isEmpty()) {
-            return new Greeting(dialer.epoch(), refusal + "; to give up this manager's epoch, run "
-                    + "`swarm leave --force` on it");
-        }
         return greeting(refusal, manager.filter(_ -> fromManager).flatMap(own ->
                 dialer.writes().map(asked -> dialer.epoch().equals(epoch()) ? own.lastWrites().get()
                         : asked.stream().filter(own.hasWrite()).toList())));

@@ -15,7 +15,6 @@ import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.runtime.Time;
 
 /// One TLS connection to or from a node's port that carries frames.
@@ -137,13 +136,11 @@ public final class Link implements FrameChannel {
 
     /// Sends heartbeats from now on, until the goodbye or the end of the link.
     public void sendHeartbeats() {
-        if (Release.of(release).beatsInStreams()) {
-            Thread.ofVirtual().name("heartbeats").start(() -> {
-                do {
-                    Time.pause(HEARTBEAT_MS);
-                } while (sendHeartbeat());
-            });
-        }
+        Thread.ofVirtual().name("heartbeats").start(() -> {
+            do {
+                Time.pause(HEARTBEAT_MS);
+            } while (sendHeartbeat());
+        });
     }
 
     /// Returns whether more may follow. A failure is left to the threads that use the link.
@@ -163,10 +160,8 @@ public final class Link implements FrameChannel {
 
     /// Makes `receive` fail from now on if the other end is silent and sends no heartbeats either.
     public void expectHeartbeats() {
-        if (Release.of(release).beatsInStreams()) {
-            in.allowHeartbeats();
-            plain.limitSilence(SILENCE_MS);
-        }
+        in.allowHeartbeats();
+        plain.limitSilence(SILENCE_MS);
     }
 
     private void checkLength(byte[] frame) throws IOException {

@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
+import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
+import swarm.json.Since;
 import swarm.runtime.Time;
 
 /// Accepts connections on the node's port. For each one it performs the TLS handshake, checks the
@@ -30,6 +32,9 @@ public final class LinkServer implements AutoCloseable {
         /// Takes the address of a peer whose handshake has failed because one end has rejected the
         /// other's certificate.
         default void onRejectedCertificate(String addr) { }
+
+        /// Takes a node that was refused because its release is too old.
+        default void onOutdated(NodeSubject peer) { }
 
         /// Returns whether the node is a member. A node that was removed still has a certificate.
         default boolean knows(NodeSubject asker) {
@@ -107,9 +112,10 @@ public final class LinkServer implements AutoCloseable {
             plain.setOptions();
             Link link = Link.handshake(plain, over(plain), limits.handshakeMs());
             Greeting greeting = Greeting.of(link.greeting());
+            checkRelease(link, greeting);
             Optional<String> refusal = refusal(link, greeting);
-            link.send(config.epochs().reply(greeting, link.peer(), link.release(),
-                    refusal.orElse("")).frame(link.release()));
+            link.send(config.epochs().reply(greeting, link.peer(), refusal.orElse(""))
+                    .frame(link.release()));
             if (refusal.isPresent()) {
                 throw new RefusedException(refusal.get());
             }
@@ -120,6 +126,17 @@ public final class LinkServer implements AutoCloseable {
             }
             throw new IOException(plain.getInetAddress().getHostAddress() + " was not let in: "
                     + e.getMessage(), e);
+        }
+    }
+
+    /// Refuses a peer of too old a release. The reply has the peer's own epoch, so that the peer
+    /// shows the reason and concludes nothing else.
+    private void checkRelease(Link link, Greeting greeting) throws IOException {
+        if (link.release() < Since.OLDEST_PEER) {
+            String reason = Problem.outdated("the node at " + link.remoteAddress()).cause();
+            link.peer().ifPresent(callbacks.accessCheck()::onOutdated);
+            link.send(new Greeting(greeting.epoch(), reason).frame(link.release()));
+            throw new RefusedException(reason);
         }
     }
 

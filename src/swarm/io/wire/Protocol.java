@@ -8,7 +8,8 @@ import swarm.json.Since;
 
 /// The purpose of a connection to a node's port. It is agreed on in the TLS handshake
 /// (ALPN, RFC 7301), together with the latest release that both nodes support: each
-/// offers one name per release.
+/// offers one name per release. That includes the releases before [Since#OLDEST_PEER], whose nodes
+/// could otherwise not be told why they are refused.
 public enum Protocol {
     /// A machine without a certificate joins the swarm with a token.
     JOIN("swarm-join", 2),
@@ -21,7 +22,7 @@ public enum Protocol {
     RAFT("swarm-raft", 2),
     /// The leader connects to a future manager. The handshake alone proves that its address works.
     HELLO("swarm-hello", 2),
-    /// The packets of tunnels, between a node and a manager that relays them. New in release 3.
+    /// The packets of tunnels, between a node and a manager that relays them.
     DATA("swarm-data", 1);
 
     /// One name for each release, the current one first.

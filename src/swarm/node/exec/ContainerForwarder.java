@@ -7,12 +7,10 @@ import java.util.concurrent.ExecutorService;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
-import swarm.io.transport.AgentLinks;
 import swarm.io.transport.LinkStream;
 import swarm.io.transport.RpcClient;
 import swarm.io.transport.StreamBroker;
@@ -23,7 +21,7 @@ import swarm.runtime.Time;
 /// Connects a manager to the [ContainerServer] of a node. It runs on the leader, which has links to
 /// all nodes; for another manager it copies the bytes between two links. Each connection has links
 /// and threads of its own, which carry no message of raft or of an agent.
-public record ContainerForwarder(StreamBroker streams, AgentLinks agents) {
+public record ContainerForwarder(StreamBroker streams) {
     /// How long a node with an agent's link may take to connect.
     private static final long CONNECT_MS = 20_000;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -33,10 +31,6 @@ public record ContainerForwarder(StreamBroker streams, AgentLinks agents) {
     public ApiResponse connect(View view, NodeId node, NodeId asker, StreamBroker.Handler client)
             throws IOException {
         String refusal = "cannot reach the task's container: node " + name(view, node);
-        if (agents.lacks(node, Release::servesContainers)) {
-            return ApiResponse.error(501, refusal + " runs an older version; upgrade it, or run "
-                    + "the command there");
-        }
         boolean up = view.node(node).filter(row -> row.status().state() != Node.State.DOWN)
                 .isPresent();
         String manager = name(view, asker);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
 import swarm.core.api.Lookup;
 import swarm.core.model.Service;
 import swarm.core.model.Task;
@@ -61,7 +60,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
         Optional<ImageOrigins.Own> own = origins.own(image);
         Optional<Json.Obj> found = local || own.isEmpty() ? Optional.empty()
                 : origins.published(image, request.header(AUTH));
-        if (found.isEmpty() && own.isPresent() && recordable(own.get())) {
+        if (found.isEmpty() && own.isPresent() && origins.built(own.get())) {
             found = own.map(built -> Json.obj()
                     .with("Descriptor", Json.obj().with("mediaType", MANIFEST)
                             .with("digest", built.id()).with("size", built.size()))
@@ -112,7 +111,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
             return new Revised(withRecordedImage(update, spec, old), "no registry answers for "
                     + "image " + name + ", so the service keeps " + recorded);
         }
-        if (forced && newer.isPresent() && !pulled(recorded) && recordable(newer.get())
+        if (forced && newer.isPresent() && !pulled(recorded) && origins.built(newer.get())
                 && origins.published(name, auth).isEmpty()) {
             return new Revised(with(update, spec, withBuild(task, name, newer.get())), "");
         }
@@ -158,10 +157,6 @@ public record ImageResolver(ImageOrigins origins, View view) {
     private boolean pulled(String recorded) throws IOException {
         Optional<ImageOrigins.Own> own = origins.own(recorded);
         return own.isPresent() && !origins.built(own.get());
-    }
-
-    private boolean recordable(ImageOrigins.Own image) throws IOException {
-        return ApiRouter.findImagesById(view.nodes()) && origins.built(image);
     }
 
     /// Returns the update with the image and the platforms that the service has.

@@ -48,7 +48,7 @@ public sealed interface RpcDecision {
             case RpcRequest.JoinRaft _ ->
                 AccessRules.refusal(AccessRules.Operation.JOIN_RAFT, peerStatus);
             case RpcRequest.Leave _ -> AccessRules.refusal(AccessRules.Operation.LEAVE, peerStatus);
-            case RpcRequest.IssueCertificate _, RpcRequest.HadLeader _ -> Optional.empty();
+            case RpcRequest.IssueCertificate _ -> Optional.empty();
             case RpcRequest.DialBack _, RpcRequest.Forward _, RpcRequest.SubscribeLogs _,
                     RpcRequest.ReachContainer _ ->
                 AccessRules.refusal(AccessRules.Operation.FORWARD, peerStatus);

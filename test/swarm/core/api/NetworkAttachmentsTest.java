@@ -48,14 +48,6 @@ class NetworkAttachmentsTest {
     }
 
     @Test
-    void olderNodeIsRefusedOnAnEncryptedNetwork() {
-        assertEquals(201, swarm.ask("POST", "/networks/create", "", "{\"Name\":\"e\",\"Driver\":"
-                + "\"overlay\",\"Attachable\":true,\"Options\":{\"encrypted\":\"\"}}").status());
-        assertEquals("Could not attach to network e: it is encrypted, and this node runs an older "
-                + "version; upgrade it first", attach("e", "c1", "").message());
-    }
-
-    @Test
     void addressIsRefusedUnlessItIsFreeAndInTheSubnet() {
         attach("a", "c1", "10.50.0.77");
         for (String taken : List.of("10.50.0.77", "10.50.0.1")) {

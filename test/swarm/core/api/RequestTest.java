@@ -10,16 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import sim.TestObjects;
 import swarm.ca.UnlockKey;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Placement;
-import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.model.TlsInfo;
 import swarm.core.store.Change;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -75,16 +71,6 @@ final class RequestTest {
                 "/v1.41/distribution/x:5000/team/app:1/json", new TreeMap<>())));
         assertEquals(Optional.empty(), ApiRouter.digestOf(ApiRequest.of("GET",
                 "/images/app/json", new TreeMap<>())));
-    }
-
-    @Test void imagesHaveIdsOnlyIfAllNodesFindThem() {
-        Node earlier = TestObjects.node("a", Node.State.READY);
-        Node node = earlier.withDescription(new Node.Description("host",
-                new Placement.Platform("", ""), Resources.NONE, new Node.Engine("28.0",
-                        new TreeMap<>(), List.of(), "", List.of("10.0.0.0/24")), TlsInfo.NONE));
-        assertTrue(ApiRouter.findImagesById(List.of(node,
-                TestObjects.node("b", Node.State.DOWN))));
-        assertFalse(ApiRouter.findImagesById(List.of(node, earlier)));
     }
 
     private static boolean owns(String request) {

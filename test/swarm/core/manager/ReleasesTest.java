@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import swarm.Program;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
@@ -21,7 +19,6 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -77,13 +74,13 @@ class ReleasesTest {
     @Test
     void earlierReleaseBlocksOnlyWhatNeedsALaterOne() {
         link(2, Since.RELEASE);
-        link(3, 1);
+        link(3, Since.OLDEST_PEER);
         assertEquals(Optional.empty(), refusal(ROWS, OLD));
         assertEquals(Optional.of("501 cannot update node n1: manager n3 runs an older version; "
                 + "upgrade it first"), refusal(ROWS, NEW));
         link(3, Since.RELEASE);
         assertEquals(Optional.empty(), refusal(ROWS, NEW));
-        link(2, 1);
+        link(2, Since.OLDEST_PEER);
         assertEquals(Optional.of("501 cannot update node n1: manager n2 runs an older version; "
                 + "upgrade it first"), refusal(ROWS, NEW), "one may go back");
     }
@@ -96,6 +93,11 @@ class ReleasesTest {
         assertEquals(Optional.empty(), last.refusal(ROWS, NEW));
         assertEquals(Optional.empty(), last.refusal(ROWS.node(new NodeId("n2")).orElseThrow(), ROWS,
                 (_, _) -> new WriteResult.Propose(NEW.changes(), ApiResponse.empty(200)), MOMENT));
+    }
+
+    @Test
+    void unreachedManagerBlocksNothingThatTheOldestPeerKnows() {
+        assertEquals(Optional.empty(), needing(Since.OLDEST_PEER, 1, 2, 3).refusal(ROWS, NEW));
     }
 
     @Test
@@ -127,7 +129,7 @@ class ReleasesTest {
     @Test
     void writeIsNotSentToALeaderThatKnowsOnlyAPartOfIt() {
         assertEquals(Optional.empty(), refusalFor(NEW), "nothing is known of the leader");
-        link(2, 1);
+        link(2, Since.OLDEST_PEER);
         assertEquals(Optional.empty(), refusalFor(OLD));
         assertEquals(Optional.of("cannot update node n1: manager n2 runs an older version; "
                 + "upgrade it first"), refusalFor(NEW));
@@ -153,69 +155,14 @@ class ReleasesTest {
                 .withSpec(new Node.Spec("", new TreeMap<>(), Node.Role.WORKER,
                         Node.Availability.ACTIVE)))), ApiResponse.empty(200)));
         assertEquals("[, ]", inspected(leader, 2));
-        for (int release : List.of(2, Since.RELEASE)) {
-            leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), "boot" + release), "",
-                    AgentMessage.ToManager.fromBytes(
-                            new AgentMessage.Register(worker.description()).toBytes(release))));
-            assertEquals(release == 2 ? "[0.1, " + Program.VERSION + "]" : "[, ]",
-                    inspected(leader, 10 + release));
+        long token = 10;
+        for (String version : List.of("0.5.0", Program.VERSION)) {
+            leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
+                    new AgentMessage.Register(worker.description(), version)));
+            assertEquals(version.equals("0.5.0") ? "[0.5.0, " + Program.VERSION + "]" : "[, ]",
+                    inspected(leader, token++));
         }
         assertEquals(1, leader.manager.committed().release(), "an old manager may still join");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"swarm.privileged, 0", "other, 5"})
-    void taskWithSettingsOfTheHostWaitsForANodeThatObeysThem(String label, int oomScore)
-            throws JsonException {
-        SingleManager leader = new SingleManager(1000);
-        AgentMessage.Register register = new AgentMessage.Register(
-                leader.manager.committed().nodes().getFirst().description());
-        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "",
-                AgentMessage.ToManager.fromBytes(register.toBytes(2))));
-        leader.write(1, "r1", ((Route.Write) ApiRouter.route(
-                ApiRequest.of("POST", "/services/create", new TreeMap<>()).with("""
-                {"Labels":{"%s":"true"},
-                 "TaskTemplate":{"ContainerSpec":{"Image":"i","OomScoreAdj":%d}}}"""
-                        .formatted(label, oomScore)
-                        .getBytes(StandardCharsets.UTF_8)))).operation());
-        leader.run(100);
-        assertEquals("no suitable node (older version on 1 node would ignore the swarm.* labels "
-                + "or OomScoreAdj)",
-                leader.manager.committed().tasks().getFirst().status().err());
-        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "", register));
-        leader.run(100);
-        assertEquals(Optional.of(SingleManager.NODE),
-                leader.manager.committed().tasks().getFirst().nodeId());
-    }
-
-    /// Earlier managers would stop at a network without a subnet.
-    @ParameterizedTest
-    @CsvSource({"bridge, ''", "macvlan, home"})
-    void localNetworkNeedsManagersAndANodeOfThisRelease(String driver, String source) {
-        SingleManager leader = new SingleManager(1000);
-        Node.Description node = leader.manager.committed().nodes().getFirst().description();
-        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "",
-                new AgentMessage.Register(node, Release.R3.version())));
-        post(leader, 1, "/networks/create", """
-                {"Name":"lan","Driver":"%s","Scope":"swarm","ConfigFrom":{"Network":"%s"}}"""
-                .formatted(driver, source));
-        assertEquals(4, leader.manager.committed().release());
-        post(leader, 2, "/services/create", """
-                {"TaskTemplate":{"ContainerSpec":{"Image":"i"},
-                 "Networks":[{"Target":"lan","Aliases":["a"]}]}}""");
-        assertEquals("no suitable node (older version on 1 node knows only overlay networks)",
-                leader.manager.committed().tasks().getFirst().status().err());
-        leader.step(new ManagerInput.FromAgent(SingleManager.AGENT, "",
-                new AgentMessage.Register(node)));
-        leader.run(100);
-        assertEquals(Optional.of(SingleManager.NODE),
-                leader.manager.committed().tasks().getFirst().nodeId());
-    }
-
-    private static void post(SingleManager leader, int token, String path, String body) {
-        leader.write(token, "r" + token, ((Route.Write) ApiRouter.route(ApiRequest.of("POST", path,
-                new TreeMap<>()).with(body.getBytes(StandardCharsets.UTF_8)))).operation());
-        leader.run(100);
     }
 
     @Test

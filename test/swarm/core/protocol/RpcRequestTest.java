@@ -3,7 +3,6 @@ package swarm.core.protocol;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +31,6 @@ class RpcRequestTest {
                 new RpcRequest.JoinRaft("t", "pem", SEAT, Node.Availability.ACTIVE, 5),
                 new RpcRequest.IssueCertificate("pem"),
                 new RpcRequest.DialBack("a:1", new NodeId("n")),
-                new RpcRequest.HadLeader(Instant.EPOCH),
                 new RpcRequest.Leave(5), new RpcRequest.Forward("id", request),
                 new RpcRequest.SubscribeLogs(new Route.LogTarget(true, "x", OPTIONS)),
                 new RpcRequest.DeliverStream("s"))) {

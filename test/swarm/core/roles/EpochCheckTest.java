@@ -21,7 +21,6 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.GreetingExchange;
-import swarm.json.Since;
 import swarm.node.membership.NodeState;
 
 /// Whether a node follows a manager of another epoch, case by case. The node's managers are at the
@@ -33,7 +32,6 @@ class EpochCheckTest {
 
     /// The managers that answer, by address, and the release of those that run an earlier one.
     private final TreeMap<String, EpochTracker> running = new TreeMap<>();
-    private final TreeMap<String, Integer> releases = new TreeMap<>();
     private EpochTracker own = tracker(ONE);
     private Optional<EpochStatus.ManagerState> manager = Optional.empty();
     private boolean served;
@@ -65,8 +63,7 @@ class EpochCheckTest {
 
     private GreetingExchange with(String addr) {
         return new GreetingExchange(own, manager.isPresent() ? NodeSubject.Role.MANAGER
-                : NodeSubject.Role.WORKER, running.get(addr), addr,
-                releases.getOrDefault(addr, Since.RELEASE));
+                : NodeSubject.Role.WORKER, running.get(addr), addr);
     }
 
     private RoleMachine.Self self() {
@@ -190,30 +187,6 @@ class EpochCheckTest {
         assertEquals(ONE, meet("third"));
         served = false;
         assertEquals(TWO, meet("third"));
-    }
-
-    @Test void managerOfAnEarlierReleaseCannotShowItsWritesSoNothingEnds() throws IOException {
-        for (String old : MANAGERS) {
-            own = tracker(ONE);
-            releases.clear();
-            releases.put(old, 2);
-            runs("third", TWO, Greeting.Leader.SELF);
-            runs("peer", ONE, Greeting.Leader.NONE);
-            isManager(Greeting.Leader.NONE);
-            assertEquals(ONE, meet("third"));
-        }
-    }
-
-    /// It would decide by its clock.
-    @Test void managerOfAnEarlierReleaseIsRefusedWithoutLearningTheNewerEpoch() {
-        EpochTracker forced = runs("third", TWO, Greeting.Leader.SELF);
-        releases.put("third", 2);
-        isManager(Greeting.Leader.NONE);
-        assertFalse(with("third").dial());
-        assertEquals(ONE, own.newest());
-        assertEquals(ONE, new GreetingExchange(forced, NodeSubject.Role.MANAGER, own, "own", 2)
-                .greet(List.of()).epoch());
-        assertEquals(ONE, own.newest());
     }
 
     @Test void workerIsNoRivalAndLearnsNoWrites() {

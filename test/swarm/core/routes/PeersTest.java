@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sim.TestObjects;
 import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
@@ -17,9 +16,7 @@ import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskNetwork;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.store.Change;
 import swarm.json.JsonException;
 
 /// The numbers and addresses of nodes, and what agents are sent about them.
@@ -83,17 +80,6 @@ class PeersTest extends DispatcherFixture {
         register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
         register(N2, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
         assertEquals(List.of(false, false), sent().peers().stream().map(Peer::tunnel).toList());
-    }
-
-    @Test void downgradedNodeIsNotSentAnEncryptedNetwork() {
-        change(new Change.Create(TestObjects.task("t1", "n1", "run").withNetworks(List.of(
-                new TaskNetwork(TestObjects.encrypted(TestObjects.network("front", 1, false)),
-                        List.of("10.0.1.11/24"))))));
-        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
-        AgentMessage.ToAgent none = new AgentMessage.Networks(true, 4_789, List.of());
-        assertFalse(settle().contains(none));
-        receive(N1, new AgentMessage.Register(DESCRIPTION));
-        assertTrue(settle().contains(none));
     }
 
     @Test void olderNodeOpensNoPortThatIsLimitedToSomeAddresses() throws JsonException {

@@ -38,9 +38,4 @@ class SessionRoundsTest extends DispatcherFixture {
     void nodeIsAwaitedUntilItConfirms() {
         assertEquals(List.of(new TaskId("t1")), heldBy(new AgentMessage.Register(DESCRIPTION)));
     }
-
-    @Test
-    void nodeOfAnEarlierReleaseIsNotAwaited() {
-        assertEquals(List.of(), heldBy(new AgentMessage.Register(DESCRIPTION, "")));
-    }
 }

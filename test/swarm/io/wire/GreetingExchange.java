@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import swarm.ca.NodeSubject;
 import swarm.core.protocol.Greeting;
+import swarm.json.Since;
 
 /// Exchanges greetings between a node and the manager at `addr` without a link, as `Dialer` and
-/// `LinkServer` do. `release` is the latest one that both know.
+/// `LinkServer` do.
 public record GreetingExchange(EpochTracker dialer, NodeSubject.Role role, EpochTracker listener,
-        String addr, int release) {
+        String addr) {
     /// Returns whether both accept the link.
     public boolean dial() {
         Greeting reply = reply(dialer.greeting());
@@ -24,16 +25,16 @@ public record GreetingExchange(EpochTracker dialer, NodeSubject.Role role, Epoch
 
     /// Returns the manager's reply to a question about these writes.
     public Greeting greet(List<String> writes) {
-        return reply(dialer.question(writes, release));
+        return reply(dialer.question(writes));
     }
 
     private Greeting reply(Greeting sent) {
         try {
-            Greeting greeting = Greeting.of(sent.frame(release));
+            Greeting greeting = Greeting.of(sent.frame(Since.RELEASE));
             Optional<String> refusal = listener.checkPeer(greeting, peer(role),
                     greeting.manager().map(Greeting.Manager::addr));
-            return Greeting.of(listener.reply(greeting, peer(role), release, refusal.orElse(""))
-                    .frame(release));
+            return Greeting.of(listener.reply(greeting, peer(role), refusal.orElse(""))
+                    .frame(Since.RELEASE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,7 +3,6 @@ package swarm.node.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,6 @@ import swarm.core.scheduler.LeaderFixture;
 import swarm.io.transport.AgentLinks;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.AccessRules;
-import swarm.io.wire.FrameChannel;
 import swarm.io.wire.Protocol;
 import swarm.node.membership.RpcDecision;
 
@@ -26,46 +24,14 @@ final class ContainerForwarderTest {
 
     private String refusal() throws IOException {
         ApiResponse answer =
-                new ContainerForwarder(new StreamBroker(() -> "", agents, new Random(1)),
-                agents).connect(leader.view, node, node, _ -> { });
+                new ContainerForwarder(new StreamBroker(() -> "", agents, new Random(1)))
+                        .connect(leader.view, node, node, _ -> { });
         return answer.status() + " " + answer.message();
     }
 
     @Test void nodeWithoutALinkIsNamed() throws IOException {
         assertEquals("503 cannot reach the task's container: node n1 is not available; see "
                 + "`swarm node ls`", refusal());
-    }
-
-    @Test void nodeOfAnEarlierReleaseIsNamed() throws IOException {
-        List<String> refusals = new ArrayList<>();
-        agents.serve(node, new FrameChannel() {
-            private boolean greeted;
-
-            /// The agent is connected while its second frame is awaited.
-            @Override public byte[] receive() throws IOException {
-                if (greeted) {
-                    refusals.add(refusal());
-                }
-                greeted = true;
-                return new byte[0];
-            }
-
-            @Override public int release() {
-                return 2;
-            }
-
-            @Override public String remoteAddress() {
-                return "";
-            }
-
-            @Override public void send(byte[] frame) { }
-
-            @Override public void goodbye() { }
-
-            @Override public void close() { }
-        });
-        assertEquals(List.of("501 cannot reach the task's container: node n1 runs an older "
-                + "version; upgrade it, or run the command there"), refusals);
     }
 
     @Test void onlyAManagerMayAsk() {
