@@ -25,7 +25,6 @@ import swarm.io.wire.AccessRules;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.GreetingExchange;
 import swarm.io.wire.Protocol;
-import swarm.json.Since;
 import swarm.node.membership.RpcDecision;
 import swarm.node.recovery.ForceNewCluster;
 
@@ -155,7 +154,7 @@ final class SimHost extends SimProcess {
 
     /// Returns the exchange of greetings when this host dials another.
     GreetingExchange greetings(SimHost other) {
-        return new GreetingExchange(epochs, role(), other.epochs, other.addr(), Since.RELEASE);
+        return new GreetingExchange(epochs, role(), other.epochs, other.addr());
     }
 
     // Access for others that dial.

@@ -196,7 +196,7 @@ final class SimRpc {
                             answer -> reply.accept(RpcDecision.reply(answer)));
                 }
             }
-            case RpcRequest.DialBack _, RpcRequest.HadLeader _, RpcRequest.SubscribeLogs _,
+            case RpcRequest.DialBack _, RpcRequest.SubscribeLogs _,
                     RpcRequest.DeliverStream _, RpcRequest.PullImage _,
                     RpcRequest.ReachContainer _ ->
                 throw new Violation("never sent here: " + request);

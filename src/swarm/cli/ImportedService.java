@@ -36,13 +36,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
     }
 
     private Json send(String route, Json.Obj body, String image) throws CommandException {
-        try {
-            return context.call("POST", "/services/" + route, body, context.login(image));
-        } catch (CommandException refused) {
-            throw refused.answered == 404 && route.equals("import") ? CommandException.answered(
-                    refused.answered, "a manager runs an older version; upgrade it first")
-                    : refused;
-        }
+        return context.call("POST", "/services/" + route, body, context.login(image));
     }
 
     private Json.Obj translated(Json.Obj old) throws CommandException {

@@ -19,7 +19,6 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
-import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -183,15 +182,10 @@ public final class Agent {
         machines.wakeAll();
     }
 
-    /// The leader drops the data path from a description as long as a manager of an earlier release
-    /// could not read it, so the description is repeated until the node has its number.
     private void onDataPath(DataPath path) {
         self = self.on(path);
         routes.tables().onDataPath(path);
         machines.wakeAll();
-        if (!routes.tables().isNumbered()) {
-            session.describeAgain();
-        }
     }
 
     private void onLink(long now, List<AgentOutput> out) {

@@ -10,7 +10,6 @@ import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
-import swarm.core.model.Release;
 import swarm.core.model.Service;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -31,9 +30,6 @@ import swarm.core.store.View;
 /// may go to any node. (swarmkit design/scheduler.md, manager/scheduler)
 public final class Scheduler implements ControlLoop {
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
-    /// The release of each node that has registered with this leader. Not stored, because the log
-    /// may only have what the oldest manager can read.
-    private final TreeMap<NodeId, Release> releases = new TreeMap<>();
     private final Placer placer = new Placer(nodes);
     private final DataLocations locations = new DataLocations();
     private final DataWaits waits = new DataWaits();
@@ -55,7 +51,7 @@ public final class Scheduler implements ControlLoop {
 
     @Override public void onStart(View view, Moment moment) {
         lastNow = moment.nowMs();
-        view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node, releases)));
+        view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node)));
         locations.onStart();
     }
 
@@ -77,7 +73,6 @@ public final class Scheduler implements ControlLoop {
             }
             case StoreEvent.Deleted(Node node) -> {
                 nodes.remove(node.id());
-                releases.remove(node.id());
                 onNode(node.id(), true);
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
@@ -96,19 +91,12 @@ public final class Scheduler implements ControlLoop {
         }
     }
 
-    /// Takes the news that a node has registered, and its release.
-    public void onRegistered(NodeId node, Release release) {
-        if (releases.put(node, release) != release) {
-            onNode(node, true);
-        }
-    }
-
     /// A node that takes no tasks before or after its change is of no use to those that wait.
     private void changed(Node node, View view) {
         NodeInfo info = nodes.get(node.id());
         boolean matters = info == null || info.node().schedulable() || node.schedulable();
         if (info == null) {
-            NodeInfo made = new NodeInfo(node, releases);
+            NodeInfo made = new NodeInfo(node);
             view.tasksOn(node.id()).forEach(made::add);
             nodes.put(node.id(), made);
         } else {

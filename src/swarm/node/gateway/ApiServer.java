@@ -15,13 +15,11 @@ import swarm.core.api.ApiRouter;
 import swarm.core.api.EventFilter;
 import swarm.core.api.Lookup;
 import swarm.core.api.Messages;
-import swarm.core.api.NodeVersions;
 import swarm.core.api.QuorumStatus;
 import swarm.core.api.Route;
 import swarm.core.api.SystemInfo;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Problem;
-import swarm.core.model.Release;
 import swarm.core.store.Snapshot;
 import swarm.core.store.View;
 import swarm.http.Exchange;
@@ -109,9 +107,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case Route.Swarm asked -> {
                 Optional<SwarmNode> member = lifecycle.member();
                 respond(exchange, member.isEmpty() ? notInSwarm()
-                        : revised.warned(
-                                withVersions(request,
-                                        member.get().router().answer(request, asked))));
+                        : revised.warned(member.get().router().answer(request, asked)));
             }
             case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
             case Route.Backup backup -> backup(exchange, request, backup.index());
@@ -121,14 +117,6 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case Route.PassThrough _ ->
                 respond(exchange, gateway.ask(exchange.request(), request.body()));
         }
-    }
-
-    /// Adds the versions that this manager knows to an answer about nodes.
-    private ApiResponse withVersions(ApiRequest request, ApiResponse answer) {
-        Optional<LocalManager> manager = lifecycle.member().flatMap(SwarmNode::manager);
-        return NodeVersions.belongTo(request) && answer.status() == 200 && manager.isPresent()
-                && manager.get().staleRead() instanceof ManagerOutput.ReadView look
-                ? NodeVersions.added(answer, look.quorum()) : answer;
     }
 
     /// Returns the answer to a request about the swarm on a node that is not in one or is locked.
@@ -201,7 +189,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         return part.staleRead() instanceof ManagerOutput.ReadView look
                 ? SystemInfo.withRejected(
                         SystemInfo.manager(engine, look.view(), look.quorum(), state.addr()),
-                        look.view(), look.quorum(), part.rejectedAddresses())
+                        look.view(), look.quorum(), part.rejectedAddresses(), part.outdatedNodes())
                 : SystemInfo.withProblems(SystemInfo.manager(engine, part.view(),
                         new QuorumStatus(state.node(), Optional.empty(), new TreeMap<>(), "",
                                 Time.wall()), state.addr()),
@@ -252,9 +240,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                         .flatMap(part -> part.view(Long.parseLong(body)));
         if (state.isEmpty()) {
             respond(exchange, leader.status() == 200 ? ApiResponse.error(503, "this manager is "
-                    + "behind the leader; try again later, or on another manager")
-                    : Release.servesBackups(leader.status()) ? leader
-                    : ApiResponse.error(503, "the leader runs an older version; upgrade it first"));
+                    + "behind the leader; try again later, or on another manager") : leader);
             return;
         }
         OutputStream out = new BufferedOutputStream(exchange.stream(200,

@@ -97,7 +97,7 @@ final class AddressAllocatorTest {
         leader.write(new Change.Update(
                 TestObjects.encrypted(leader.view.network("net").orElseThrow())));
         ServiceId web = service("web", 1);
-        assertEquals("no suitable node (older version on 1 node cannot encrypt a network)",
+        assertEquals("no suitable node (no data path for an encrypted network on 1 node)",
                 leader.tasks(web).getFirst().status().err());
         Node.Description its = old.description();
         leader.write(new Change.Update(old.withDescription(new Node.Description(its.hostname(),
