@@ -145,9 +145,12 @@ final class StatusProblems {
             problems.add(Kind.UPDATE_PAUSED.about("", name + ": " + update.str("Message") + ". "
                     + running + reason.orElse(""), name));
         } else if (last.isPresent() || lacks && !waits) {
+            String remedy = last
+                    .flatMap(task -> ReportedProblems.ofTask(name, task, Kind.OUT_OF_MEMORY))
+                    .map(Problem::remedy).orElse("Run `swarm service "
+                            + last.map(StatusProblems::command).orElse("ps ") + name + "`.");
             problems.add(Kind.TASKS_FAIL.of(name + ": " + running
-                    + reason.orElse("No error is reported.")).withRemedy("Run `swarm service "
-                    + last.map(StatusProblems::command).orElse("ps ") + name + "`."));
+                    + reason.orElse("No error is reported.")).withRemedy(remedy));
         }
     }
 
@@ -207,7 +210,9 @@ final class StatusProblems {
         return (task.num("Slot") > 0 ? service + "." + task.num("Slot") : "A task")
                 + (node.isEmpty() ? "" : " on " + node) + (state.equals("failed") ? " " : " is ")
                 + state + ": " + error.substring(0, Math.min(error.length(), REASON_MAX))
-                + (error.length() > REASON_MAX ? "…" : "");
+                + (error.length() > REASON_MAX ? "…" : "")
+                + ReportedProblems.ofTask(service, task, Kind.OUT_OF_MEMORY)
+                        .map(_ -> ", killed for lack of memory").orElse("");
     }
 
     /// Returns the command that shows more: the output if the program ran, otherwise the errors in

@@ -55,8 +55,14 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The tunnel does not reach other nodes.
         TUNNEL,
 
+        /// The kernel has killed a process of the task. The cause is Docker's error, which does not
+        /// say so. `%2$s` is its service.
+        OUT_OF_MEMORY("Raise its limit with `swarm service update --limit-memory SIZE %2$s`, or "
+                + "free memory on its node."),
         /// The task's program never ran.
         START_FAILED,
+        /// The task has ended through no fault of its own, and uses up no restart attempt.
+        INTERRUPTED,
         /// The task waits for the node with its data.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
                 + "`swarm node update --availability drain %1$s`."),
