@@ -11,6 +11,8 @@ import swarm.core.model.PortConfig;
 /// A container of [SimEngine]. Its fields are replaced when its state changes.
 final class SimContainer {
     private static final long FIRST_PORT = 32_768;
+    /// The interval of health checks.
+    private static final long PROBE_MS = 2_000;
 
     final String id;
     final EngineCall.ContainerRequest request;
@@ -28,6 +30,8 @@ final class SimContainer {
     int startBoot;
     /// Whether its program has ended by itself.
     boolean finished;
+    /// Whether its health check fails.
+    boolean sick;
     Optional<Container.Health> health = Optional.empty();
     long healthAt = Long.MAX_VALUE;
 
@@ -41,15 +45,35 @@ final class SimContainer {
         return state == Container.State.RUNNING || state == Container.State.PAUSED;
     }
 
+    /// Takes the result of the probe that is due. Returns whether the engine has an event for it:
+    /// after a pause its word is "unhealthy" already.
+    boolean probe() {
+        boolean news = !sick || health.orElseThrow() == Container.Health.STARTING;
+        healthAt = Long.MAX_VALUE;
+        health = Optional.of(sick ? Container.Health.UNHEALTHY : Container.Health.HEALTHY);
+        return news;
+    }
+
+    /// Pauses the program and its probes, or lets them continue.
+    void pause(boolean on, long now) {
+        state = on ? Container.State.PAUSED : Container.State.RUNNING;
+        exitAt = Math.max(exitAt, now);
+        if (health.filter(its -> its != Container.Health.UNHEALTHY).isPresent()) {
+            health = on ? Optional.of(Container.Health.UNKNOWN) : health;
+            healthAt = Math.max(now + PROBE_MS, healthAt == Long.MAX_VALUE ? 0 : healthAt);
+        }
+    }
+
     /// Sets the times at which a program that starts now exits, or gets its health.
     void planProgram(long now) {
         List<String> words = request.spec().args();
         switch (words.getFirst()) {
-            case "exit" -> {
+            case "exit", "greedy" -> {
                 exitWith = Long.parseLong(words.get(1));
                 exitAt = now + Long.parseLong(words.get(2));
             }
             case "sick", "well" -> {
+                sick = words.getFirst().equals("sick");
                 health = Optional.of(Container.Health.STARTING);
                 healthAt = now + Long.parseLong(words.get(1));
             }
@@ -63,15 +87,27 @@ final class SimContainer {
     }
 
     Container inspected() {
+        return shown(health);
+    }
+
+    /// A list has only the engine's word for the health.
+    Container listed() {
+        return shown(health.map(
+                its -> its == Container.Health.UNKNOWN ? Container.Health.UNHEALTHY : its));
+    }
+
+    private Container shown(Optional<Container.Health> health) {
         return new Container(id, name, request.labels(),
                 state,
-                alive() ? 100 + restarts : 0, exitCode, false, "",
+                alive() ? 100 + restarts : 0, exitCode,
+                finished && request.spec().args().contains("greedy"), "",
                 Optional.of(Instant.EPOCH).filter(_ -> startedAt > 0), Optional.empty(),
                 health, request.hostPorts().stream()
                         .map(this::bound).toList(),
                 Optional.of(new PortAddresses(request.address(), id))
                         .filter(_ -> !request.hostPorts().stream()
-                                .allMatch(PortConfig::onHost)));
+                                .allMatch(PortConfig::onHost)),
+                SimVolumes.writable(request));
     }
 
     /// Chooses the number of a port that was requested without one.

@@ -24,15 +24,13 @@ import swarm.core.model.Resources;
 /// decides what it does: `run` (forever), `exit N MS`, `stubborn` (ignores the stop signal),
 /// `sick MS` (becomes unhealthy), `well MS` (becomes healthy), `broken` (cannot be started).
 /// With `polite` as its last word it exits with 0 when it is asked to stop. The image `missing`
-/// cannot be pulled.
+/// cannot be pulled. `greedy N MS` exits for lack of memory.
 ///
 /// The engine survives the agent, and counts what oracles need. Owned by one thread.
 public final class SimEngine {
     private static final int KILLED = 137;
     private static final int TERMINATED = 143;
     private static final long TIMEOUT_MS = 5_000;
-    /// The interval of health checks.
-    private static final long PROBE_MS = 2_000;
 
     private final RandomGenerator random;
     private final SortedMap<String, SimContainer> containers = new TreeMap<>();
@@ -48,6 +46,8 @@ public final class SimEngine {
     private final List<EngineCall> calls = new ArrayList<>();
     private final SimVolumes volumes = new SimVolumes();
     private final TreeSet<String> images = new TreeSet<>();
+    /// By id and by name, the containers whose exit is in the events since the engine started.
+    private final SortedMap<String, SimContainer> exits = new TreeMap<>();
     private long lastContainer;
 
     /// The time of the last [#run].
@@ -171,6 +171,7 @@ public final class SimEngine {
             boots++;
             containers.values().stream().filter(SimContainer::alive)
                     .forEach(container -> exit(container, container.onSignal(KILLED)));
+            exits.clear();
         }
     }
 
@@ -230,18 +231,18 @@ public final class SimEngine {
     /// sets the health to unhealthy, where it stays until a probe passes.
     public void pause(String name, boolean on) {
         byName(name).filter(SimContainer::alive).ifPresent(container -> {
-            container.state = on ? Container.State.PAUSED : Container.State.RUNNING;
+            container.pause(on, clock);
             if (on) {
-                container.health = container.health.map(_ -> Container.Health.UNHEALTHY);
                 timed.remove(container.id);
             } else {
-                container.exitAt = Math.max(container.exitAt, clock);
-                container.health.ifPresent(_ -> container.healthAt = Math.max(clock + PROBE_MS,
-                        container.healthAt == Long.MAX_VALUE ? 0 : container.healthAt));
                 timed.put(container.id, container);
             }
             sendEvent(container);
         });
+    }
+
+    public void failProbes(String name) {
+        named.get(name).sick = true;
     }
 
     /// Does what `docker system prune --all` does: removes the containers that do not run, and the
@@ -394,9 +395,12 @@ public final class SimEngine {
                 new EngineAnswer.Listed(containers.values().stream()
                         .filter(container -> list.value()
                         .equals(container.request.labels().get(list.label())))
-                        .map(SimContainer::inspected).toList());
+                        .map(SimContainer::listed).toList());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
                     .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList());
+            case EngineCall.Inspect(String name, boolean orRemoved)
+                    when orRemoved && byNameOrId(name).isEmpty() && exits.containsKey(name) ->
+                new EngineAnswer.Inspected(exits.get(name).inspected());
             case EngineCall.Inspect inspect -> withContainer(inspect.container(),
                     container -> new EngineAnswer.Inspected(container.inspected()));
             case EngineCall.EnsureImage image -> pull(image.image());
@@ -495,10 +499,7 @@ public final class SimEngine {
             exit(container, container.exitWith);
             container.finished = true;
             sendEvent(container);
-        } else if (container.alive() && container.healthAt <= now) {
-            container.healthAt = Long.MAX_VALUE;
-            container.health = Optional.of(container.request.spec().args().getFirst().equals("sick")
-                    ? Container.Health.UNHEALTHY : Container.Health.HEALTHY);
+        } else if (container.alive() && container.healthAt <= now && container.probe()) {
             sendEvent(container);
         }
     }
@@ -509,6 +510,8 @@ public final class SimEngine {
     }
 
     private void exit(SimContainer container, long code) {
+        exits.put(container.id, container);
+        exits.put(container.name, container);
         volumes.onExit(container.request);
         container.state = Container.State.EXITED;
         container.exitCode = code;

@@ -2,8 +2,10 @@ package sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Task;
+import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
 
@@ -12,6 +14,9 @@ import swarm.core.store.View;
 /// - With data, two of its containers never run on one host.
 /// - Nor do they run on two hosts, unless the swarm has lost sight of one or a node has restarted
 ///   one by itself. Without data, this is demanded only of a task that has waited for its start.
+///
+/// In any update order, a task does not write to a volume beside a container of any service that
+/// was given up before the task was to start, unless its slot has shared the volume with that one.
 final class WriterOracle {
     /// A running container, with the beginning of its name that all in the slot share.
     private record Writer(SimHost host, String slot, String name) { }
@@ -23,6 +28,8 @@ final class WriterOracle {
     private final TreeSet<String> unseen = new TreeSet<>();
     /// The names of those whose start was delayed.
     private final TreeSet<String> delayed = new TreeSet<>();
+    /// For each task that is to run, the writers that were given up when it first was.
+    private final TreeMap<TaskId, List<SimVolumes.Writer>> givenUp = new TreeMap<>();
 
     WriterOracle(ClusterWorld world, DataUser.Plan plan) {
         this.world = world;
@@ -31,6 +38,12 @@ final class WriterOracle {
     }
 
     void check(List<Task> tasks, View view) {
+        for (Task task : tasks) {
+            if (task.nodeId().isPresent() && task.desiredState().after(TaskState.READY)) {
+                givenUp.computeIfAbsent(task.id(), _ -> givenUp(view));
+            }
+        }
+        world.hosts().forEach(host -> checkVolumes(host.engine.volumes()));
         if (plan.overlaps()) {
             return;
         }
@@ -53,6 +66,27 @@ final class WriterOracle {
                             () -> other.name + " and " + name + " run at once");
                 }
                 writers.add(writer);
+            }
+        }
+    }
+
+    private List<SimVolumes.Writer> givenUp(View view) {
+        return world.hosts().stream().map(host -> host.engine.volumes())
+                .flatMap(volumes -> volumes.names().stream().map(volumes::writing))
+                .flatMap(List::stream)
+                .filter(writer -> view.task(writer.task()).map(Task::shouldStop).orElse(true))
+                .toList();
+    }
+
+    private void checkVolumes(SimVolumes volumes) {
+        for (String volume : volumes.names()) {
+            List<SimVolumes.Writer> writing = volumes.writing(volume);
+            for (SimVolumes.Writer next : writing) {
+                for (SimVolumes.Writer old : givenUp.getOrDefault(next.task(), List.of())) {
+                    Violation.unless(!writing.contains(old) || volumes.hasShared(old, next),
+                            () -> next.container() + " writes to " + volume + " beside "
+                                    + old.container() + ", which was given up");
+                }
             }
         }
     }

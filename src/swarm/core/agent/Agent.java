@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import swarm.core.engine.Container;
@@ -53,6 +52,7 @@ public final class Agent {
     private final PendingCalls calls = new PendingCalls();
     private final EngineMonitor watch;
     private final UnassignedContainers unassigned = new UnassignedContainers();
+    private final Writers writers = new Writers();
     private final DependencyStore held = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
@@ -437,6 +437,7 @@ public final class Agent {
         attached.startCall(now).ifPresent(call ->
                 calls.start(new PendingCalls.Caller.OfAttached(), call, made));
         unassigned.startCalls(now, calls, made);
+        machines.active().forEach(writers::observe);
         machines.active().forEach(machine -> advance(machine, now, wallClock, made));
         machines.wakeQueued(machine -> advance(machine, now, wallClock, made));
         machines.removeFinished().forEach(routes::onTaskRemoved);
@@ -449,25 +450,21 @@ public final class Agent {
         routes.observe(machine.task(), machine.status(), machine.container());
         machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
         machine.advance(now, wallClock, alone, watch.platform(), held);
+        writers.observe(machine);
         routes.prepare(machine.task(), machine.starting());
-        machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine.task(), call))
+        machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine, call))
                 .map(call -> routes.withPorts(machine.task(), call))
                 .ifPresent(call -> machine.onCallStarted(calls.start(
                         new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
-    private boolean mustWait(Task task, EngineCall call) {
+    private boolean mustWait(TaskMachine machine, EngineCall call) {
+        Task task = machine.task();
         return call instanceof EngineCall.Start && (!routes.isApplied(task.id())
-                || Storage.of(task.spec(), task.serviceLabels()).hasData() && mayHaveWriter(task));
-    }
-
-    /// Returns whether an old container may still write to the data of the task's slot. The
-    /// managers cannot prevent that if they have given up the old task.
-    private boolean mayHaveWriter(Task task) {
-        Predicate<String> inSlot = name -> name.startsWith(task.slotPrefix());
-        return unassigned.anyMayRun(inSlot) || machines.all().stream()
-                .anyMatch(other -> other.ending() && inSlot.test(other.task().containerName()));
+                || Storage.of(task.spec(), task.serviceLabels()).hasData()
+                && unassigned.running().filter(strays -> writers.admit(machine.writer(), strays))
+                        .isEmpty());
     }
 
     private List<String> liveContainers() {
@@ -488,7 +485,7 @@ public final class Agent {
             }
             for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
-                lines.plan(machine.id(), status.state() == TaskState.COMPLETE, now);
+                lines.plan(machine.id(), machine.mustRemember(status), now);
                 out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
             }
         }

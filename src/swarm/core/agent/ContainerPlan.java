@@ -53,6 +53,18 @@ final class ContainerPlan {
                 task.spec().host().orElse(HostSettings.NONE));
     }
 
+    /// Returns the names and host paths of the data that the task's container can write to.
+    static List<String> volumes(Task task, AgentConfig self, Placement.Platform platform) {
+        if (task.spec().mounts().isEmpty()) {
+            return List.of();
+        }
+        return switch (TemplateExpansion.of(task, self.node(), self.hostname(), platform)) {
+            case TemplateExpansion.Invalid _ -> List.of();
+            case TemplateExpansion.Expanded(ContainerSpec spec) ->
+                spec.mounts().stream().flatMap(mount -> mount.dataSource().stream()).toList();
+        };
+    }
+
     /// Returns the spec with a resolver that asks the node, which forwards names outside the swarm
     /// to the service's own name servers.
     private static ContainerSpec withResolver(Task task, ContainerSpec spec) {

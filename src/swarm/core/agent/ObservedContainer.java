@@ -131,7 +131,15 @@ final class ObservedContainer {
 
     /// True if a live container can be reached, and no longer waits for its first health check.
     boolean serves() {
-        return routed && !health(Container.Health.STARTING);
+        return routed && !awaitsHealth();
+    }
+
+    boolean awaitsHealth() {
+        return hasHealthCheck() && !health(Container.Health.HEALTHY);
+    }
+
+    boolean oomKilled() {
+        return shown.filter(Container::oomKilled).isPresent();
     }
 
     boolean hasHealthCheck() {
@@ -147,7 +155,7 @@ final class ObservedContainer {
     }
 
     /// True if a listing shows the container otherwise than the last inspection did. Of its health
-    /// only a failure counts: the event that reported it may have been lost.
+    /// only a failure counts: its event may have been lost, and after a pause there is none.
     boolean differsFrom(Optional<Container> listed) {
         Optional<Container.Health> bad = Optional.of(Container.Health.UNHEALTHY);
         return listed.filter(Container::alive).isPresent() != alive()

@@ -36,8 +36,8 @@ final class SavedLines {
         changed.add(task);
     }
 
-    /// Has a task saved again. That is `urgent` if it could not be observed again after a boot:
-    /// that the task has completed, and in which boot it starts.
+    /// Has a task saved again. That is `urgent` if it could not be observed again after a boot or a
+    /// prune: that the task has started or completed, and in which boot it starts.
     void plan(TaskId task, boolean urgent, long now) {
         changed.add(task);
         saveAt = Math.min(saveAt, urgent ? now : Math.max(now, savedAt + SAVE_MS));

@@ -6,7 +6,9 @@ import java.util.Optional;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Node;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -34,6 +36,10 @@ final class TaskMachine {
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
 
+    /// How often a task is prepared again because its image or network is missing. One prune can
+    /// take the network and later the image; what is still missing then cannot be made.
+    private static final int REPAIRS_MAX = 2;
+
     private final ObservedStatus statuses;
     private final ObservedContainer observed;
     private final LocalRestarts restarts;
@@ -49,6 +55,13 @@ final class TaskMachine {
 
     /// Replaced by [#startOver].
     private TaskRun run;
+
+    /// How often the task was prepared again, up to [#REPAIRS_MAX].
+    private int repairs;
+
+    /// The data that the container can write to. Templates may name the platform, so this is
+    /// replaced by the plan.
+    private List<String> volumes;
 
     /// True if the task is no longer assigned. Its container is removed, and then this machine.
     private boolean forgotten;
@@ -69,6 +82,8 @@ final class TaskMachine {
         this.restarts = new LocalRestarts(status().run(), now);
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
+        this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
+        run.mayHaveRun = state().after(TaskState.READY);
     }
 
     Task task() {
@@ -101,6 +116,8 @@ final class TaskMachine {
         }
         task = assigned;
         boot.onAssigned();
+        run.mayHaveRun |= assigned.status().newerThan(status())
+                && assigned.state().after(TaskState.READY);
         if (assigned.status().run() > status().run()) {
             statuses.adopt(assigned.status());
             observed.markStale();
@@ -146,6 +163,27 @@ final class TaskMachine {
         return mustEnd() && (observed.alive() || !settled());
     }
 
+    /// True unless the container is known not to run.
+    boolean mayRun() {
+        return observed.alive() || !settled() && !observed.ended();
+    }
+
+    Writers.Writer writer() {
+        return new Writers.Writer(task.containerName(), volumes);
+    }
+
+    /// Whether a status must be saved before the next call, so that the task is not repeated.
+    boolean mustRemember(TaskStatus status) {
+        return status.state() == TaskState.COMPLETE
+                || status.state() == TaskState.STARTING && canFinish();
+    }
+
+    /// Whether an exit with 0 is the end of the task's slot.
+    private boolean canFinish() {
+        return task.jobIteration().isPresent()
+                || task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+    }
+
     /// Requests an inspection, because the container has changed or may have.
     void onContainerEvent() {
         if (!state().before(TaskState.STARTING)) {
@@ -175,10 +213,13 @@ final class TaskMachine {
         if (task.shouldStop()) {
             enter(status().reached(wallClock, TaskState.SHUTDOWN), now);
         } else if (ran) {
-            end(wallClock, TaskState.FAILED,
-                    "the container has ended, and its engine is lost: " + loss.why(), now);
+            Optional<String> seen =
+                    observed.ended() ? observed.failure(run.unhealthy) : Optional.empty();
+            interrupt(wallClock, TaskState.FAILED, seen.orElse(
+                    "the container has ended, and its engine is lost: " + loss.why()), now);
         } else if (task.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE) {
-            end(wallClock, TaskState.REJECTED, "cannot start the container: " + loss.why(), now);
+            interrupt(wallClock, TaskState.REJECTED,
+                    "cannot start the container: " + loss.why(), now);
         }
         observed.markStale();
     }
@@ -207,7 +248,9 @@ final class TaskMachine {
         if (observed.differsFrom(found)) {
             found.filter(renamed -> !renamed.name().equals(task.containerName()))
                     .ifPresent(renamed -> observed.onInspected(renamed, true));
-            onContainerEvent();
+            if (state().after(TaskState.PREPARING)) {
+                observed.markStale();
+            }
         }
     }
 
@@ -236,6 +279,9 @@ final class TaskMachine {
             restarts.began(now);
             startOver(wallClock, status().run() + 1);
         }
+        if (wasPruned()) {
+            recreate(wallClock);
+        }
         boolean moved = true;
         while (moved) {
             moved = !forgotten
@@ -247,6 +293,12 @@ final class TaskMachine {
         if (settled() && (observed.alive() || boot.confirmed() && !awaitsResult)) {
             boot.renew();
         }
+    }
+
+    /// Whether the prepared container was removed before its program could run.
+    private boolean wasPruned() {
+        return starting() && !mustEnd() && settled() && !run.mayHaveRun
+                && (observed.id().isEmpty() || observed.leaving());
     }
 
     /// Whether the task cannot run before a manager has assigned it again, see [TaskBoot].
@@ -269,7 +321,8 @@ final class TaskMachine {
             return Optional.empty();
         }
         if (observed.isStale()) {
-            return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName())));
+            return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName()),
+                    run.mayHaveRun && canFinish() && !mustEnd()));
         }
         if (observed.alive() && mustEnd()) {
             boolean leaves = task.shouldStop() && !run.unhealthy && !stopDelay.over(now);
@@ -288,6 +341,7 @@ final class TaskMachine {
     void onCallStarted(long id, EngineCall made) {
         callId = id;
         call = Optional.of(made);
+        run.mayHaveRun |= made instanceof EngineCall.Start;
         if (made instanceof EngineCall.Inspect) {
             observed.onInspecting();
         }
@@ -350,7 +404,7 @@ final class TaskMachine {
     /// Plans an inspection if the next step depends on a change that the engine may not report.
     private void pollIfChanging(long now) {
         boolean changing = state() == TaskState.STARTING && observed.alive()
-                ? observed.health(Container.Health.STARTING)
+                ? observed.awaitsHealth()
                 : state().after(TaskState.READY) && observed.leaving();
         if (changing && settled() && !forgotten && !task.shouldStop() && !state().terminal()) {
             pollAt = Math.min(pollAt, now + POLL_MS);
@@ -367,6 +421,7 @@ final class TaskMachine {
         }
         try {
             run.preparation.onPlan(ContainerPlan.of(task, status().run(), self, platform, held));
+            volumes = ContainerPlan.volumes(task, self, platform);
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
@@ -379,8 +434,13 @@ final class TaskMachine {
         if (ours && ContainerLabels.run(container) > status().run()) {
             startOver(wallClock, ContainerLabels.run(container));
         }
-        if (!state().before(TaskState.STARTING) && !state().terminal()) {
-            run.unhealthy |= observed.health(Container.Health.UNHEALTHY) && observed.alive();
+        if (ours && !observed.ofOtherRun(status().run()) && !observed.leaving()) {
+            run.mayHaveRun = container.state() != Container.State.CREATED;
+        }
+        if (!state().before(TaskState.STARTING) && !state().terminal() && observed.alive()) {
+            run.unhealthy |= observed.health(Container.Health.UNHEALTHY)
+                    || observed.health(Container.Health.UNHEALTHY_IN_START_PERIOD)
+                    && state() == TaskState.RUNNING;
         }
     }
 
@@ -408,6 +468,12 @@ final class TaskMachine {
             }
             case EngineCall.EnsureImage _ ->
                 rejectUnless(unknown, failed.message(), wallClock, now);
+            case EngineCall.Create _, EngineCall.Start _
+                    when absent && repairs < REPAIRS_MAX && !mustEnd() -> {
+                repairs++;
+                recreate(wallClock);
+                observed.markStale();
+            }
             case EngineCall.Create _ -> rejectUnless(unknown
                     || failed.cause() == EngineAnswer.Cause.CONFLICT, failed.message(), wallClock,
                     now);
@@ -415,6 +481,7 @@ final class TaskMachine {
                 if (unknown) {
                     retry(now);
                 } else {
+                    run.mayHaveRun = false;
                     run.startError = Optional.of(failed.message());
                     observed.markStale();
                 }
@@ -444,6 +511,11 @@ final class TaskMachine {
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
         return enter(status().ended(wallClock, state, err), now);
+    }
+
+    private void interrupt(Instant wallClock, TaskState state, String err, long now) {
+        enter(status().ended(wallClock, state, err).withProblem(Problem.Kind.INTERRUPTED.of(err)),
+                now);
     }
 
     private boolean enter(TaskStatus next, long now) {

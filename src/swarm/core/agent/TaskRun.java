@@ -3,6 +3,7 @@ package swarm.core.agent;
 import java.time.Instant;
 import java.util.Optional;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
@@ -21,6 +22,8 @@ final class TaskRun {
     Optional<String> startError = Optional.empty();
     /// True once the health check has failed. The container is then stopped.
     boolean unhealthy;
+    /// False while it is certain that the program was not started.
+    boolean mayHaveRun;
 
     TaskRun(ObservedContainer container, TaskBoot boot) {
         this.container = container;
@@ -73,10 +76,7 @@ final class TaskRun {
         if (container.alive()) {
             return when(container.serves() && !unhealthy, status, TaskState.RUNNING, now);
         }
-        if (container.id().isEmpty()) {
-            return failed(status, "No such container: " + task.containerName(), now);
-        }
-        if (container.ended() && container.hasHealthCheck()
+        if (container.id().isEmpty() || container.ended() && container.hasHealthCheck()
                 && container.failure(unhealthy).isPresent()) {
             return afterRunning(task, status, now);
         }
@@ -87,21 +87,24 @@ final class TaskRun {
         Optional<String> replaced = container.contradiction(status, task.containerName())
                 .or(() -> container.contradiction(task.status(), task.containerName()));
         if (replaced.isPresent()) {
-            return failed(status, replaced.get(), now);
+            return Optional.of(status.ended(now, TaskState.FAILED, replaced.get()));
         }
-        if (container.alive() || container.leaving()) {
+        if (container.alive() || container.leaving() || !boot.known()) {
             return Optional.empty();
         }
-        if (!container.ended()) {
-            return failed(status, "No such container: " + task.containerName(), now);
-        }
-        Optional<String> failure = container.failure(unhealthy).or(boot::interruption);
-        return failure.isPresent() ? failed(status, failure.get(), now)
-                : when(boot.known(), status, TaskState.COMPLETE, now);
+        Optional<String> failure = container.ended()
+                ? container.failure(unhealthy).or(boot::interruption)
+                : Optional.of("No such container: " + task.containerName());
+        return failure.map(err -> explained(task, status.ended(now, TaskState.FAILED, err)))
+                .or(() -> to(status, TaskState.COMPLETE, now));
     }
 
-    private static Optional<TaskStatus> failed(TaskStatus status, String err, Instant now) {
-        return Optional.of(status.ended(now, TaskState.FAILED, err));
+    private TaskStatus explained(Task task, TaskStatus end) {
+        if (boot.interruption().isPresent()) {
+            return end.withProblem(Problem.Kind.INTERRUPTED.of(end.err()));
+        }
+        return !container.oomKilled() ? end : end.withProblem(
+                Problem.Kind.OUT_OF_MEMORY.about("", end.err(), task.serviceName()));
     }
 
     /// Returns the status with the state `next` if that is `due`; otherwise empty.

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -13,7 +12,7 @@ import swarm.runtime.Backoff;
 
 /// Removes containers of this node that have no assigned task. Their tasks were removed while this
 /// node was away. Each container is stopped with the default grace period and then removed.
-/// Until then it may write to the volumes of its slot.
+/// Until then it may write to its volumes.
 final class UnassignedContainers {
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
@@ -21,9 +20,9 @@ final class UnassignedContainers {
     /// By container id, until removed.
     private final SortedMap<String, Removal> removals = new TreeMap<>();
 
-    /// The names of those that run, by id, also before the agent may remove any. Empty until the
+    /// Those that run, by id, also before the agent may remove any. Empty until the
     /// engine has listed its containers.
-    private Optional<SortedMap<String, String>> running = Optional.empty();
+    private Optional<SortedMap<String, Writers.Writer>> running = Optional.empty();
 
     private static final class Removal {
         private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
@@ -41,15 +40,15 @@ final class UnassignedContainers {
 
     /// Takes the containers without a task from the engine's list.
     void onListed(List<Container> containers) {
-        SortedMap<String, String> names = new TreeMap<>();
-        containers.stream().filter(Container::alive)
-                .forEach(container -> names.put(container.id(), container.name()));
-        running = Optional.of(names);
+        SortedMap<String, Writers.Writer> writers = new TreeMap<>();
+        containers.stream().filter(Container::alive).forEach(container -> writers.put(
+                container.id(), new Writers.Writer(container.name(), container.volumes())));
+        running = Optional.of(writers);
     }
 
-    /// Returns whether a container without a task may run whose name satisfies the condition.
-    boolean anyMayRun(Predicate<String> named) {
-        return running.map(names -> names.values().stream().anyMatch(named)).orElse(true);
+    /// Returns those that run; empty while they are unknown.
+    Optional<List<Writers.Writer>> running() {
+        return running.map(writers -> List.copyOf(writers.values()));
     }
 
     /// Adds a container to remove. Returns false if it was added before.
@@ -86,7 +85,7 @@ final class UnassignedContainers {
             }
         } else if (made instanceof EngineCall.Stop) {
             removal.alive = false;
-            running.ifPresent(names -> names.remove(id));
+            running.ifPresent(writers -> writers.remove(id));
         } else {
             removals.remove(id);
         }

@@ -9,18 +9,19 @@ import swarm.core.model.PortConfig;
 
 /// A container as reported by its engine. `exitCode` is only valid once the container has stopped.
 /// `health` is absent without a health check. `error` says why it could not be started.
-/// `addresses` are present if it has an address of its own and ports for other nodes.
+/// `addresses` are present if it has an address of its own and ports for other nodes. `volumes`
+/// are the names and host paths of the data that it can write to.
 public record Container(String id, String name, SortedMap<String, String> labels, State state,
         long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
         Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports,
-        Optional<PortAddresses> addresses) {
+        Optional<PortAddresses> addresses, List<String> volumes) {
 
-    /// A container without addresses.
+    /// A container without addresses and volumes.
     public Container(String id, String name, SortedMap<String, String> labels, State state,
             long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
             Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports) {
         this(id, name, labels, state, pid, exitCode, oomKilled, error, startedAt, finishedAt,
-                health, ports, Optional.empty());
+                health, ports, Optional.empty(), List.of());
     }
 
     /// Docker's labels with the id of the task, and with the name of its container.
@@ -33,7 +34,14 @@ public record Container(String id, String name, SortedMap<String, String> labels
     public enum State { CREATED, RUNNING, PAUSED, RESTARTING, REMOVING, EXITED, DEAD }
 
     /// The result of the health check.
-    public enum Health { STARTING, HEALTHY, UNHEALTHY }
+    public enum Health {
+        STARTING, HEALTHY, UNHEALTHY,
+        /// The container was paused, and the probes since then have not decided.
+        UNKNOWN,
+        /// Enough probes have failed only if those in the start period count. They do once the
+        /// container has been healthy.
+        UNHEALTHY_IN_START_PERIOD
+    }
 
     /// Returns whether the container was created for a task. The name shows that its labels were
     /// not copied by hand or by a tool, and [IdLabels] that they are not those of its image.

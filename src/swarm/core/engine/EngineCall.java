@@ -28,7 +28,12 @@ public sealed interface EngineCall {
     record FindEnded(List<String> containerIds) implements EngineCall { }
 
     /// Inspects a container by name or id. Returns `Inspected`, or fails with NOT_FOUND.
-    record Inspect(String container) implements EngineCall { }
+    /// With `orRemoved`, a removed container is returned as exited if its exit code is still known.
+    record Inspect(String container, boolean orRemoved) implements EngineCall {
+        public Inspect(String container) {
+            this(container, false);
+        }
+    }
 
     /// Makes sure that the node has the image: pulls it if it is missing or has no digest.
     /// `registryAuth` is Docker's X-Registry-Auth, or empty. `version` is the same for all tasks of

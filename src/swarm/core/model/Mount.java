@@ -55,6 +55,12 @@ public record Mount(Optional<Type> type, String source, String target, boolean r
         };
     }
 
+    /// Returns the volume's name or the host's path, if data can be written to it.
+    public Optional<String> dataSource() {
+        return Optional.of(source.replaceAll("/+(?=/|$)", ""))
+                .filter(name -> !name.isEmpty() && storage().hasData());
+    }
+
     private boolean isShared(DriverConfig driver) {
         return driver.name().isEmpty() || driver.name().equals("local")
                 ? NETWORK_TYPE.matcher(driver.options().getOrDefault("type", "")).matches()

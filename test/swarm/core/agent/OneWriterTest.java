@@ -20,15 +20,19 @@ import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 
-/// A task with data starts only after the container that it replaces has ended.
+/// A task with data starts only after the given-up containers on that data have ended.
 class OneWriterTest {
     private final AgentWorld world = new AgentWorld(new Random(1), List.of("n1"));
     private final AgentWorld.Host host = world.host("n1");
 
     private static Task task(String id) {
+        return task(id, "/srv");
+    }
+
+    private static Task task(String id, String path) {
         return TestObjects.task(id, "n1", LeaderFixture.replicated("web", 1, "'ContainerSpec':"
-                + "{'Image':'busybox','Args':['stubborn'],'Mounts':[{'Source':'/srv'}]}", "")
-                .taskTemplate().container(), RestartPolicy.DEFAULTS);
+                + "{'Image':'busybox','Args':['stubborn'],'Mounts':[{'Source':'" + path + "'}]}",
+                "").taskTemplate().container(), RestartPolicy.DEFAULTS);
     }
 
     @BeforeEach
@@ -69,21 +73,93 @@ class OneWriterTest {
         assertEquals(2, AgentWorld.runningContainers(host).size());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv", "/srv/", "/srv/db", "/{{.Service.Name}}"})
+    void alsoIfTheOldTaskWasOfAnotherService(String path) {
+        world.change(List.of(Change.Delete.of(world.task("t1")),
+                new Change.Create(of("srv", task("t2", path)))));
+        awaitOneWriter();
+    }
+
+    @Test
+    void alsoIfOnlyTheEngineKnowsTheVolumesOfTheOtherService() {
+        replaceBy(of("other", task("t2")));
+        world.wipeDisk(host);
+        restartAndAwaitOneWriter();
+    }
+
+    @Test
+    void butNotOnAnotherVolume() {
+        remove("t1");
+        create(of("other", task("t2", "/srv2")));
+        assertEquals(TaskState.RUNNING, world.task("t2").state());
+    }
+
+    @Test
+    void butNotIfItsSlotHasSharedTheVolumeWithTheOldTask() {
+        create(of("other", task("t2")));
+        remove("t2");
+        world.run(5_000);
+        remove("t1");
+        create(of("other", task("t3")));
+        assertEquals(TaskState.STARTING, world.task("t3").state());
+        world.run(5_000);
+        assertEquals(List.of("web.1.t1", "other.1.t3"), host.engine().running(""));
+    }
+
+    @Test
+    void tasksThatAreGivenUpLaterDoNotProlongTheWait() {
+        create(of("second", task("t2")));
+        remove("t1");
+        create(of("third", task("t3")));
+        world.run(5_000);
+        remove("t2");
+        world.run(5_000);
+        assertEquals(List.of("second.1.t2", "third.1.t3"), host.engine().running(""));
+    }
+
+    @Test
+    void startFirstUpdateOverlaps() {
+        create(task("t2"));
+        assertEquals(2, host.engine().volumes().writing("/srv").size());
+    }
+
+    private void create(Task task) {
+        world.change(List.of(new Change.Create(task)));
+        world.run(1_000);
+    }
+
+    private void remove(String id) {
+        world.change(List.of(Change.Delete.of(world.task(id))));
+    }
+
     private void replaceBy(Task next) {
         world.killAgent(host);
         world.change(List.of(Change.Delete.of(world.task("t1")), new Change.Create(next)));
     }
 
     private static Task labelled(Task task, String storage) {
+        return copy(task, task.serviceName(), Map.of(Storage.LABEL, storage));
+    }
+
+    private static Task of(String service, Task task) {
+        return copy(task, service, Map.of());
+    }
+
+    private static Task copy(Task task, String service, Map<String, String> labels) {
         return new Task(task.id(), task.version(), task.createdAt(), task.updatedAt(),
                 task.labels(), task.spec(), task.serviceId(), task.slot(), task.nodeId(),
-                task.status(), task.desiredState(), task.jobIteration(), task.serviceName(),
-                new TreeMap<>(Map.of(Storage.LABEL, storage)), task.endpoint(), task.specVersion(),
+                task.status(), task.desiredState(), task.jobIteration(), service,
+                new TreeMap<>(labels), task.endpoint(), task.specVersion(),
                 task.firstVersion());
     }
 
     private void restartAndAwaitOneWriter() {
         world.startAgent(host);
+        awaitOneWriter();
+    }
+
+    private void awaitOneWriter() {
         for (int i = 0; i < 120; i++) {
             world.run(100);
             assertTrue(AgentWorld.runningContainers(host).size() <= 1);

@@ -31,10 +31,11 @@ final class ContainerJson {
     private static final List<String> ANYWHERE = List.of("", "0.0.0.0", "::");
 
     /// The body of POST /containers/create. Empty fields use the defaults of
-    /// the image and the engine.
+    /// the image and the engine. Departs: Docker sets no `stopTimeout`, so an engine that shuts
+    /// down kills its tasks after ten seconds.
     record Body(String image, SortedMap<String, String> labels, List<String> env, boolean tty,
             boolean openStdin, String hostname, String user, String workingDir, String stopSignal,
-            List<String> entrypoint, List<String> cmd,
+            @WriteEmpty long stopTimeout, List<String> entrypoint, List<String> cmd,
             Optional<ContainerSpec.Healthcheck> healthcheck,
             SortedMap<String, Exposed> exposedPorts, HostConfig hostConfig) { }
 
@@ -111,8 +112,13 @@ final class ContainerJson {
                 spec.oomScoreAdj());
         return RecordCodec.toJson(new Body(spec.image(), request.labels(), spec.env(), spec.tty(),
                 spec.openStdin(), spec.hostname(), spec.user(), spec.dir(), spec.stopSignal(),
-                spec.command(), spec.args(), spec.healthcheck(), exposed, host), JsonView.API)
-                .asObj();
+                seconds(spec.graceNs()), spec.command(), spec.args(), spec.healthcheck(), exposed,
+                host), JsonView.API).asObj();
+    }
+
+    /// Converts a grace period to the engine's whole seconds.
+    static long seconds(long graceNs) {
+        return Math.ceilDiv(graceNs, 1_000_000_000);
     }
 
     /// A range of one port, or an address without a port, marks the binding as one for the other
@@ -137,9 +143,27 @@ final class ContainerJson {
                 labels(said.obj("Config").obj("Labels")), state(state.str("Status")),
                 state.num("Pid"), state.num("ExitCode"), state.bool("OOMKilled"),
                 state.str("Error"), time(state.str("StartedAt")), time(state.str("FinishedAt")),
-                named(Container.Health.values(), state.obj("Health").str("Status")),
+                ContainerHealth.of(said),
                 ports(said.obj("NetworkSettings").obj("Ports"),
-                        said.obj("HostConfig").obj("PortBindings")), addresses(said));
+                        said.obj("HostConfig").obj("PortBindings")), addresses(said),
+                volumes(said));
+    }
+
+    /// Converts the actor of a `die` event. Its attributes include the container's labels.
+    static Container died(Json.Obj actor) {
+        Json.Obj said = actor.obj("Attributes");
+        return new Container(actor.str("ID"), said.str("name"), labels(said),
+                Container.State.EXITED, 0, HttpReader.number(said.str("exitCode"), 10), false, "",
+                Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+    }
+
+    private static List<String> volumes(Json.Obj said) {
+        return said.arr("Mounts").stream().map(Json::asObj)
+                .map(mount -> new Mount(named(Mount.Type.values(), mount.str("Type")),
+                        mount.str(mount.str("Name").isEmpty() ? "Source" : "Name"),
+                        mount.str("Destination"), !mount.bool("RW"), "", Optional.empty(),
+                        Optional.empty(), Optional.empty()))
+                .flatMap(mount -> mount.dataSource().stream()).toList();
     }
 
     private static Optional<PortAddresses> addresses(Json.Obj said) {
@@ -152,13 +176,14 @@ final class ContainerJson {
     }
 
     /// Converts one container of GET /containers/json. It has no exit code, times or error, and
-    /// health only if it is bad, as in "Up 2 hours (unhealthy)".
+    /// health only if it may be bad, as in "Up 2 hours (unhealthy)".
     static Container listed(Json.Obj said) {
         List<Json> names = said.arr("Names");
         return new Container(said.str("Id"), names.isEmpty() ? "" : name(names.getFirst().asStr()),
                 labels(said.obj("Labels")), state(said.str("State")), 0, 0, false, "",
                 Optional.empty(), Optional.empty(), said.str("Status").contains("(unhealthy)")
-                ? Optional.of(Container.Health.UNHEALTHY) : Optional.empty(), List.of());
+                ? Optional.of(Container.Health.UNHEALTHY) : Optional.empty(), List.of(),
+                Optional.empty(), volumes(said));
     }
 
     private static String name(String withSlash) {
@@ -182,7 +207,7 @@ final class ContainerJson {
     }
 
     /// Parses a time. Docker uses the year 1 for "never".
-    private static Optional<Instant> time(String text) {
+    static Optional<Instant> time(String text) {
         try {
             return text.isEmpty() || text.startsWith("0001-") ? Optional.empty()
                     : Optional.of(Instant.parse(text));

@@ -33,7 +33,6 @@ import swarm.json.Json;
 public final class DockerEngine implements Engine {
     /// Creating and starting a hundred containers at once keeps an engine busy for this long.
     private static final Timeouts CALL = new Timeouts(2_000, 120_000, 30_000);
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
     /// How much longer than the grace period a stop may take before it counts as failed.
     private static final long STOP_SLACK_MS = 30_000;
 
@@ -76,7 +75,7 @@ public final class DockerEngine implements Engine {
                 }
                 case EngineCall.FindEnded find ->
                     new EngineAnswer.Ended(processes.ended(find.containerIds()));
-                case EngineCall.Inspect inspect -> inspect(inspect.container());
+                case EngineCall.Inspect inspect -> inspect(inspect);
                 case EngineCall.EnsureImage image -> pulls.ensure(image);
                 case EngineCall.Create(EngineCall.ContainerRequest request) ->
                     networks.create(() -> create(request));
@@ -230,8 +229,12 @@ public final class DockerEngine implements Engine {
         }
     }
 
-    private EngineAnswer inspect(String container) throws IOException {
-        EngineResponse found = api.ask(path(container) + "/json");
+    private EngineAnswer inspect(EngineCall.Inspect inspect) throws IOException {
+        EngineResponse found = api.ask(path(inspect.container()) + "/json");
+        if (found.status() == 404 && inspect.orRemoved()) {
+            return EngineEvents.lastExit(api, inspect.container())
+                    .<EngineAnswer>map(EngineAnswer.Inspected::new).orElse(found.asQueryFailure());
+        }
         if (found.status() != 200) {
             return found.asQueryFailure();
         }
@@ -309,7 +312,7 @@ public final class DockerEngine implements Engine {
     }
 
     private EngineAnswer stop(EngineCall.Stop stop) throws IOException {
-        long seconds = Math.ceilDiv(stop.graceNs(), NANOS_PER_SECOND);
+        long seconds = ContainerJson.seconds(stop.graceNs());
         Timeouts patient = new Timeouts(CALL.connectMs(), seconds * 1_000 + STOP_SLACK_MS,
                 CALL.readMs());
         EngineAnswer stopped =

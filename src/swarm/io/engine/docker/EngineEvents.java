@@ -1,5 +1,6 @@
 package swarm.io.engine.docker;
 
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
@@ -14,7 +15,7 @@ import swarm.json.Json;
 import swarm.runtime.Backoff;
 
 /// Reads an engine's event stream. Each time the stream starts, it first reports a `Resync`.
-/// Earlier events are not replayed, so nothing depends on the engine's memory of them.
+/// Earlier events are not replayed.
 final class EngineEvents implements Engine.Watch {
     /// The events that change the result of an inspect. Others, such as the commands of health
     /// checks, are not requested.
@@ -40,6 +41,26 @@ final class EngineEvents implements Engine.Watch {
         this.api = api;
         this.label = label;
         this.listener = listener;
+    }
+
+    /// Returns a container as it last exited, if that is among the 256 events that an engine keeps.
+    /// The query ends with the present second of the engine's own clock.
+    static Optional<Container> lastExit(DockerApi api, String container) throws IOException {
+        long until = ContainerJson.time(api.info().found().asObj().str("SystemTime"))
+                .map(now -> now.getEpochSecond() + 1).orElse(1L);
+        Json.Obj filters = Json.obj().with("container", Json.arr(List.of(container)))
+                .with("event", Json.arr(List.of("die")));
+        EngineResponse past = api.ask("/events?since=1&until=" + until + "&filters="
+                + Request.escaped(filters.text()));
+        if (past.status() != 200) {
+            return Optional.empty();
+        }
+        Optional<Container> last = Optional.empty();
+        JsonLines lines = new JsonLines(new ByteArrayInputStream(past.body()));
+        for (Optional<Json.Obj> line = lines.next(); line.isPresent(); line = lines.next()) {
+            last = Optional.of(ContainerJson.died(line.get().obj("Actor")));
+        }
+        return last;
     }
 
     /// Starts reading, on a thread of its own.

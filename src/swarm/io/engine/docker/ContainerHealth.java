@@ -1,0 +1,48 @@
+package swarm.io.engine.docker;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.engine.Container.Health;
+import swarm.json.Json;
+
+/// Reads the health of an inspected container. The engine's word "unhealthy" is not sufficient: a
+/// pause sets it too, until a probe passes, and thereby ends the start period. So the failed probes
+/// are counted. (moby daemon/health.go, daemon/pause.go)
+final class ContainerHealth {
+    /// The engine's defaults.
+    private static final long RETRIES = 3;
+    private static final long INTERVAL_NS = 30_000_000_000L;
+
+    private ContainerHealth() { }
+
+    /// Returns the health; empty without a health check.
+    static Optional<Health> of(Json.Obj container) {
+        Json.Obj state = container.obj("State");
+        return switch (state.obj("Health").str("Status")) {
+            case "starting" -> Optional.of(Health.STARTING);
+            case "healthy" -> Optional.of(Health.HEALTHY);
+            case "unhealthy" ->
+                Optional.of(byProbes(state, container.obj("Config").obj("Healthcheck")));
+            default -> Optional.empty();
+        };
+    }
+
+    /// The engine's log has only the last five probes, so the times of earlier ones are estimated.
+    private static Health byProbes(Json.Obj state, Json.Obj check) {
+        long retries = check.num("Retries") > 0 ? check.num("Retries") : RETRIES;
+        if (state.obj("Health").num("FailingStreak") < retries) {
+            return Health.UNKNOWN;
+        }
+        List<Json> log = state.obj("Health").arr("Log");
+        int logged = (int) Math.min(retries, log.size());
+        long intervalNs = check.num("Interval") > 0 ? check.num("Interval") : INTERVAL_NS;
+        Optional<Instant> first = log.stream().skip(log.size() - logged).findFirst()
+                .flatMap(probe -> ContainerJson.time(probe.asObj().str("Start")))
+                .map(start -> start.minusNanos((retries - logged) * intervalNs));
+        boolean early = ContainerJson.time(state.str("StartedAt")).flatMap(started -> first
+                .filter(started::isBefore)
+                .filter(started.plusNanos(check.num("StartPeriod"))::isAfter)).isPresent();
+        return early ? Health.UNHEALTHY_IN_START_PERIOD : Health.UNHEALTHY;
+    }
+}
