@@ -6,6 +6,7 @@ unit=$(systemctl show --property=FragmentPath --value swarm.service 2>/dev/null)
 if [ "$unit" = "$2/swarm.service" ]; then
     [ ! -e /etc/systemd/system/swarm.socket ] || sh "$1/lib/swarm/docker-socket.sh" off
     systemctl --quiet disable --now swarm.service
+    systemctl --quiet stop swarm-tasks.service
     [ ! -e /var/lib/swarm/node.json ] || echo "This host is still a node of its swarm: its tasks" \
         "keep running, and /var/lib/swarm has its state. To end both, install swarm again and run" \
         "\`swarm leave --force\` before \`make uninstall\`."
