@@ -160,11 +160,13 @@ $(JUNIT):
 
 install: swarm.jar        ## install jar, launcher, systemd unit and manual under PREFIX
 	install -d $(DESTDIR)$(PREFIX)/lib/swarm $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(UNITDIR)
-	install -m 644 swarm.jar src/install/jdk.sh \
+	install -m 644 swarm.jar src/install/jdk.sh src/install/stop-tasks.sh \
 		src/install/docker-socket.sh $(DESTDIR)$(PREFIX)/lib/swarm
 	sed 's|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm.sh > $(DESTDIR)$(PREFIX)/bin/swarm
 	chmod 755 $(DESTDIR)$(PREFIX)/bin/swarm
 	sed 's|@BIN@|$(PREFIX)/bin|' src/install/swarm.service > $(DESTDIR)$(UNITDIR)/swarm.service
+	sed 's|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm-tasks.service \
+		> $(DESTDIR)$(UNITDIR)/swarm-tasks.service
 	[ -n "$(DESTDIR)" ] || sh src/install/cache.sh $(JAVA) $(PREFIX)/lib/swarm
 	for page in $(wildcard man/*.[1-9]); do \
 		install -D -m 644 $$page $(DESTDIR)$(PREFIX)/share/man/man$${page##*.}/$${page#man/}; \
@@ -179,6 +181,7 @@ uninstall:                ## stop the systemd unit, remove what `make install` p
 	@[ -n "$(DESTDIR)" ] || sh src/install/stop.sh $(PREFIX) $(UNITDIR)
 	rm -rf $(DESTDIR)$(PREFIX)/lib/swarm
 	rm -f $(DESTDIR)$(PREFIX)/bin/swarm $(DESTDIR)$(UNITDIR)/swarm.service
+	rm -f $(DESTDIR)$(UNITDIR)/swarm-tasks.service
 	rm -f $(patsubst man/%,$(DESTDIR)$(PREFIX)/share/man/man*/%,$(wildcard man/*.[1-9]))
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/share/,$(COMPLETIONS))
 
