@@ -445,7 +445,8 @@ class AgentStepTest {
                         task.status().withState(WALL, TaskState.RUNNING, "started")))
                 .toArray(Task[]::new))));
         while (!out.isEmpty()) {
-            if (out.removeLast() instanceof AgentOutput.Call(long id, EngineCall.Inspect(var of, _))) {
+            if (out.removeLast()
+                    instanceof AgentOutput.Call(long id, EngineCall.Inspect(var of, _))) {
                 out.addAll(step(new AgentInput.CallFinished(id,
                         new EngineAnswer.Inspected(container(of.replace("web.1.", ""))))));
             }
