@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -212,7 +212,7 @@ final class DataOracle {
         Optional<NodeId> now = location(slot, view);
         Violation.unless(!shared() || now.isEmpty(), "shared data has a location");
         if (before.isPresent() && !before.equals(now)) {
-            boolean back = view.dataLocation(key(slot)).orElseThrow().move().isEmpty()
+            boolean back = view.slotRecord(key(slot)).orElseThrow().move().isEmpty()
                     && view.serviceNamed(plan.name()).filter(DataOracle::constrained).isEmpty();
             Violation.unless(proofs.remove(slot + " " + now) || back,
                     "the data of " + plan.name() + "." + slot + " has moved without proof");
@@ -220,7 +220,7 @@ final class DataOracle {
     }
 
     private Optional<NodeId> location(long slot, View view) {
-        return view.dataLocation(key(slot)).map(DataLocation::node);
+        return view.slotRecord(key(slot)).flatMap(SlotRecord::home);
     }
 
     private String key(long slot) {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 public final class Reads {
     /// The classes of the model that are counted. A step may read all nodes.
     static final List<String> KINDS =
-            List.of("Task", "Service", "Network", "Dependency", "DataLocation");
+            List.of("Task", "Service", "Network", "Dependency", "SlotRecord");
 
     /// The work that is counted now.
     private static Bound bound = new Bound("an oracle", Integer.MAX_VALUE);

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -42,10 +42,9 @@ final class DataHosts {
                 slots(service).put(task.num("Slot"), names.get(task.str("NodeID")));
             }
         }
-        for (DataLocation known : state.map(View::dataLocations).orElse(List.of())) {
-            if (names.containsKey(known.node().text())) {
-                slots(known.service().text()).put(known.slot(), names.get(known.node().text()));
-            }
+        for (SlotRecord known : state.map(View::slotRecords).orElse(List.of())) {
+            known.home().map(home -> names.get(home.text()))
+                    .ifPresent(name -> slots(known.service().text()).put(known.slot(), name));
         }
     }
 

@@ -42,7 +42,10 @@ final class NodeCommands {
             case "inspect" -> KIND.inspect(context, "");
             case "ps" -> TaskCommands.list(context, "node");
             case "update" -> {
-                context.update("/nodes/", context.node(context.args.first()), "", spec -> {
+                String node = context.node(context.args.first());
+                String warnings = context.args.text("availability").equalsIgnoreCase("drain")
+                        ? SlotCommands.drainWarnings(context, node) : "";
+                context.update("/nodes/", node, "", spec -> {
                     for (Json key : context.args.all("label-rm")) {
                         if (spec.obj("Labels").find(key.asStr()).isEmpty()) {
                             throw CommandException.of("key " + key.asStr()
@@ -51,6 +54,7 @@ final class NodeCommands {
                     }
                     return SpecPatch.apply(spec, context.args);
                 });
+                context.environment.printError(warnings);
                 context.print(context.args.first() + "\n");
             }
             case "rm" -> KIND.remove(context, context.args.isSet("force") ? "?force=1" : "");

@@ -30,7 +30,7 @@ final class ReportedProblems {
     static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
         Json.Obj status = task.obj("Status");
         return typed(status).stream().findFirst()
-                .or(() -> Phrases.ofTask(service, status.str("Err")))
+                .or(() -> Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err")))
                 .filter(problem -> problem.is(kind));
     }
 

@@ -18,6 +18,8 @@ final class ServiceCommands {
         """ + LogCommand.FLAGS + """
         ls|List the services|
         """ + ResourceCommands.LIST_FLAGS + ResourceCommands.STALE + """
+        move|Run a slot with local data on a node; copies nothing|SERVICE.SLOT NODE
+        """ + DETACH + """
         ps|List the tasks of services|SERVICE [SERVICE...]
         """ + TaskCommands.FLAGS + """
         rm|Remove services|SERVICE [SERVICE...]
@@ -44,6 +46,7 @@ final class ServiceCommands {
             case "inspect" -> KIND.inspect(context, "?insertDefaults=true");
             case "logs" -> LogCommand.run(context);
             case "ls" -> list(context);
+            case "move" -> SlotCommands.move(context);
             case "ps" -> TaskCommands.list(context, "service");
             case "rollback" -> rollBack(context, args.first());
             case "scale" -> scale(context, args);

@@ -192,7 +192,7 @@ final class StatusProblems {
                 && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
-                && (task.str("DesiredState").equals("running")
+                && (task.str("DesiredState").matches("ready|running")
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }
 

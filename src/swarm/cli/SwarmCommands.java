@@ -20,6 +20,8 @@ final class SwarmCommands {
         |=Spec.Dispatcher.HeartbeatPeriod
         --max-snapshots uint|Accepted for compatibility: one snapshot is kept\
         |=Spec.Raft.KeepOldSnapshots
+        --pin-volumes|Keep each slot with a named local volume on its node\
+        |=Spec.Orchestration.PinVolumes
         --snapshot-interval uint|Log entries between snapshots (default 10000)\
         |=Spec.Raft.SnapshotInterval
         --task-history-limit int|How many old tasks of a slot to keep (default 5)\

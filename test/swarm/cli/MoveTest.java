@@ -80,7 +80,8 @@ class MoveTest {
         next.leader.elect();
         assertEquals(List.of("db.1 c", "gaps.2 c", "gaps.5 c", "web.1 b"), places(next));
         assertEquals(4, next.leader.view.tasks().size());
-        assertEquals(next.id("b"), next.leader.view.dataLocation("gaps/1").orElseThrow().node());
+        assertEquals(next.id("b"),
+                next.leader.view.slotRecord("gaps/1").orElseThrow().home().orElseThrow());
     }
 
     @Test void locationOfARemovedServiceIsReplaced() {

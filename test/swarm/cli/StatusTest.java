@@ -173,7 +173,7 @@ class StatusTest {
         type(nodes, 3, Problem.Kind.ENGINE.about("node4", "no engine"),
                 new Problem("of_a_later_release", "node4", "too hot", "Cool it."));
         fail(serve("db", "Replicated", 1, 0), "pending", "needs its rows", 0);
-        type(tasks, 0, Problem.Kind.DATA_AWAITED.about("node3", "needs its rows"));
+        type(tasks, 0, Problem.Kind.DATA_AWAITED.about("node3", "needs its rows", "db.1"));
         script("", "?stale=1");
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
                 .with("ControlAvailable", true), Problem.Kind.NO_LEADER.of("nobody leads"))));

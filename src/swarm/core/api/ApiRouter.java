@@ -143,6 +143,7 @@ public final class ApiRouter {
         return switch (shape) {
             case "GET nodes" -> NodeApi.list(request);
             case "GET nodes/*" -> NodeApi.inspect(id);
+            case "GET nodes/*/slots" -> SlotApi.list(id);
             case "DELETE nodes/*" -> NodeApi.remove(id, request.flag("force"));
             case "POST nodes/*/update" -> NodeApi.update(id, request);
             case "GET services" -> ServiceApi.list(request);
@@ -150,6 +151,7 @@ public final class ApiRouter {
             case "POST services/import" -> ServiceImport.route(request);
             case "GET services/*" -> ServiceApi.inspect(id, request.flag("insertDefaults"));
             case "POST services/*/update" -> ServiceWrites.update(id, request);
+            case "POST services/*/move" -> SlotApi.move(id, request);
             case "DELETE services/*" -> ServiceWrites.remove(id);
             case "GET services/*/logs" -> TaskApi.logs(false, id, request);
             case "GET tasks" -> TaskApi.list(request);

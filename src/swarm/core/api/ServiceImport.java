@@ -2,17 +2,17 @@ package swarm.core.api;
 
 import static swarm.core.api.Messages.when;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
-import swarm.core.model.Version;
+import swarm.core.model.Slot;
 import swarm.core.orchestrator.NewTask;
+import swarm.core.slots.SlotEvent;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -68,24 +68,16 @@ final class ServiceImport {
     private static List<Change> changes(Wanted wanted, Service service, View latestView,
             Moment moment) {
         List<Change> changes = new ArrayList<>(List.of(new Change.Create(service)));
-        wanted.dataSlots().forEach(data -> changes.add(locate(data, service, latestView)));
+        wanted.dataSlots().forEach(data -> SlotState
+                .of(service, Slot.numbered(service.id(), data.slot()), latestView)
+                .after(new SlotEvent.Moved(node(data, latestView).orElseThrow()))
+                .save(moment.release()).ifPresent(changes::add));
         List<DataSlot> running = running(wanted, service);
         if (running.stream().anyMatch(data -> data.slot() > running.size())) {
             running.forEach(data ->
                     changes.add(NewTask.first(data.slot(), service, latestView, moment)));
         }
         return changes;
-    }
-
-    /// A removed service of the same name may have left a location.
-    private static Change locate(DataSlot slot, Service service, View latestView) {
-        String key = DataLocation.keyPrefix(service.spec().name()) + slot.slot();
-        Node node = node(slot, latestView).orElseThrow();
-        Optional<Version> old = latestView.dataLocation(key).map(DataLocation::version);
-        DataLocation location = new DataLocation(key, old.orElse(Version.NONE), Instant.EPOCH,
-                service.id(), node.id(), node.description().hostname(),
-                service.spec().taskTemplate().dataSources(), Optional.empty());
-        return old.isPresent() ? new Change.Update(location) : new Change.Create(location);
     }
 
     private static List<DataSlot> running(Wanted wanted, Service service) {

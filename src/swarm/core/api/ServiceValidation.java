@@ -93,7 +93,7 @@ final class ServiceValidation {
         return when(label.equals(DataWait.LABEL) && DataWait.parse(value).isEmpty(),
                 "a duration such as 90s or 10m, or \"forever\"")
                 .or(() -> when(label.equals(Storage.LABEL) && Storage.parse(value).isEmpty(),
-                        "local, shared or none"))
+                        "pinned, local, shared or none"))
                 .or(() -> HostSettings.expected(label, value));
     }
 

@@ -103,8 +103,8 @@ final class SwarmApi {
                 token(request.flag("rotateWorkerToken"), old.worker(), moment.random()),
                 token(request.flag("rotateManagerToken"), old.manager(), moment.random()));
         String unlockKey = request.flag("rotateManagerUnlockKey") ? "" : cluster.unlockKey();
-        Cluster wanted = cluster.withSpec(spec).withJoinTokens(tokens).withUnlockKey(
-                UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
+        Cluster wanted = cluster.withSpec(spec.after(cluster.spec())).withJoinTokens(tokens)
+                .withUnlockKey(UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
                         moment.random()));
         boolean rotates = spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
         return new WriteResult.Propose(List.of(new Change.Update(

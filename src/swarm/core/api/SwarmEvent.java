@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.Cluster;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.store.Store;
@@ -95,7 +95,7 @@ public record SwarmEvent(long index, Instant at, String action, StoredObject.Kin
             }
             case Dependency file -> facts.put(NAME, file.spec().name());
             case Network network -> facts.put(NAME, network.name());
-            case Task _, Cluster _, DataLocation _ -> { }
+            case Task _, Cluster _, SlotRecord _ -> { }
         }
         return facts;
     }

@@ -8,12 +8,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import swarm.core.model.DataLocation;
 import swarm.core.model.LogOptions;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -132,11 +132,13 @@ final class TaskApi {
                 && !task.state().terminal() && task.status().err().isEmpty();
         return view.service(task.serviceId())
                 .filter(service -> current && Storage.of(task, service) == Storage.LOCAL)
-                .flatMap(_ -> view.dataLocation(DataLocation.key(task)))
-                .flatMap(location -> location.noteFor(task))
+                .flatMap(_ -> view.slotRecord(SlotRecord.key(task)))
+                .flatMap(record -> record.noteFor(task))
                 .map(note -> !view.nodeTable().named(note.subject()).isEmpty() ? note
                         : note.withRemedy("That node was removed. To end this notice, run `swarm "
-                                + "service update --force " + task.serviceName() + "`."));
+                                + "service move " + SlotRecord.name(task) + " " + view.nodeOf(task)
+                                        .map(node -> node.description().hostname()).orElse("NODE")
+                                + "`."));
     }
 
     static Route logs(boolean task, String id, ApiRequest request) {

@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import swarm.core.model.Cluster;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
 import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -146,7 +146,7 @@ public final class Dispatcher implements ControlLoop {
                     case StoreEvent.Updated updated -> follow(node, updated.before());
                 }
             }
-            case Service _, Task _, Dependency _, Network _, DataLocation _ -> { }
+            case Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
         }
     }
 
@@ -222,7 +222,7 @@ public final class Dispatcher implements ControlLoop {
                 certified = true;
                 wakeAll(_ -> { });
             }
-            case Service _, Dependency _, Network _, DataLocation _ -> { }
+            case Service _, Dependency _, Network _, SlotRecord _ -> { }
         }
     }
 

@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Cluster;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -66,7 +66,7 @@ final class ChangeText {
                     word(node.spec().availability()));
             case Service service -> facts(service);
             case Task task -> facts(task.state(), task.desiredState(), task.nodeId());
-            case DataLocation location -> List.of("on " + location.hostname());
+            case SlotRecord slot -> slot.home().map(_ -> "on " + slot.hostname()).stream().toList();
             case Dependency _, Network _ -> List.<String>of();
         });
     }
@@ -74,7 +74,7 @@ final class ChangeText {
     private String title(StoredObject.Kind kind, String id) {
         return switch (kind) {
             case CLUSTER -> "swarm";
-            case DATA_LOCATION -> word(kind) + " " + id;
+            case SLOT -> word(kind) + " " + id;
             case NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK -> word(kind) + " " + name(kind, id);
         };
     }
@@ -94,7 +94,7 @@ final class ChangeText {
                     + task.key().substring(0, TASK_ID_LENGTH);
             case Dependency file -> file.spec().name();
             case Network network -> network.name();
-            case Cluster _, DataLocation _ -> "";
+            case Cluster _, SlotRecord _ -> "";
         };
     }
 

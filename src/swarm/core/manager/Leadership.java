@@ -15,6 +15,7 @@ import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
 import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.SlotReaper;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
 import swarm.core.raft.Configuration;
@@ -83,7 +84,8 @@ final class Leadership {
         Restarter restarter = new Restarter();
         this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), new Scheduler(), new TaskReaper(), new RootRotation()),
+                new Updater(restarter), new Scheduler(), new TaskReaper(), new SlotReaper(),
+                new RootRotation()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
         releases.onLeading();
@@ -178,8 +180,10 @@ final class Leadership {
     }
 
     private void ask(Moment moment) {
+        Moment common = new Moment(moment.nowMs(), moment.wallClock(), moment.random(),
+                releases.common(latestView));
         List<Transaction> wanted = loops.decide(loop ->
-                releases.readable(latestView, loop.decide(latestView, moment)));
+                releases.readable(latestView, loop.decide(latestView, common)));
         if (wanted.isEmpty()) {
             unasked = false;
         } else {

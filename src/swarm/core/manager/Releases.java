@@ -12,6 +12,8 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -76,7 +78,7 @@ final class Releases {
 
     /// Returns the refusal of a client's write that some manager cannot read; empty if all can.
     Optional<ApiResponse> refusal(View latestView, Transaction write) {
-        int least = needed.applyAsInt(write);
+        int least = needs(write);
         return least <= latestView.release() ? Optional.empty()
                 : others(latestView).entrySet().stream()
                 .filter(other -> release(other.getKey()) < least).findFirst()
@@ -93,8 +95,22 @@ final class Releases {
             return Optional.empty();
         }
         Transaction write = Transaction.of(decided.changes());
-        return needed.applyAsInt(write) <= release(member) ? Optional.empty()
+        return needs(write) <= release(member) ? Optional.empty()
                 : Optional.of(refused(write, member, name(leader)));
+    }
+
+    /// Returns the lowest release that obeys a write. An earlier leader would move a pinned slot.
+    private int needs(Transaction write) {
+        boolean pins = write.changes().stream().anyMatch(change -> switch (change) {
+            case Change.Create(Service service) -> pins(service);
+            case Change.Update(Service service) -> pins(service);
+            case Change _ -> false;
+        });
+        return Math.max(needed.applyAsInt(write), pins ? 5 : 1);
+    }
+
+    private static boolean pins(Service service) {
+        return Storage.PINNED.equals(service.spec().labels().get(Storage.LABEL));
     }
 
     /// Returns the transactions of a control loop without the fields that some manager cannot read.
@@ -130,6 +146,13 @@ final class Releases {
         }
     }
 
+    /// Returns the latest release whose records every manager can read.
+    int common(View latestView) {
+        return latestView.release() == Since.RELEASE ? Since.RELEASE
+                : Math.max(latestView.release(), others(latestView).keySet().stream()
+                        .mapToInt(this::release).min().orElse(Since.RELEASE));
+    }
+
     private int release(MemberId member) {
         return heard.getOrDefault(member, Since.OLDEST_PEER);
     }
@@ -141,7 +164,7 @@ final class Releases {
         for (MemberId member : raft.configuration().others(self.member())) {
             others.put(member, "with raft id " + member);
         }
-        for (Node node : latestView.nodes()) {
+        for (Node node : latestView.managers()) {
             node.manager().ifPresent(manager ->
                     others.put(new MemberId(manager.raftId()), name(node)));
         }
@@ -156,7 +179,7 @@ final class Releases {
 
     private ApiResponse refused(Transaction write, MemberId member, String manager) {
         String what = write.changes().stream()
-                .filter(change -> needed.applyAsInt((Record) change) > release(member))
+                .filter(change -> needs(Transaction.of(change)) > release(member))
                 .findFirst().map(Releases::described).orElse("do this");
         return ApiResponse.error(501, "cannot " + what + ": manager " + manager
                 + (heard.containsKey(member) ? " runs an older version; upgrade it first"

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.json.JsonName;
+import swarm.json.Since;
 import swarm.json.Unsigned;
 import swarm.json.Unsupported;
 import swarm.json.WriteEmpty;
@@ -15,8 +16,10 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
         @JsonName("CAConfig") CaConfig caConfig, TaskDefaults taskDefaults,
         EncryptionConfig encryptionConfig) {
 
-    /// The number of dead tasks kept per slot; a negative number keeps all.
-    public record Orchestration(Optional<Long> taskHistoryRetentionLimit) { }
+    /// The number of dead tasks kept per slot; a negative number keeps all. For `pinVolumes`, see
+    /// [Storage#isPinned]. Docker's clients do not send it, so an update without it keeps it.
+    public record Orchestration(Optional<Long> taskHistoryRetentionLimit,
+            @Since(5) Optional<Boolean> pinVolumes) { }
 
     /// Snapshots and ticks.
     public record Raft(@Unsigned long snapshotInterval,
@@ -48,11 +51,23 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
         return orchestration.taskHistoryRetentionLimit().orElse(TASK_HISTORY);
     }
 
+    public boolean pinsVolumes() {
+        return orchestration.pinVolumes().orElse(false);
+    }
+
+    /// Returns a copy that pins volumes as `before` did, unless this one says otherwise.
+    public ClusterSpec after(ClusterSpec before) {
+        return new ClusterSpec(name, labels, new Orchestration(
+                orchestration.taskHistoryRetentionLimit(), orchestration.pinVolumes()
+                        .or(before.orchestration::pinVolumes).filter(pins -> pins)),
+                raft, dispatcher, caConfig, taskDefaults, encryptionConfig);
+    }
+
     /// Returns the settings of a new swarm. Departs: the heartbeat is 1 s, where Docker has 5 s, so
     /// that a lost node is detected within 3 s.
     public static ClusterSpec initial() {
         return new ClusterSpec("default", new TreeMap<>(),
-                new Orchestration(Optional.of(TASK_HISTORY)),
+                new Orchestration(Optional.of(TASK_HISTORY), Optional.empty()),
                 new Raft(10_000, Optional.of(0L), 500, 10, 1), new Dispatcher(1_000_000_000L),
                 new CaConfig(2160L * 3_600_000_000_000L, "", "", 0),
                 new TaskDefaults(Optional.empty()), new EncryptionConfig(false));

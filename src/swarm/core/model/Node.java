@@ -171,6 +171,11 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         return status.state() == State.DOWN;
     }
 
+    /// True if the node can stop its tasks and report their end.
+    public boolean reports() {
+        return !down() && engineError().isEmpty();
+    }
+
     public boolean drained() {
         return spec.availability() == Availability.DRAIN;
     }

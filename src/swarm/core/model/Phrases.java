@@ -56,14 +56,15 @@ public final class Phrases {
         };
     }
 
-    /// Reads the error of a task of this service. Empty if it is of no kind.
-    public static Optional<Problem> ofTask(String service, String err) {
+    /// Reads the error of a task in the slot with this name. Empty if it is of no kind.
+    public static Optional<Problem> ofTask(String slot, String err) {
         if (err.startsWith(DATA_AWAITED)) {
-            return Optional.of(Problem.Kind.DATA_AWAITED.about(hostAfter(DATA_AWAITED, err), err));
+            return Optional.of(
+                    Problem.Kind.DATA_AWAITED.about(hostAfter(DATA_AWAITED, err), err, slot));
         }
         if (err.startsWith(DATA_LEFT)) {
             return Optional.of(
-                    Problem.Kind.DATA_LEFT.about(hostAfter(DATA_LEFT, err), err, service));
+                    Problem.Kind.DATA_LEFT.about(hostAfter(DATA_LEFT, err), err, slot));
         }
         return Optional.of(err).filter(text -> text.startsWith(START_FAILED))
                 .map(Problem.Kind.START_FAILED::of);

@@ -57,15 +57,17 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
         /// The task's program never ran.
         START_FAILED,
-        /// The task waits for the node with its data.
+        /// The task has ended through no fault of its own, and uses up no restart attempt.
+        INTERRUPTED,
+        /// The task waits for the node with its data. `%2$s` is its slot.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
-                + "`swarm node update --availability drain %1$s`."),
+                + "`swarm service move %2$s NODE`."),
         /// The task waits for a lost node whose task may still write to shared data.
         DATA_IN_USE("Make %1$s available. If it is switched off, run "
                 + "`swarm node update --availability drain %1$s`."),
-        /// The task has moved without its data. `%2$s` is its service.
-        DATA_LEFT("To return to it, run `swarm service update --constraint-add "
-                + "node.hostname==%1$s %2$s`. To stay, run `swarm service update --force %2$s`."),
+        /// The task has moved without its data. `%2$s` is its slot.
+        DATA_LEFT("To return to it, run `swarm service move %2$s %1$s`. To stay, name the "
+                + "present node instead."),
 
         /// The kinds that `swarm status` finds by itself.
         MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "

@@ -37,6 +37,22 @@ public record RestartPolicy(Optional<Condition> condition, Optional<Long> delay,
         return maxAttempts.orElse(0L);
     }
 
+    /// Returns whether a task is replaced. `used` counts the tasks of its slot that have ended by
+    /// themselves within the window, this one included. Any other end is not limited.
+    public boolean allowsAfter(Task task, long used) {
+        boolean wanted = switch (conditionOrAny()) {
+            case NONE -> false;
+            case ON_FAILURE -> task.state() != TaskState.COMPLETE;
+            case ANY -> true;
+        };
+        return wanted && (attempts() == 0 || used <= attempts() || !task.endedByItself());
+    }
+
+    /// Returns whether the delay is too long to begin again under each leader.
+    public boolean hasLongDelay() {
+        return delayNs() > 2 * DELAY_NS;
+    }
+
     /// Returns the window in nanoseconds; 0 means all time.
     public long windowNs() {
         return window.orElse(0L);

@@ -79,6 +79,11 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return rollingBack() ? spec.rollback() : spec.update();
     }
 
+    /// Returns whether a new task starts before the one that it replaces stops.
+    public boolean startsFirst() {
+        return updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST;
+    }
+
     public boolean rollingBack() {
         return updateIs(UpdateStatus.State.ROLLBACK_STARTED);
     }

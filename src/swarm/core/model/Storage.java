@@ -19,9 +19,12 @@ public enum Storage {
     /// The name of the label.
     public static final String LABEL = "swarm.data";
 
+    /// The value of the label for local data that the slot never leaves by itself.
+    public static final String PINNED = "pinned";
+
     /// Parses a value of the label; empty if it is invalid.
     public static Optional<Storage> parse(String text) {
-        return Arrays.stream(values())
+        return text.equals(PINNED) ? Optional.of(LOCAL) : Arrays.stream(values())
                 .filter(storage -> storage.name().toLowerCase(Locale.ROOT).equals(text))
                 .findFirst();
     }
@@ -36,10 +39,19 @@ public enum Storage {
     /// Returns the storage of a task's slot. The service's present label counts, because a change
     /// of it replaces no task.
     public static Storage of(Task task, Service service) {
-        return concerns(task) ? of(task.spec(), service.spec().labels()) : NONE;
+        return task.slot() > 0 ? of(task.spec(), service.spec().labels()) : NONE;
     }
 
-    /// Returns whether the task's slot can have data, whatever the label will say. The slots of a
+    /// Returns whether the task's slot stays at its home until the operator moves it: by the label
+    /// or, without one, because the swarm pins named local volumes.
+    public static boolean isPinned(Task task, Service service, ClusterSpec swarm) {
+        return Optional.ofNullable(service.spec().labels().get(LABEL)).map(PINNED::equals)
+                .orElseGet(() -> swarm.pinsVolumes() && task.spec().mounts().stream()
+                        .anyMatch(mount -> mount.storage() == LOCAL
+                                && mount.type().equals(Optional.of(Mount.Type.VOLUME))));
+    }
+
+    /// Returns whether the task has mounts or was created with the label. The slots of a
     /// global service need no care, because they never change their node.
     public static boolean concerns(Task task) {
         return task.slot() > 0

@@ -1,6 +1,7 @@
 package swarm.core.model;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,6 +30,12 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         @Internal Optional<EndpointSpec> endpoint, @Internal Version specVersion,
         @Internal Version firstVersion)
         implements StoredObject {
+
+    /// Oldest first. Tasks that the first release stored lack `firstVersion`, and go by time. The
+    /// id comes last, so that the order is always defined.
+    public static final Comparator<Task> BY_AGE = Comparator
+            .comparingLong((Task task) -> task.firstVersion().index())
+            .thenComparing(Task::createdAt).thenComparing(Task::id);
 
     /// A task that has no node yet, and therefore no addresses and no generic resources.
     public Task(TaskId id, Version version, Instant createdAt, Instant updatedAt,
@@ -133,6 +140,39 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return desiredState.after(TaskState.COMPLETE);
     }
 
+    /// Returns whether the task should still run or complete.
+    public boolean wanted() {
+        return !shouldStop();
+    }
+
+    /// Returns whether the task runs and should.
+    public boolean serves() {
+        return state() == TaskState.RUNNING && wanted();
+    }
+
+    /// Returns whether the task's program has run. A task that ends quickly is never seen RUNNING.
+    public boolean hasRun() {
+        return state() == TaskState.RUNNING || state() == TaskState.COMPLETE
+                || (state() == TaskState.FAILED || state() == TaskState.SHUTDOWN)
+                && status.containerStatus().filter(container -> state() == TaskState.FAILED
+                        || container.exitCode() != 0).isPresent() && !couldNotStart();
+    }
+
+    /// Returns whether the task's node has rejected it, or has failed to start its program.
+    public boolean couldNotStart() {
+        return state() == TaskState.REJECTED
+                || state() == TaskState.FAILED && has(Problem.Kind.START_FAILED);
+    }
+
+    /// Returns whether the task has ended, and neither the swarm nor its host has caused that.
+    public boolean endedByItself() {
+        return state().finished() && !has(Problem.Kind.INTERRUPTED);
+    }
+
+    private boolean has(Problem.Kind kind) {
+        return problem().filter(problem -> problem.is(kind)).isPresent();
+    }
+
     /// Returns Docker's name of the task and its container: `web.1.<task id>`, or `web.<node
     /// id>.<task id>` for a task without a slot.
     public String containerName() {
@@ -148,6 +188,6 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
 
     /// Returns the task's error if it is of a known kind, whichever release has stored it.
     public Optional<Problem> problem() {
-        return status.problem().or(() -> Phrases.ofTask(serviceName(), status.err()));
+        return status.problem().or(() -> Phrases.ofTask(SlotRecord.name(this), status.err()));
     }
 }

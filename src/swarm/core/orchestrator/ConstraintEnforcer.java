@@ -12,10 +12,10 @@ import java.util.SequencedSet;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -26,8 +26,8 @@ import swarm.core.store.View;
 /// Rejects tasks whose node no longer satisfies their constraints or reservations, and marks the
 /// unfinished tasks of removed nodes ORPHANED. Replacing them is left to the loops that restart
 /// tasks. A node is checked when it changes. Only active nodes are checked: the other loops move
-/// the tasks away from a drained node, and a paused node keeps its tasks. A node without its
-/// engine is not checked either, because its description lacks what the engine reports.
+/// the tasks away from a drained node, and a paused node keeps its tasks. So does a node
+/// without its engine, which cannot stop them.
 /// (swarmkit manager/orchestrator/constraintenforcer)
 public final class ConstraintEnforcer implements ControlLoop {
     private static final String MESSAGE = "task rejected by constraint enforcer";
@@ -104,7 +104,9 @@ public final class ConstraintEnforcer implements ControlLoop {
                 node.description().resources().genericResources(), task.genericResources())) {
             return Optional.of(reject(task, view, moment));
         }
-        if (!task.spec().reservations().equals(Resources.NONE)) {
+        // A task that is only prepared may have the room of the task that it replaces.
+        if (!task.spec().reservations().equals(Resources.NONE)
+                && task.desiredState() != TaskState.READY) {
             check.reserving().add(task);
         }
         return Optional.empty();
@@ -115,7 +117,7 @@ public final class ConstraintEnforcer implements ControlLoop {
             Moment moment) {
         List<Transaction> rejected = new ArrayList<>();
         Resources free = node.description().resources();
-        check.reserving().sort(SlotOrder.BY_AGE);
+        check.reserving().sort(Task.BY_AGE);
         for (Task task : check.reserving()) {
             if (free.holds(task.spec().reservations())) {
                 free = free.minus(task.spec().reservations());
@@ -132,7 +134,8 @@ public final class ConstraintEnforcer implements ControlLoop {
     private static Transaction reject(Task task, View view, Moment moment) {
         return Transaction.updateTask(hasData(task, view) ? task.withDesired(TaskState.SHUTDOWN)
                 : task.withStatus(task.status()
-                        .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE).withErr(ERR)));
+                        .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE)
+                        .withProblem(Problem.Kind.INTERRUPTED.of(ERR))));
     }
 
     private static boolean hasData(Task task, View view) {
@@ -151,11 +154,11 @@ public final class ConstraintEnforcer implements ControlLoop {
                 && !task.state().terminal();
     }
 
-    /// Returns whether the node satisfies the current constraints of the service, which
-    /// may be newer than the task. A task with data leaves only in its turn of the update.
+    /// Returns whether the node satisfies the constraints of the task or those of its service. New
+    /// constraints are left to the update, and a task with data to the [Handover]: both wait for a
+    /// replacement.
     private static boolean fits(Task task, Node node, View view) {
-        TaskSpec spec = view.service(task.serviceId())
-                .map(service -> service.spec().taskTemplate()).orElse(task.spec());
-        return spec.allows(node) || hasData(task, view) && task.spec().allows(node);
+        return task.spec().allows(node) || hasData(task, view) || view.service(task.serviceId())
+                .filter(service -> service.spec().taskTemplate().allows(node)).isPresent();
     }
 }

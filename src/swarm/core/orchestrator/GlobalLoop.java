@@ -1,14 +1,14 @@
 package swarm.core.orchestrator;
 
 import java.util.List;
+import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
-import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.Moment;
-import swarm.core.store.Transaction;
-import swarm.core.store.View;
 
 /// Keeps one task of each global service on every reachable node that is not drained and satisfies
 /// the service's constraints. A paused node keeps its task but gets no new one.
@@ -27,42 +27,18 @@ public final class GlobalLoop extends ServiceLoop {
         return service.spec().modeOrReplicated() instanceof ServiceMode.Global;
     }
 
-    @Override List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
-            Moment moment) {
-        List<Task> here = slots.tasks(slot, view);
-        return slot.node().flatMap(view::node)
-                .map(node -> reconcile(service, node, here, view, moment))
-                .orElseGet(() -> remove(here));
-    }
-
-    private List<Transaction> reconcile(Service service, Node node, List<Task> here, View view,
-            Moment moment) {
-        List<Task> live = SlotOrder.wanted(here);
-        if (node.drained() || !service.spec().taskTemplate().allows(node)) {
-            return live.stream()
-                    .map(task -> Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN)))
-                    .toList();
+    @Override List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment) {
+        Service service = slot.service();
+        Optional<Node> node = slot.slot().node().flatMap(slot.view()::node);
+        if (node.isEmpty()) {
+            return remove(slot.tasks());
         }
-        if (!node.schedulable()) {
-            return List.of();
+        if (node.get().drained() || !service.spec().taskTemplate().allows(node.get())) {
+            return shutDown(slot.wanted());
         }
-        if (!live.isEmpty()) {
-            return reconciler.reconcile(service, here, view, moment);
-        }
-        return !missing(service, here, view) ? List.of() : List.of(Transaction.of(
-                NewTask.create(Slot.on(node.id(), service.id()), service, TaskState.RUNNING,
-                        view, moment)));
-    }
-
-    /// Returns whether a node without a wanted task gets a new one. It does not if its last
-    /// task finished, the service's spec still asks for the same task, and the restart
-    /// policy allows no restart.
-    private boolean missing(Service service, List<Task> here, View view) {
-        if (here.isEmpty()) {
-            return true;
-        }
-        Task newest = here.getLast();
-        return !newest.state().finished() || NewTask.isOutdated(newest, service, view)
-                || restarter.restarts().shouldRestart(newest);
+        boolean missing = node.get().schedulable() && slot.wanted().isEmpty() && (!slot.finished()
+                || NewTask.isOutdated(slot.tasks().getLast(), service, slot.view()));
+        return !missing ? keepRunning(slot, moment) : List.of(
+                NewTask.create(slot.slot(), service, TaskState.RUNNING, slot.view(), moment));
     }
 }

@@ -4,12 +4,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Ids;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -43,7 +46,7 @@ public final class NewTask {
     /// Returns whether the service would now create a different task. Tasks of the current spec
     /// version are up to date without a comparison. For other versions, registry credentials
     /// count only before the task is prepared or after it ended, and placement only if the
-    /// task's node violates the constraints, or if the task is to return to its data. A
+    /// task's node violates the constraints, or if a rollback returns it to its data. A
     /// job's task of another iteration is outdated. (swarmkit orchestrator/task.go)
     public static boolean isOutdated(Task task, Service service, View view) {
         if (task.specVersion().equals(service.specVersion())) {
@@ -54,7 +57,8 @@ public final class NewTask {
         TaskSpec own = prepared ? task.spec().withContainer(task.spec().container()
                 .withRegistryAuth(wanted.container().registryAuth())) : task.spec();
         boolean fits = view.nodeOf(task).filter(wanted::allows).isPresent()
-                && !Handover.isRecalled(task, service, view);
+                && !(service.rollingBack() && Storage.of(task, service) == Storage.LOCAL
+                        && SlotState.of(service, Slot.of(task), view).isAway(task));
         return !(fits ? own.withPlacement(wanted.placement()) : own).equals(wanted)
                 || !task.endpoint().equals(Optional.of(service.spec().endpoint()))
                 || !task.jobIteration().equals(

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
 
 /// The slots of one service, divided into those that count as replicas (live) and the others.
-final class ReplicaSlots extends SlotIndex {
-    private final ServiceId service;
+final class ReplicaSlots extends DirtySlots {
     /// Slots that count as replicas, as of their last check.
     private final TreeSet<Slot> live = new TreeSet<>();
     /// Slots that have tasks but do not count as replicas, as of their last check.
@@ -22,7 +22,7 @@ final class ReplicaSlots extends SlotIndex {
     private long free = 1;
 
     ReplicaSlots(ServiceId service) {
-        this.service = service;
+        super(service);
     }
 
     /// Stores the result of checking a slot. It is `empty` if all its tasks are being removed.

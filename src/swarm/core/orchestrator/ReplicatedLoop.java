@@ -3,8 +3,11 @@ package swarm.core.orchestrator;
 import java.util.List;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -26,16 +29,12 @@ public final class ReplicatedLoop extends ServiceLoop {
 
     /// Replaces the slot's task if it has ended, or if its node is down or drained. Then notes
     /// whether the slot is live, that is, counts as a replica: it has a task that should run, or
-    /// one that has ended and is not to be restarted.
-    @Override List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
-            Moment moment) {
-        List<Task> tasks = slots.tasks(slot, view);
-        List<Transaction> changes = reconciler.reconcile(service, tasks, view, moment);
-        boolean live = !SlotOrder.wanted(tasks).isEmpty()
-                || restarter.restarts().finished(service, tasks).isPresent();
-        slots.settle(slot, live, tasks.stream()
-                .allMatch(task -> task.desiredState() == TaskState.REMOVE));
-        return changes;
+    /// one that has ended and is not to be restarted. A rollback starts such a slot again.
+    @Override List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment) {
+        boolean live = !slot.wanted().isEmpty() || slot.finished() && !(slot.service().rollingBack()
+                && !slot.tasks().getLast().specVersion().equals(slot.service().specVersion()));
+        slots.settle(slot.slot(), live, slot.tasks().isEmpty());
+        return keepRunning(slot, moment);
     }
 
     /// Creates a task for each missing slot, or removes the slots that are too many. Returns at
@@ -56,7 +55,7 @@ public final class ReplicatedLoop extends ServiceLoop {
     /// Also takes the tasks of services that were deleted under an earlier leader, of every mode.
     @Override public void onStart(Task task, View view, Moment moment) {
         if (view.service(task.serviceId()).isEmpty()) {
-            adopt(task.serviceId());
+            adopt(task.serviceId()).touch(Slot.of(task));
         }
         super.onStart(task, view, moment);
     }

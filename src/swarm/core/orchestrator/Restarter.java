@@ -3,147 +3,173 @@ package swarm.core.orchestrator;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import swarm.core.model.Node;
-import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
-import swarm.core.model.UpdateConfig;
+import swarm.core.model.Version;
+import swarm.core.slots.SlotEvent;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Replaces tasks that ended or lost their node. The replacement is created at once with desired
-/// state READY, so that it is scheduled and prepared during the restart delay. It starts when the
-/// delay is over and, unless the service's order is start-first, the old tasks of its slot have
-/// stopped. If it fails before its start, it is replaced only after the delay, which prevents a
-/// busy loop. (swarmkit manager/orchestrator/restart)
+/// Keeps the times of restarts: their delays and their windows. A replacement is created at once
+/// with desired state READY, so that it is scheduled and prepared during the delay.
+/// (swarmkit manager/orchestrator/restart)
 ///
-/// Departs: Docker waits one minute for the last old task, whatever its grace period.
+/// All times are of this leader's monotonic clock. A new leader begins a short delay again, and
+/// finds the rest of a long one in the slot's record. It counts the attempts that are still within
+/// their window as just made.
 public final class Restarter {
     private static final long NANOS_PER_MS = 1_000_000;
-    /// Maximum time that a replacement waits for an old task beyond that task's grace period.
-    private static final long OLD_TASK_MS = 60_000;
-    /// Interval between the checks of a start that an update holds back.
+    /// The rest of a long delay is stored this often, but not in steps below [#STEP_MIN_MS].
+    private static final long STEPS = 100;
+    private static final long STEP_MIN_MS = 5_000;
+    /// The longest time for which an update holds a start back, and the interval of its checks.
+    private static final long HELD_MAX_MS = 60_000;
     private static final long HELD_MS = 250;
 
-    /// The time at which a start is checked.
-    private record Due(long at, TaskId task) implements Comparable<Due> {
-        @Override public int compareTo(Due other) {
-            return at != other.at ? Long.compare(at, other.at) : task.compareTo(other.task);
-        }
-    }
+    /// The number of a slot's attempts under one spec version, and when each of the latest leaves
+    /// the window.
+    private record Window(Version spec, long attempts, Deque<Long> endsMs) { }
 
-    private final RestartHistory restartHistory = new RestartHistory();
+    /// A start that its slot allows since `sinceMs`, to be checked at `atMs`.
+    private record Start(long atMs, TaskId task, long sinceMs) { }
+
     private final RestartRate rate = new RestartRate();
-    /// When the delay of each start is over, in monotonic ms.
-    private final TreeMap<TaskId, Long> starts = new TreeMap<>();
-    private final TreeSet<Due> queue = new TreeSet<>();
-    /// The tasks that should stop and have not ended, by slot.
-    private final TreeMap<Slot, TreeSet<TaskId>> stopping = new TreeMap<>();
-    /// The starts that wait for these, by slot. Only those whose delay is over.
-    private final TreeMap<Slot, TreeSet<TaskId>> waiting = new TreeMap<>();
+    /// When the delay of each replacement is over.
+    private final TreeMap<TaskId, Long> delays = new TreeMap<>();
+    private final TreeMap<Slot, Window> windows = new TreeMap<>();
+    /// The same starts by slot and by time.
+    private final TreeMap<Slot, Start> allowed = new TreeMap<>();
+    private final TreeMap<Start, Slot> queue =
+            new TreeMap<>(Comparator.comparingLong(Start::atMs).thenComparing(Start::task));
 
-    RestartHistory restarts() {
-        return restartHistory;
-    }
-
-    /// Schedules the start of a replacement that a former leader created. Its delay
-    /// counts from its last status.
-    void resume(Task task, Moment moment) {
-        long passed = Duration.between(task.status().timestamp(), moment.wallClock()).toMillis();
-        long delay = task.spec().restart().delayNs() / NANOS_PER_MS;
-        long left = Math.clamp(delay - passed, 0, delay);
-        put(task.id(), rate.startAt(task, moment.nowMs() + left, moment));
-    }
-
-    /// Returns whether a task waits for its start. If it ends before, it is
-    /// replaced only after that time.
-    boolean waits(TaskId task) {
-        return starts.containsKey(task);
-    }
-
-    /// Shuts a task down and creates its replacement if the policy allows one.
-    Transaction replace(Service service, Task task, View view, Moment moment) {
-        List<Change> changes = new ArrayList<>();
-        changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));
-        if (restartHistory.shouldRestart(task)) {
-            changes.add(successor(service, task, view, moment));
-            restartHistory.add(task, moment.wallClock());
-        }
-        return Transaction.of(changes);
-    }
-
-    private Change successor(Service service, Task task, View view, Moment moment) {
-        Change.Create made = NewTask.create(Slot.of(task), service, TaskState.READY, view, moment);
-        boolean ownEnd = task.nodeId().isEmpty() || view.nodeOf(task)
-                .filter(node -> !node.invalid() && node.engineError().isEmpty()).isPresent();
-        long delay = ownEnd ? task.spec().restart().delayNs() / NANOS_PER_MS : 0;
-        put(new TaskId(made.object().key()), rate.startAt(task, moment.nowMs() + delay, moment));
+    /// Creates the replacement of a task. It has no delay if the task's node has caused the end.
+    Change successor(SlotState slot, Task task, Moment moment) {
+        Change.Create made =
+                NewTask.create(slot.slot(), slot.service(), TaskState.READY, slot.view(), moment);
+        boolean ownEnd = task.nodeId().isEmpty() || slot.view().nodeOf(task)
+                .filter(node -> node.reports() && !node.drained()).isPresent();
+        delays.put(new TaskId(made.object().key()),
+                rate.startAt(task, moment.nowMs() + (ownEnd ? delayMs(task) : 0), moment));
         return made;
     }
 
-    /// Starts a task that an update created, once its predecessors have stopped.
-    void start(TaskId task, Moment moment) {
-        put(task, moment.nowMs());
+    /// Continues the delay of a replacement that a former leader created. Version 0.5 stored only
+    /// the time of day at which a long one began.
+    void resume(Task task, View view, Moment moment) {
+        long leftMs = !task.spec().restart().hasLongDelay() ? delayMs(task)
+                : view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::restarts)
+                        .map(SlotRecord.Restarts::delayLeftMs).orElseGet(() -> delayMs(task)
+                        - Duration.between(task.createdAt(), moment.wallClock()).toMillis());
+        delays.put(task.id(), rate.startAt(task,
+                moment.nowMs() + Math.clamp(leftMs, 0, delayMs(task)), moment));
     }
 
-    private void put(TaskId task, long at) {
-        starts.put(task, at);
-        queue.add(new Due(at, task));
+    private static long delayMs(Task task) {
+        return Math.max(0, task.spec().restart().delayNs() / NANOS_PER_MS);
     }
 
-    /// Receives a task that has changed.
-    void onTask(Task task) {
-        if (task.shouldStop() && !task.state().terminal()) {
-            stopping.computeIfAbsent(Slot.of(task), _ -> new TreeSet<>()).add(task.id());
-        } else {
-            onDeleted(task);
+    /// Returns when a task's delay is over.
+    long startAtMs(Task task, Moment moment) {
+        return delays.getOrDefault(task.id(), moment.nowMs());
+    }
+
+    /// Returns the slot with the time that has passed. Its start, if any, must be allowed again.
+    SlotState observe(SlotState slot, TaskTimers timers, Moment moment) {
+        Optional.ofNullable(allowed.remove(slot.slot())).ifPresent(queue::remove);
+        if (slot.record().restarts().isEmpty() || slot.wanted().isEmpty()) {
+            windows.remove(slot.slot());
+            return slot;
         }
+        return delayed(expired(slot, timers, moment.nowMs()), timers, moment);
+    }
+
+    /// Attempts that were never stored are those of version 0.5, and may be of any age.
+    private SlotState expired(SlotState slot, TaskTimers timers, long now) {
+        SlotRecord.Restarts restarts = slot.record().restarts().orElseThrow();
+        long windowMs = slot.tasks().getLast().spec().restart().windowNs() / NANOS_PER_MS;
+        if (windowMs <= 0 || restarts.attempts() == 0) {
+            return slot;
+        }
+        long before = slot.view().slotRecord(slot.record().key()).flatMap(SlotRecord::restarts)
+                .isPresent() ? restarts.expired() : restarts.attempts() - 1;
+        Window window = Optional.ofNullable(windows.get(slot.slot()))
+                .filter(known -> known.spec.equals(restarts.specVersion()))
+                .orElseGet(() -> new Window(restarts.specVersion(), before, new ArrayDeque<>()));
+        Deque<Long> endsMs = window.endsMs;
+        for (long seen = window.attempts; seen < restarts.attempts(); seen++) {
+            endsMs.addLast(now + windowMs);
+        }
+        while (!endsMs.isEmpty() && timers.reached(endsMs.getFirst(), slot.slot(), now)) {
+            endsMs.removeFirst();
+        }
+        windows.put(slot.slot(), new Window(window.spec, restarts.attempts(), endsMs));
+        return slot.after(new SlotEvent.Expired(restarts.attempts() - endsMs.size()));
+    }
+
+    /// The whole delay is left if the task has just ended, and is replaced in the same change.
+    private SlotState delayed(SlotState slot, TaskTimers timers, Moment moment) {
+        Task last = slot.wanted().getLast();
+        if (!last.spec().restart().hasLongDelay()) {
+            return slot;
+        }
+        long stepMs = Math.max(STEP_MIN_MS, delayMs(last) / STEPS);
+        long startAtMs = startAtMs(last, moment);
+        long steps = Math.ceilDiv(startAtMs - moment.nowMs(), stepMs);
+        if (steps <= 0) {
+            return slot.after(new SlotEvent.Delayed(last.state().terminal() ? delayMs(last) : 0));
+        }
+        timers.reached(startAtMs - (steps - 1) * stepMs, slot.slot(), moment.nowMs());
+        return slot.after(new SlotEvent.Delayed(steps * stepMs));
     }
 
     void onDeleted(Task task) {
-        Slot slot = Slot.of(task);
-        if (stopping.containsKey(slot) && stopping.get(slot).remove(task.id())) {
-            stopping.remove(slot, new TreeSet<TaskId>());
-            wake(slot);
-        }
+        delays.remove(task.id());
     }
 
-    /// Checks the starts that wait in a slot, because an old task or its node has changed.
-    void wake(Slot slot) {
-        Optional.ofNullable(waiting.remove(slot))
-                .ifPresent(tasks -> tasks.forEach(task -> queue.add(new Due(0, task))));
+    /// Drops the windows of a deleted service.
+    void forget(ServiceId service) {
+        windows.subMap(Slot.numbered(service, -1), Slot.numbered(service, Long.MAX_VALUE)).clear();
     }
 
-    /// Returns the starts that are due, at most one batch. A replacement that has already ended is
-    /// started too: only then is it replaced in turn. A task that is `held` waits, but no longer
-    /// than for an old task.
+    void allowStart(Task task, Moment moment) {
+        enqueue(Slot.of(task), new Start(moment.nowMs(), task.id(), startAtMs(task, moment)));
+    }
+
+    private void enqueue(Slot slot, Start start) {
+        allowed.put(slot, start);
+        queue.put(start, slot);
+    }
+
+    /// Returns the starts that are allowed and not `held`, at most one batch.
     List<Transaction> due(View view, Moment moment, Predicate<Task> held) {
         List<Transaction> due = new ArrayList<>();
-        for (int i = 0; i < ControlLoop.BATCH_CHANGES && deadline() <= moment.nowMs(); i++) {
-            TaskId id = queue.pollFirst().task();
-            Optional<Task> task = view.task(id)
-                    .filter(t -> starts.containsKey(id) && t.desiredState() == TaskState.READY);
-            long dueAt = starts.getOrDefault(id, 0L);
-            long startAt = task.map(ready -> dueAt + patienceMs(ready, view)).orElse(0L);
-            if (moment.nowMs() < dueAt + OLD_TASK_MS && task.filter(held).isPresent()) {
-                queue.add(new Due(moment.nowMs() + HELD_MS, id));
-            } else if (moment.nowMs() >= startAt) {
-                starts.remove(id);
+        long now = moment.nowMs();
+        for (int i = 0; i < ControlLoop.BATCH_CHANGES && deadline() <= now; i++) {
+            Slot slot = queue.pollFirstEntry().getValue();
+            Start start = allowed.remove(slot);
+            Optional<Task> task = view.tasksIn(slot).reversed().stream().filter(Task::wanted)
+                    .findFirst().filter(last -> last.id().equals(start.task));
+            if (now < start.sinceMs + HELD_MAX_MS && task.filter(held).isPresent()) {
+                enqueue(slot, new Start(now + HELD_MS, start.task, start.sinceMs));
+            } else {
                 task.ifPresent(t -> due.add(Transaction.updateTask(t.withDesired(
                         t.jobIteration().isPresent() ? TaskState.COMPLETE : TaskState.RUNNING))));
-            } else {
-                waiting.computeIfAbsent(Slot.of(task.get()), _ -> new TreeSet<>()).add(id);
-                queue.add(new Due(startAt, id));
             }
         }
         return due;
@@ -151,19 +177,6 @@ public final class Restarter {
 
     /// Returns the earliest time at which a start may be due.
     long deadline() {
-        return queue.isEmpty() ? NEVER : queue.first().at();
-    }
-
-    /// Returns how long a start waits at most for the old tasks that are left. The end of a task
-    /// will not be reported soon if its node is down or removed, or if it has none.
-    private long patienceMs(Task task, View view) {
-        boolean stopFirst = view.service(task.serviceId()).filter(service ->
-                service.updateConfig().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST)
-                .isPresent();
-        return stopping.getOrDefault(Slot.of(task), new TreeSet<>()).stream()
-                .flatMap(id -> view.task(id).stream())
-                .filter(old -> stopFirst && !view.nodeOf(old).map(Node::down).orElse(true))
-                .mapToLong(old -> Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS
-                        + OLD_TASK_MS).max().orElse(0);
+        return queue.isEmpty() ? NEVER : queue.firstKey().atMs;
     }
 }

@@ -7,6 +7,7 @@ import swarm.core.model.Ids;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
@@ -41,7 +42,7 @@ public final class Rollback {
     /// this, and it can be earlier than the end of the update.
     private static boolean succeeded(Service service, View view, Instant wallClock) {
         Instant since = wallClock.minusNanos(service.updateConfig().monitorNs());
-        return view.tasksOf(service.id()).stream().filter(SlotOrder::wanted)
+        return view.tasksOf(service.id()).stream().filter(Task::wanted)
                 .allMatch(task -> task.state() == TaskState.RUNNING
                         && !task.updatedAt().isAfter(since)
                         && !NewTask.isOutdated(task, service, view));

@@ -4,7 +4,6 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +15,14 @@ import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
-import swarm.core.model.Storage;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateConfig;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -33,16 +33,15 @@ import swarm.core.store.View;
 /// new task runs and the delay has passed. New tasks that fail within the monitoring time count
 /// towards the failure ratio; too many failures pause the update or roll it back. After the last
 /// slot the update keeps monitoring, then it is complete. Only slots that changed are checked.
+///
+/// The update only creates tasks. When the old ones stop is decided by the [Handover].
 final class RollingUpdate {
     private static final long NANOS_PER_MS = 1_000_000;
     /// Minimum monitoring time after the delay.
     private static final long BEYOND_DELAY_MS = 1_000;
 
     private final Version spec;
-    private final Restarter restarter;
-    private final SlotIndex slotIndex = new SlotIndex();
-    /// The tasks that the service had at the beginning, and that are not in `slotIndex` yet.
-    private Iterator<Task> unread;
+    private final DirtySlots dirty;
     /// Whether each slot has been checked once. Before that the failure ratio is not known.
     private boolean surveyed;
     /// The last new task that has failed, until the failure ratio is checked.
@@ -82,27 +81,6 @@ final class RollingUpdate {
             return service.updateConfig();
         }
 
-        /// Returns whether an old task stops before its replacement runs. It does not if the
-        /// replacement has to wait for the node, which has the data and accepts no task now. Nor
-        /// does it on a node that cannot start containers, if no other node can take the slot.
-        boolean stopFirst(Task old) {
-            boolean awaited = Storage.of(old, service).hasData() && old.state() == TaskState.RUNNING
-                    && view.nodeOf(old).filter(node -> !node.engineError().isEmpty()
-                            || !node.schedulable() && service.spec().taskTemplate().allows(node))
-                            .isPresent();
-            boolean last = old.state() == TaskState.RUNNING
-                    && view.nodeOf(old).filter(Node::lacksEngineRules).isPresent() && !canMove(old);
-            return config().orderOrStopFirst() == UpdateConfig.Order.STOP_FIRST && !awaited
-                    && !last;
-        }
-
-        private boolean canMove(Task old) {
-            return old.slot() > 0 && Storage.of(old, service) != Storage.LOCAL
-                    && view.nodes().stream().anyMatch(node -> node.schedulable()
-                            && node.engineError().isEmpty() && !node.lacksEngineRules()
-                            && service.spec().taskTemplate().allows(node));
-        }
-
         long delayMs() {
             return config().delay() / NANOS_PER_MS;
         }
@@ -128,10 +106,10 @@ final class RollingUpdate {
         }
     }
 
-    RollingUpdate(Service service, Restarter restarter, View view) {
+    RollingUpdate(Service service, View view) {
         this.spec = service.specVersion();
-        this.restarter = restarter;
-        this.unread = view.tasksOf(service.id()).iterator();
+        this.dirty = new DirtySlots(service.id());
+        dirty.touchAll(view);
     }
 
     /// Returns whether this update leads to the service's current spec.
@@ -155,13 +133,13 @@ final class RollingUpdate {
     }
 
     /// Returns the service's slots. The caller marks those that the next step must check again.
-    SlotIndex slots() {
-        return slotIndex;
+    DirtySlots slots() {
+        return dirty;
     }
 
-    /// Returns whether the last step has left tasks or slots for the next one.
+    /// Returns whether the last step has left slots for the next one.
     boolean unfinished() {
-        return !over && (unread.hasNext() || slotIndex.hasDirty());
+        return !over && dirty.hasDirty();
     }
 
     /// Returns when the next step is due if nothing changes before.
@@ -177,16 +155,8 @@ final class RollingUpdate {
             over = true;
             return List.of();
         }
-        for (int i = 0; i < ControlLoop.CHECKS_MAX && unread.hasNext(); i++) {
-            slotIndex.add(unread.next());
-        }
-        if (unread.hasNext()) {
-            return List.of();
-        }
-        // An iterator keeps its whole view in memory.
-        unread = Collections.emptyIterator();
         List<Transaction> wanted = checkSlots(context);
-        surveyed |= !slotIndex.hasDirty();
+        surveyed |= !dirty.hasDirty();
         if (surveyed && culprit.isPresent()) {
             if ((double) failures.size() / all.size() > context.config().maxFailureRatio()
                     && context.config().actionOrPause() != UpdateConfig.FailureAction.CONTINUE) {
@@ -194,7 +164,7 @@ final class RollingUpdate {
             }
             culprit = Optional.empty();
         }
-        if (!wanted.isEmpty() || slotIndex.hasDirty()) {
+        if (!wanted.isEmpty() || dirty.hasDirty()) {
             return wanted;
         }
         if (!context.underWay()) {
@@ -207,35 +177,34 @@ final class RollingUpdate {
     /// Checks the next slots that have changed, and returns what they need.
     private List<Transaction> checkSlots(Context context) {
         List<Transaction> wanted = new ArrayList<>();
-        for (int i = 0; i < ControlLoop.CHECKS_MAX && slotIndex.hasDirty()
+        for (int i = 0; i < ControlLoop.CHECKS_MAX && dirty.hasDirty()
                 && wanted.size() < ControlLoop.BATCH_CHANGES / 2; i++) {
-            Slot slot = slotIndex.takeDirty();
+            Slot slot = dirty.takeDirty(context.view);
             List<Task> present = present(slot, context);
-            classify(slot, present, context);
             if (context.underWay()) {
                 culprit = failed(slot, context).or(() -> culprit);
                 follow(slot, present, context);
-                wanted.addAll(stopOld(present, context));
                 if (awaitsRestart(present, context)) {
                     wanted.add(replace(slot, present, context));
                 }
             }
+            classify(slot, present, context);
         }
         return wanted;
     }
 
-    /// Notes whether a slot has outdated tasks, and whether it can be replaced. A task with data
-    /// can cease to be outdated without an event, when the slot's data moves to it.
+    /// Notes whether a slot has outdated tasks, and whether it can be replaced. A slot whose new
+    /// tasks have used up their attempts keeps its old task.
     private void classify(Slot slot, List<Task> present, Context context) {
         long outdated = present.stream().filter(context::isOutdated).count();
         anyNew |= present.stream().anyMatch(task ->
-                SlotOrder.wanted(task) && task.specVersion().equals(spec));
+                task.wanted() && task.specVersion().equals(spec));
         outdatedSlots.remove(slot);
         nextSlots.remove(slot);
         if (outdated > 0) {
             outdatedSlots.add(slot);
             all.add(slot);
-            if (outdated == present.size() || present.stream().anyMatch(Storage::concerns)) {
+            if (outdated == present.size() && !failures.contains(slot)) {
                 nextSlots.add(slot);
             }
         }
@@ -251,7 +220,7 @@ final class RollingUpdate {
         }
         boolean nowhere = context.service.spec().modeOrReplicated() instanceof ServiceMode.Global
                 && context.view.tasksOf(context.service.id()).stream().noneMatch(task ->
-                        SlotOrder.wanted(task) && open(Slot.of(task), context));
+                        task.wanted() && open(Slot.of(task), context));
         boolean unsaid = context.service.previousSpec().isPresent()
                 && context.service.updateStatus().isEmpty();
         return nowhere && unsaid ? completed(context) : List.of();
@@ -279,10 +248,12 @@ final class RollingUpdate {
 
     /// Returns the wanted tasks of a slot or, if its replica has finished for good, the last task.
     private List<Task> present(Slot slot, Context context) {
-        List<Task> tasks = open(slot, context) ? slotIndex.tasks(slot, context.view) : List.of();
-        List<Task> wanted = SlotOrder.wanted(tasks);
-        return !wanted.isEmpty() || slot.slot() == 0 ? wanted
-                : restarter.restarts().finished(context.service, tasks).stream().toList();
+        if (!open(slot, context)) {
+            return List.of();
+        }
+        SlotState state = SlotState.of(context.service, slot, context.view);
+        return state.finished() && slot.slot() > 0 && !context.service.rollingBack()
+                ? List.of(state.tasks().getLast()) : state.wanted();
     }
 
     /// Returns the new task that ended within the monitoring time, if it is the
@@ -290,8 +261,8 @@ final class RollingUpdate {
     private Optional<Task> failed(Slot slot, Context context) {
         Optional<Task> failed = Optional.empty();
         long now = context.moment.nowMs();
-        for (Task task : slotIndex.tasks(slot, context.view)) {
-            if (SlotOrder.wanted(task) && task.specVersion().equals(spec)) {
+        for (Task task : context.view.tasksIn(slot)) {
+            if (task.wanted() && task.specVersion().equals(spec)) {
                 all.add(slot);
                 newTasks.merge(task.id(), task.state() == TaskState.RUNNING ? now
                         : NEVER, Math::min);
@@ -344,20 +315,6 @@ final class RollingUpdate {
         }
     }
 
-    /// Shuts down outdated tasks in a slot that has a new one. With start-first the new task
-    /// must be running. With stop-first they are shut down at once, because an old task may keep
-    /// the new one from running. For a task with data, see [Handover].
-    private List<Transaction> stopOld(List<Task> present, Context context) {
-        List<Task> renewed = present.stream().filter(task -> !context.isOutdated(task)).toList();
-        boolean runs = renewed.stream().anyMatch(task -> task.state() == TaskState.RUNNING
-                && !SlotReconciler.onUnreachableNode(task, context.view));
-        return renewed.isEmpty() ? List.of() : present.stream()
-                .filter(task -> context.isOutdated(task) && (runs || context.stopFirst(task)))
-                .filter(task -> renewed.stream().noneMatch(next ->
-                        Handover.needsProof(task, next, context.service, context.view)))
-                .map(task -> Transaction.updateTask(task.withDesired(TaskState.SHUTDOWN))).toList();
-    }
-
     /// Returns whether the slot's task has still to be started in the version that is being rolled
     /// back. It is replaced at once, because the slot's turn may come later than that start.
     private static boolean awaitsRestart(List<Task> present, Context context) {
@@ -393,36 +350,13 @@ final class RollingUpdate {
     }
 
     private Transaction replace(Slot slot, List<Task> old, Context context) {
-        boolean stopFirst = old.stream().allMatch(context::stopFirst)
-                || awaitsRestart(old, context);
+        boolean startFirst = context.service.startsFirst() && !awaitsRestart(old, context);
         Change.Create next = NewTask.create(slot, context.service,
-                stopFirst ? TaskState.READY : TaskState.RUNNING, context.view, context.moment);
-        TaskId id = new TaskId(next.object().key());
-        List<Change> changes = new ArrayList<>(List.of(next));
-        (stopFirst ? old : superseded(old, context)).stream().filter(SlotOrder::wanted)
-                .forEach(task -> changes.add(
-                        new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN))));
-        if (stopFirst) {
-            restarter.start(id, context.moment);
-        }
-        newTasks.put(id, NEVER);
+                startFirst ? TaskState.RUNNING : TaskState.READY, context.view, context.moment);
+        newTasks.put(new TaskId(next.object().key()), NEVER);
         settlingSlots.remove(slot);
         startingSlots.add(slot);
-        return Transaction.of(changes);
-    }
-
-    /// Returns the tasks that need not serve until the new one runs: all but the last that runs or,
-    /// if none does, the last with a node. Otherwise each of several quick updates leaves one.
-    /// With data the first that runs is kept, because the others have not proved themselves.
-    private static List<Task> superseded(List<Task> old, Context context) {
-        List<Task> reachable = old.stream().filter(task ->
-                !SlotReconciler.onUnreachableNode(task, context.view)).toList();
-        boolean data = Storage.of(old.getFirst(), context.service).hasData();
-        Optional<Task> serving = (data ? reachable : reachable.reversed()).stream().filter(task ->
-                task.state() == TaskState.RUNNING).findFirst()
-                .or(() -> reachable.reversed().stream().filter(task -> task.nodeId().isPresent())
-                        .findFirst());
-        return reachable.stream().filter(task -> !serving.equals(Optional.of(task))).toList();
+        return Transaction.of(next);
     }
 
     /// Ends the update once its monitoring time is over. An update that replaced

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -24,7 +25,8 @@ record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View vie
                 && !order.isEmpty(); left--) {
             Slot slot = order.take();
             if (slots.isLive(slot)) {
-                changes.addAll(ServiceLoop.remove(slots.tasks(slot, view).reversed()));
+                ServiceLoop.remove(view.tasksIn(slot).reversed())
+                        .forEach(change -> changes.add(Transaction.of(change)));
             }
         }
         return changes.subList(0, Math.min(changes.size(), room));
@@ -34,7 +36,8 @@ record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View vie
     List<Transaction> removeDead(int room) {
         slots.leaving = Optional.empty();
         return slots.dead(room).stream().flatMap(slot ->
-                ServiceLoop.remove(slots.tasks(slot, view)).stream()).limit(room).toList();
+                ServiceLoop.remove(view.tasksIn(slot)).stream()).limit(room).map(Transaction::of)
+                .toList();
     }
 
     /// Adds further live slots to the order. Returns whether it has them all.
@@ -48,7 +51,7 @@ record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View vie
             if (next.isEmpty()) {
                 return true;
             }
-            order.add(service, slots.tasks(next.get(), view));
+            order.add(service, view.tasksIn(next.get()));
         }
         return order.begun();
     }

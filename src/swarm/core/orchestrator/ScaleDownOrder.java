@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -44,7 +45,7 @@ final class ScaleDownOrder {
                 tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING));
         slots.add(entry.slot());
         withData |= Storage.of(tasks.getLast(), service).hasData();
-        List<Task> wanted = SlotOrder.wanted(tasks);
+        List<Task> wanted = tasks.stream().filter(Task::wanted).toList();
         Optional<NodeId> node = wanted.size() == 1 ? wanted.getFirst().nodeId() : Optional.empty();
         if (node.isEmpty()) {
             withoutNode.add(entry);

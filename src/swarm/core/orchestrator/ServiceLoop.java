@@ -12,8 +12,13 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotEvent;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
@@ -25,14 +30,16 @@ import swarm.core.store.View;
 /// small one does not wait for a large one. The slots of changed nodes are added only while few
 /// services wait, for the same reason. Also removes the tasks of deleted services.
 abstract class ServiceLoop implements ControlLoop {
-    final Restarter restarter;
-    final SlotReconciler reconciler;
+    private final Restarter restarter;
+    private final TaskTimers timers = new TaskTimers();
     /// The services of this loop. A deleted one stays until all its tasks are to be removed.
     private final TreeMap<ServiceId, ReplicaSlots> slotsByService = new TreeMap<>();
     /// Services to check, because they or their slots changed, in order.
     private final SequencedSet<ServiceId> dirty = new LinkedHashSet<>();
     /// The changed nodes whose tasks have to be checked.
     private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
+    /// The changed nodes to which slots may have to return.
+    private final NodeSweep<SlotRecord> homes = new NodeSweep<>(View::slotRecordsOn);
     /// The services that have a slot on each node.
     private final TreeSet<ServiceId> global = new TreeSet<>();
     /// Those of them that have changed, and the changed nodes. Their slots are not yet touched.
@@ -43,15 +50,18 @@ abstract class ServiceLoop implements ControlLoop {
 
     ServiceLoop(Restarter restarter) {
         this.restarter = restarter;
-        this.reconciler = new SlotReconciler(restarter);
     }
 
     /// Returns whether this loop handles the service. A service never changes its mode.
     abstract boolean mine(Service service);
 
     /// Returns the changes that a slot needs now. It is checked again after them.
-    abstract List<Transaction> reconcile(Service service, Slot slot, ReplicaSlots slots, View view,
-            Moment moment);
+    abstract List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment);
+
+    /// Returns the changes that replace, stop and start the tasks of a slot in every mode.
+    List<Change> keepRunning(SlotState slot, Moment moment) {
+        return new SlotReconciler(slot, timers, restarter, moment).decide();
+    }
 
     /// Returns changes that add or remove numbered slots, at most `room`. Called when no slot of
     /// the service needs a change.
@@ -61,34 +71,31 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     @Override public void onStart(Service service, View view, Moment moment) {
-        onService(service);
+        onService(service, view);
     }
 
     @Override public void onStart(Task task, View view, Moment moment) {
-        slotsOf(task.serviceId()).ifPresent(slots -> {
-            slots.add(task);
-            view.service(task.serviceId()).ifPresent(service ->
-                    restarter.restarts().rebuild(service, () -> slots.tasks(Slot.of(task), view)));
-            restarter.onTask(task);
-            if (task.desiredState() == TaskState.READY) {
-                restarter.resume(task, moment);
-            }
-        });
+        if (task.desiredState() == TaskState.READY && slotsOf(task.serviceId()).isPresent()) {
+            restarter.resume(task, view, moment);
+        }
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event) {
-            case StoreEvent.Created(Task task) ->
-                slotsOf(task.serviceId()).ifPresent(slots -> slots.add(task));
+            case StoreEvent.Created(Task task) -> touch(Slot.of(task));
             case StoreEvent.Updated(Task before, Task task) -> onTask(before, task);
             case StoreEvent.Deleted(Task task) -> onDeleted(task);
             case StoreEvent.Created(Node node) -> onNode(node, false);
             case StoreEvent.Updated(Node before, Node node) -> onNode(node, before.invalid()
-                    || node.invalid() || before.status().state() != node.status().state());
+                    || before.status().state() != node.status().state()
+                    || !before.spec().equals(node.spec())
+                    || !before.description().engine().equals(node.description().engine()));
             case StoreEvent.Deleted(Node node) -> onNode(node, true);
-            case StoreEvent.Created(Service service) -> onService(service);
-            case StoreEvent.Updated(Service _, Service service) -> onService(service);
-            case StoreEvent.Deleted(Service service) -> onService(service);
+            case StoreEvent.Created(Service service) -> onService(service, view);
+            case StoreEvent.Updated(Service _, Service service) -> onService(service, view);
+            case StoreEvent.Deleted(Service service) -> onService(service, view);
+            case StoreEvent.Created(SlotRecord record) -> touchHomeOf(record, view);
+            case StoreEvent.Updated(SlotRecord _, SlotRecord record) -> touchHomeOf(record, view);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
     }
@@ -114,13 +121,19 @@ abstract class ServiceLoop implements ControlLoop {
         slotsOf(slot.service()).ifPresent(slots -> slots.touch(slot));
     }
 
-    private void onService(Service service) {
+    private void touchHomeOf(SlotRecord record, View view) {
+        record.home().flatMap(_ -> view.serviceNamed(record.serviceName()))
+                .filter(service -> !global.contains(service.id()))
+                .ifPresent(service -> touch(Slot.numbered(service.id(), record.slot())));
+    }
+
+    private void onService(Service service, View view) {
         if (!mine(service)) {
             return;
         }
         ReplicaSlots slots = adopt(service.id());
         slots.leaving = Optional.empty();
-        slots.touchAll();
+        slots.touchAll(view);
         boolean onEachNode = switch (service.spec().modeOrReplicated()) {
             case ServiceMode.Global _, ServiceMode.GlobalJob _ -> true;
             case ServiceMode.Replicated _, ServiceMode.ReplicatedJob _ -> false;
@@ -132,31 +145,24 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     private void onTask(Task before, Task task) {
-        boolean moved = before.state() != task.state()
-                && !task.state().before(TaskState.RUNNING);
-        restarter.onTask(task);
-        if (moved || before.desiredState() != task.desiredState()) {
+        boolean matters = task.desiredState() == TaskState.READY
+                || !task.state().before(TaskState.READY);
+        if (matters || before.desiredState() != task.desiredState()) {
             touch(Slot.of(task));
         }
     }
 
-    /// A slot on a node is not checked: without its last task it would get a new one, although the
-    /// restart policy has allowed none.
     private void onDeleted(Task task) {
         restarter.onDeleted(task);
-        reconciler.timers().forget(task.id());
-        slotsOf(task.serviceId()).ifPresent(slots -> {
-            slots.forget(task);
-            if (!global.contains(task.serviceId())) {
-                slots.touch(Slot.of(task));
-            }
-        });
+        timers.forget(task.id());
+        touch(Slot.of(task));
     }
 
-    /// `affectsTasks` is false for a change such as a new description.
+    /// `affectsTasks` is false for a change such as a new certificate.
     private void onNode(Node node, boolean affectsTasks) {
         if (affectsTasks && !slotsByService.isEmpty()) {
             sweep.add(node.id());
+            homes.add(node.id());
         }
         if (!global.isEmpty()) {
             changedNodes.add(node.id());
@@ -164,7 +170,7 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        reconciler.timers().takeDue(moment.nowMs()).forEach(this::touch);
+        timers.takeDue(moment.nowMs()).forEach(this::touch);
         if (dirty.size() < CHECKS_MAX) {
             touchSlotsOfNodes(view);
         }
@@ -181,15 +187,13 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return dirty.isEmpty() && sweep.isEmpty() && changedNodes.isEmpty()
-                ? reconciler.timers().deadline() : 0;
+        return dirty.isEmpty() && sweep.isEmpty() && homes.isEmpty() && changedNodes.isEmpty()
+                ? timers.deadline() : 0;
     }
 
     private void touchSlotsOfNodes(View view) {
-        for (Task task : sweep.next(view)) {
-            touch(Slot.of(task));
-            restarter.wake(Slot.of(task));
-        }
+        sweep.next(view).forEach(task -> touch(Slot.of(task)));
+        homes.next(view).forEach(record -> touchHomeOf(record, view));
         for (int i = 0; i < CHECKS_MAX && !changedNodes.isEmpty(); i += 1 + global.size()) {
             NodeId node = changedNodes.removeFirst();
             global.forEach(service -> touch(Slot.on(node, service)));
@@ -217,13 +221,27 @@ abstract class ServiceLoop implements ControlLoop {
         }
         int before = wanted.size();
         for (; slots.hasDirty() && hasRoom(wanted); checks++) {
-            wanted.addAll(reconcile(service, slots.takeDirty(), slots, view, moment));
+            List<Change> changes =
+                    check(SlotState.of(service, slots.takeDirty(view), view), slots, moment);
+            if (!changes.isEmpty()) {
+                wanted.add(Transaction.of(changes));
+            }
         }
-        if (slots.hasDirty()) {
+        if (slots.hasDirty() || wanted.size() > before) {
             dirty.add(service.id());
-        } else if (wanted.size() == before) {
+        } else {
             wanted.addAll(scale(service, slots, BATCH_CHANGES - changes(wanted), view, moment));
         }
+    }
+
+    /// Returns the changes of a slot's tasks and of its record, which are stored together.
+    private List<Change> check(SlotState seen, ReplicaSlots slots, Moment moment) {
+        timers.observe(seen, moment.nowMs());
+        SlotState slot = restarter.observe(new Handover(seen, timers, moment.nowMs()).proved()
+                .map(task -> seen.after(new SlotEvent.Proved(task))).orElse(seen), timers, moment);
+        List<Change> changes = new ArrayList<>(reconcile(slot, slots, moment));
+        slot.save(moment.release()).ifPresent(changes::add);
+        return changes;
     }
 
     /// Adds changes that remove the tasks of a deleted service to `wanted`. Each change touches its
@@ -232,12 +250,13 @@ abstract class ServiceLoop implements ControlLoop {
         ReplicaSlots slots = slotsByService.get(id);
         int before = wanted.size();
         for (; slots.hasDirty() && hasRoom(wanted); checks++) {
-            wanted.addAll(remove(slots.tasks(slots.takeDirty(), view)));
+            remove(view.tasksIn(slots.takeDirty(view)))
+                    .forEach(change -> wanted.add(Transaction.of(change)));
         }
         if (slots.hasDirty() || wanted.size() > before) {
             dirty.add(id);
         } else {
-            restarter.restarts().forget(id);
+            restarter.forget(id);
             slotsByService.remove(id);
             global.remove(id);
             changedGlobal.remove(id);
@@ -246,9 +265,16 @@ abstract class ServiceLoop implements ControlLoop {
 
     /// Sets the desired state of tasks to REMOVE, for at most half a batch: they are stopped and
     /// then deleted.
-    static List<Transaction> remove(List<Task> tasks) {
+    static List<Change> remove(List<Task> tasks) {
         return tasks.stream().filter(task -> task.desiredState() != TaskState.REMOVE)
                 .limit(BATCH_CHANGES / 2)
-                .map(task -> Transaction.updateTask(task.withDesired(TaskState.REMOVE))).toList();
+                .<Change>map(task -> new Change.TaskUpdate(task.withDesired(TaskState.REMOVE)))
+                .toList();
+    }
+
+    static List<Change> shutDown(List<Task> tasks) {
+        return tasks.stream()
+                .<Change>map(task -> new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)))
+                .toList();
     }
 }

@@ -6,12 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -20,22 +23,24 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// Deletes tasks from the store. Tasks with desired state REMOVE are deleted once they have
-/// stopped. Of the others, the oldest dead tasks of a slot beyond the history limit are
-/// deleted. If the restart policy has a limit, the history is one longer than it, so that
-/// restarts can be counted from the store.
+/// stopped. Of the others, the oldest ended tasks of a slot beyond the history limit are deleted.
+/// History is only for people. The newest task and the holder are not history, nor is a task whose
+/// effect on the slot's record has not been stored.
 ///
-/// Departs: Docker keeps a task that was shut down on a node that is down, until the node is back
-/// or removed. Here it counts as dead; otherwise tasks would pile up while nodes disconnect and
+/// Departs: Docker keeps every task that was shut down on a node that is down, until the node is
+/// back or removed. Here a slot keeps two; otherwise tasks would pile up while nodes disconnect and
 /// return. A node that returns removes each container without a task.
 /// (swarmkit manager/orchestrator/taskreaper)
 public final class TaskReaper implements ControlLoop {
     /// Time to wait for more tasks before a batch is deleted.
     private static final long BATCH_MS = 250;
+    /// The number of tasks that a slot keeps whose end a lost node has yet to report.
+    private static final int UNREPORTED_MAX = 2;
 
     private final TreeSet<Slot> dirty = new TreeSet<>();
     private final TreeSet<TaskId> leaving = new TreeSet<>();
-    /// The tasks of all services.
-    private final SlotIndex slots = new SlotIndex();
+    /// After a change of the limit, the id of the last task that was checked again.
+    private Optional<String> rechecked = Optional.empty();
     /// The nodes that are down or removed, and whose tasks have to be checked.
     private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
     /// The time at which the dirty slots are checked. NEVER if there are none.
@@ -48,21 +53,23 @@ public final class TaskReaper implements ControlLoop {
     }
 
     @Override public void onStart(Task task, View view, Moment moment) {
-        slots.put(task);
         check(task, view);
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event) {
             case StoreEvent.Created(Task task) -> {
-                slots.put(task);
-                if (slots.size(Slot.of(task)) > 1) {
+                if (view.tasksIn(Slot.of(task)).size() > 1) {
                     fresh |= dirty.add(Slot.of(task));
                 }
                 check(task, view);
             }
             case StoreEvent.Updated(Task _, Task task) -> check(task, view);
-            case StoreEvent.Deleted(Task task) -> slots.forget(task);
+            case StoreEvent.Updated(SlotRecord _, SlotRecord record) ->
+                view.tasksWithData(record.key()).forEach(task -> check(task, view));
+            case StoreEvent.Updated(Cluster before, Cluster cluster)
+                    when before.spec().taskHistory() != cluster.spec().taskHistory() ->
+                rechecked = Optional.of("");
             case StoreEvent.Deleted(Node node) -> sweep.add(node.id());
             case StoreEvent.Updated(Node _, Node node) when node.down() -> sweep.add(node.id());
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
@@ -79,6 +86,11 @@ public final class TaskReaper implements ControlLoop {
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         sweep.next(view).forEach(old -> view.task(old.id()).ifPresent(task -> check(task, view)));
+        rechecked.ifPresent(last -> {
+            List<Task> next = view.taskTable().after(last).stream().limit(CHECKS_MAX).toList();
+            next.forEach(task -> check(task, view));
+            rechecked = next.isEmpty() ? Optional.empty() : Optional.of(next.getLast().key());
+        });
         if (fresh) {
             fresh = false;
             tickAt = Math.min(tickAt, moment.nowMs() + BATCH_MS);
@@ -93,7 +105,8 @@ public final class TaskReaper implements ControlLoop {
                     .ifPresent(gone::add);
         }
         for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty() && gone.size() < BATCH_CHANGES; i++) {
-            List<Task> over = excess(dirty.first(), view);
+            List<Task> over = view.service(dirty.first().service())
+                    .map(service -> excess(service, dirty.first(), view)).orElse(List.of());
             if (gone.size() + over.size() <= BATCH_CHANGES) {
                 dirty.removeFirst();
             }
@@ -105,7 +118,7 @@ public final class TaskReaper implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return sweep.isEmpty() ? tickAt : 0;
+        return sweep.isEmpty() && rechecked.isEmpty() ? tickAt : 0;
     }
 
     /// An update must see a failed task before it is deleted.
@@ -123,31 +136,35 @@ public final class TaskReaper implements ControlLoop {
 
     /// Returns the oldest dead tasks of a slot beyond the limit. Tasks with desired state REMOVE
     /// are not part of the history: they are deleted separately, and never twice in a transaction.
-    private List<Task> excess(Slot slot, View view) {
-        long limit = limit(slot.service(), view);
-        if (limit < 0 || slots.size(slot) <= limit) {
-            return List.of();
-        }
-        List<Task> all = slots.tasks(slot, view).stream()
-                .filter(task -> task.desiredState() != TaskState.REMOVE)
-                .toList();
-        return all.stream().filter(task -> dead(task, view))
-                .filter(task -> task.desiredState().after(TaskState.RUNNING))
-                .limit(Math.max(0, all.size() - limit)).toList();
+    private static List<Task> excess(Service service, Slot slot, View view) {
+        List<Task> all = view.tasksIn(slot).stream()
+                .filter(task -> task.desiredState() != TaskState.REMOVE).toList();
+        SlotState state = SlotState.of(service, slot, all, view);
+        Optional<TaskId> holder = state.holder().map(Task::id);
+        List<Task> old = all.stream().filter(task -> task != all.getLast() && dead(task, view)
+                && !holder.equals(Optional.of(task.id()))
+                && (task.shouldStop() || !state.tasks().contains(task))).toList();
+        List<Task> gone = new ArrayList<>(old.reversed().stream()
+                .filter(TaskReaper::unreported).skip(UNREPORTED_MAX).toList());
+        long limit = limit(service, view);
+        old.stream().filter(task -> !unreported(task))
+                .limit(limit < 0 ? 0 : Math.max(0, all.size() - gone.size() - limit))
+                .forEach(gone::add);
+        TreeSet<Task> kept = new TreeSet<>(Task.BY_AGE);
+        kept.addAll(all);
+        gone.forEach(kept::remove);
+        return gone.isEmpty() || SlotState.of(service, slot, List.copyOf(kept), view).record()
+                .equals(state.record()) ? gone : List.of();
+    }
+
+    private static boolean unreported(Task task) {
+        return !task.state().terminal() && task.state().after(TaskState.PENDING);
     }
 
     /// Returns how many tasks of a slot are kept, including the present one. A negative value keeps
-    /// all. A job keeps at least one, because only the last task shows that the slot has completed.
-    private static long limit(ServiceId id, View view) {
-        Optional<Service> service = view.service(id);
-        if (service.isEmpty()) {
-            return -1;
-        }
-        long attempts = service.get().spec().taskTemplate().restart().attempts();
-        if (attempts > 0) {
-            return attempts + 1;
-        }
-        long history = view.settings().taskHistory();
-        return history == 0 && service.get().jobStatus().isPresent() ? 1 : history;
+    /// all. As in Docker, a limit of attempts takes its place, so that people can see each attempt.
+    private static long limit(Service service, View view) {
+        long attempts = service.spec().taskTemplate().restart().attempts();
+        return attempts > 0 ? attempts + 1 : view.settings().taskHistory();
     }
 }

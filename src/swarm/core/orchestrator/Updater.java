@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.store.ControlLoop;
@@ -35,8 +35,6 @@ public final class Updater implements ControlLoop {
     /// The services whose update has had a deadline at each time.
     private final TreeMap<Long, TreeSet<ServiceId>> due = new TreeMap<>();
     private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
-    /// A slot may have to return to a node that takes tasks again; see [Handover#isRecalled].
-    private final NodeSweep<DataLocation> homes = new NodeSweep<>(View::dataLocationsOn);
 
     /// Creates an updater that starts the tasks of this restarter.
     public Updater(Restarter restarter) {
@@ -52,21 +50,14 @@ public final class Updater implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event.object()) {
             case Service service -> {
-                update(service.id()).ifPresent(update -> update.slots().touchAll());
+                update(service.id()).ifPresent(update -> update.slots().touchAll(view));
                 touched.add(service.id());
             }
             case Task task -> update(task.serviceId()).ifPresent(update -> {
-                switch (event) {
-                    case StoreEvent.Created _ -> update.slots().add(task);
-                    case StoreEvent.Updated _ -> update.slots().touch(Slot.of(task));
-                    case StoreEvent.Deleted _ -> update.slots().remove(task);
-                }
+                update.slots().touch(Slot.of(task));
                 touched.add(task.serviceId());
             });
-            case Node node -> {
-                sweep.add(node.id());
-                homes.add(node.id());
-            }
+            case Node node -> sweep.add(node.id());
             case StoredObject _ -> { }
         }
     }
@@ -75,21 +66,15 @@ public final class Updater implements ControlLoop {
         return Optional.ofNullable(updates.get(service));
     }
 
-    /// Checks a task whose node has changed. If the node accepts tasks again, an outdated one can
-    /// now be replaced, also that of a global service whose update is over.
+    /// Checks a task whose node has changed. An outdated one may be replaceable now, or the node
+    /// may have ceased to meet constraints that are newer than the task.
     private void onNodeOf(Task task, View view) {
         update(task.serviceId()).ifPresent(update -> update.slots().touch(Slot.of(task)));
-        if (updates.containsKey(task.serviceId()) || task.slot() == 0 && SlotOrder.wanted(task)
+        if (updates.containsKey(task.serviceId()) || task.wanted()
                 && view.service(task.serviceId())
                         .filter(service -> NewTask.isOutdated(task, service, view)).isPresent()) {
             touched.add(task.serviceId());
         }
-    }
-
-    private void onHomeOf(DataLocation data) {
-        update(data.service()).ifPresent(update ->
-                update.slots().touch(Slot.numbered(data.service(), data.slot())));
-        touched.add(data.service());
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
@@ -98,7 +83,6 @@ public final class Updater implements ControlLoop {
         }
         if (touched.size() < CHECKS_MAX) {
             sweep.next(view).forEach(task -> onNodeOf(task, view));
-            homes.next(view).forEach(this::onHomeOf);
         }
         for (int checks = 0; checks < CHECKS_MAX && !touched.isEmpty(); ) {
             ServiceId id = touched.removeFirst();
@@ -115,7 +99,7 @@ public final class Updater implements ControlLoop {
     }
 
     @Override public long deadline() {
-        if (!touched.isEmpty() || !sweep.isEmpty() || !homes.isEmpty()) {
+        if (!touched.isEmpty() || !sweep.isEmpty()) {
             return 0;
         }
         return Math.min(restarter.deadline(), due.isEmpty() ? NEVER : due.firstKey());
@@ -136,7 +120,7 @@ public final class Updater implements ControlLoop {
         }
         RollingUpdate update = updates.get(id);
         if (update == null || !update.isFor(service.get())) {
-            update = new RollingUpdate(service.get(), restarter, view);
+            update = new RollingUpdate(service.get(), view);
             updates.put(id, update);
         }
         List<Transaction> wanted = update.step(service.get(), view, moment);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -43,6 +44,12 @@ final class Batch {
     Task read(TaskId task) {
         tasks++;
         return view.task(task).orElseThrow();
+    }
+
+    /// Shuts down tasks whose replacement needs nothing but their room.
+    void makeRoom(List<Task> old) {
+        old.forEach(task ->
+                changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN))));
     }
 
     /// Stores why a task waits, unless its status already says so.

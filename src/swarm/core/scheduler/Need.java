@@ -1,10 +1,10 @@
 package swarm.core.scheduler;
 
 import java.util.List;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Network;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
@@ -35,7 +35,7 @@ record Need(Kind kind, String of) implements Comparable<Need> {
 
     /// Another task of the same slot with data runs or stops.
     static Need slot(Task task) {
-        return new Need(Kind.SLOT, DataLocation.key(task));
+        return new Need(Kind.SLOT, SlotRecord.key(task));
     }
 
     /// An address of the network's subnet is released.

@@ -39,6 +39,8 @@ final class NodeInfo {
     private int active;
     /// The same by service. Hashed, because each placement looks at every node.
     private final Map<ServiceId, Integer> activeOf = new LinkedHashMap<>();
+    /// Those of them whose replacement has a node, by service.
+    private final TreeMap<ServiceId, Integer> leavingOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
     private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
 
@@ -95,6 +97,16 @@ final class NodeInfo {
     /// Returns the number of the service's tasks on the node that should run or complete.
     int activeOf(ServiceId service) {
         return activeOf.getOrDefault(service, 0);
+    }
+
+    /// The same without those whose replacement has a node.
+    int stayingOf(ServiceId service) {
+        return activeOf(service) - leavingOf.getOrDefault(service, 0);
+    }
+
+    void countLeaving(ServiceId service, int by) {
+        leavingOf.merge(service, by, Integer::sum);
+        leavingOf.remove(service, 0);
     }
 
     /// Returns the number of all tasks on the node that should run or complete.

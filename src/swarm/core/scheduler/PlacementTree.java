@@ -64,7 +64,7 @@ final class PlacementTree {
     private Candidate candidate(NodeInfo node) {
         int failures = node.failures(task, now);
         return new Candidate(node, failures >= NodeInfo.FAILURES_MAX ? failures : 0,
-                node.activeOf(task.serviceId()));
+                node.stayingOf(task.serviceId()));
     }
 
     /// A subtree: either nodes, or branches by the value of a label.
@@ -78,7 +78,7 @@ final class PlacementTree {
 
         Branch(List<NodeInfo> below, List<String> labels, Predicate<NodeInfo> fits) {
             for (NodeInfo node : below) {
-                tasks += node.node().invalid() ? 0 : node.activeOf(task.serviceId());
+                tasks += node.node().invalid() ? 0 : node.stayingOf(task.serviceId());
             }
             if (labels.isEmpty()) {
                 below.stream().filter(fits).forEach(node -> nodes.add(candidate(node)));

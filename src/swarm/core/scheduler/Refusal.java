@@ -16,6 +16,10 @@ record Refusal(String err, List<Need> needs) {
         return new Refusal("a network of the service has no free address", needs);
     }
 
+    boolean lacksAddress() {
+        return needs.stream().anyMatch(need -> need.kind() == Need.Kind.ADDRESS);
+    }
+
     /// Returns the refusal of a task that all these nodes reject. The message is Docker's: the
     /// reasons with their number of nodes, most nodes first.
     static Refusal noNode(Task task, List<Filter> filters, Collection<NodeInfo> nodes) {

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataLocation;
+import swarm.core.model.Cluster;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -26,18 +27,19 @@ import swarm.core.store.View;
 /// Assigns pending tasks to nodes. Identical tasks are placed together, as a [TaskGroup], and the
 /// groups take turns. A task that fits on no node stays pending with the reason in its status, and
 /// is tried again after a change that it [Need]s. New tasks do not wait for such retries. The
-/// [Placer] chooses the node. Tasks with data come first, and [DataAffinity] decides whether they
-/// may go to any node. (swarmkit design/scheduler.md, manager/scheduler)
+/// [Placer] chooses the node. Single tasks come first: those whose place depends on their slot,
+/// because they replace a task that still runs, or have data ([DataAffinity]).
+/// (swarmkit design/scheduler.md, manager/scheduler)
 public final class Scheduler implements ControlLoop {
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
     private final Placer placer = new Placer(nodes);
-    private final DataLocations locations = new DataLocations();
+    private final Replacements replacements = new Replacements(placer, nodes);
     private final DataWaits waits = new DataWaits();
-    private final DataAffinity affinity = new DataAffinity(locations, waits, nodes);
-    /// Tasks with data to schedule. Those that may go to any node are passed on to `groups`.
-    private final TreeSet<TaskId> pendingWithData = new TreeSet<>();
-    /// Tasks with data that have a verdict and no node yet.
-    private final Retries<TaskId> waitingWithData = new Retries<>();
+    private final DataAffinity affinity = new DataAffinity(waits, nodes);
+    /// Single tasks to schedule. Those that may go to any node are passed on to `groups`.
+    private final TreeSet<TaskId> singles = new TreeSet<>();
+    /// Single tasks that have a verdict and no node yet.
+    private final Retries<TaskId> waitingSingles = new Retries<>();
     private final GroupQueue groups = new GroupQueue();
     /// The nodes on which a task has released room. Emptied when no retry is due.
     private final TreeSet<NodeId> freed = new TreeSet<>();
@@ -52,21 +54,19 @@ public final class Scheduler implements ControlLoop {
     @Override public void onStart(View view, Moment moment) {
         lastNow = moment.nowMs();
         view.nodes().forEach(node -> nodes.put(node.id(), new NodeInfo(node)));
-        locations.onStart();
     }
 
     /// The tasks that an earlier leader has left pending count as retries.
     @Override public void onStart(Task task, View view, Moment moment) {
-        add(task);
+        add(task, view);
         groups.postpone(task);
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event) {
-            case StoreEvent.Created(Task task) -> add(task);
+            case StoreEvent.Created(Task task) -> add(task, view);
             case StoreEvent.Updated(Task before, Task task) -> change(before, task);
             case StoreEvent.Deleted(Task task) -> {
-                locations.onDeleted(task);
                 dequeue(task);
                 info(task).ifPresent(node -> node.remove(task));
                 onStopped(task);
@@ -83,11 +83,11 @@ public final class Scheduler implements ControlLoop {
             case StoreEvent.Updated(Service before, Service _) -> onService(before, view);
             case StoreEvent.Deleted(Service service) -> onService(service, view);
             case StoreEvent.Updated(Network _, Network network) -> wake(Need.address(network));
+            case StoreEvent.Updated(Cluster _, Cluster _) -> wake(Need.TIME);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
-        if (event.object() instanceof DataLocation location) {
-            locations.onSaved(location);
-            wake(new Need(Need.Kind.SLOT, location.key()));
+        if (event.object() instanceof SlotRecord record) {
+            wake(new Need(Need.Kind.SLOT, record.key()));
         }
     }
 
@@ -115,15 +115,14 @@ public final class Scheduler implements ControlLoop {
 
     /// The service may have released its addresses, or changed what its slots wait for.
     private void onService(Service before, View view) {
-        locations.onService(before);
         wake(Need.service(before.id()));
         Need.addresses(before.spec().taskTemplate(), view).forEach(this::wake);
     }
 
-    private void add(Task task) {
-        locations.onTask(task);
-        if (pending(task) && Storage.concerns(task)) {
-            pendingWithData.add(task.id());
+    private void add(Task task, View view) {
+        if (pending(task)
+                && (Storage.concerns(task) || !Replacements.replacedBy(task, view).isEmpty())) {
+            singles.add(task.id());
         } else if (pending(task)) {
             groups.add(task);
         } else if (task.state().before(TaskState.ASSIGNED)) {
@@ -134,13 +133,12 @@ public final class Scheduler implements ControlLoop {
     }
 
     private void dequeue(Task task) {
-        pendingWithData.remove(task.id());
-        waitingWithData.cancel(task.id());
+        singles.remove(task.id());
+        waitingSingles.cancel(task.id());
         groups.remove(task);
     }
 
     private void change(Task before, Task task) {
-        locations.onTask(task);
         if (pending(before) && placer.placed.remove(task.id())) {
             return;
         }
@@ -170,6 +168,7 @@ public final class Scheduler implements ControlLoop {
     /// deleted. A pending task with data may have held room on the node with its data.
     private void onStopped(Task before) {
         placer.dropRanking();
+        replacements.onStopped(before);
         before.networks().forEach(attached -> wake(Need.address(attached.network())));
         if (Storage.concerns(before)) {
             wake(Need.slot(before));
@@ -188,49 +187,44 @@ public final class Scheduler implements ControlLoop {
 
     private void wake(Need need) {
         groups.waiting.wake(need);
-        waitingWithData.wake(need);
+        waitingSingles.wake(need);
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         lastNow = moment.nowMs();
-        List<Change> givenUp = locations.update(view, moment.nowMs());
-        if (!givenUp.isEmpty()) {
-            return List.of(Transaction.of(givenUp));
-        }
         if (waits.takeDue(moment.nowMs())) {
             wake(Need.TIME);
         }
         if (roomReleased) {
             roomReleased = false;
             groups.waiting.wake(Need.Kind.ROOM);
-            waitingWithData.wake(Need.Kind.ROOM);
+            waitingSingles.wake(Need.Kind.ROOM);
         }
         Batch batch = new Batch(view, moment);
         endCancelled(batch);
         if (batch.changes.isEmpty()) {
-            placeWithData(batch);
+            placeSingles(batch);
         }
-        if (batch.changes.isEmpty() && !anyWithData()) {
+        if (batch.changes.isEmpty() && !anySingle()) {
             placeGroups(batch);
         }
         if (!busy()) {
             placer.dropRanking();
             freed.clear();
         }
-        return batch.changes.isEmpty() ? locations.save(view, moment.nowMs())
-                : List.of(Transaction.of(batch.changes));
+        return batch.changes.isEmpty() ? List.of() : List.of(Transaction.of(batch.changes));
     }
 
     @Override public long deadline() {
-        return busy() ? 0 : Math.min(waits.deadline(), locations.deadline());
+        return busy() ? 0 : waits.deadline();
     }
 
     private boolean busy() {
-        return !cancelled.isEmpty() || anyWithData() || groups.anyDue();
+        return !cancelled.isEmpty() || anySingle() || groups.anyDue();
     }
 
-    private boolean anyWithData() {
-        return !pendingWithData.isEmpty() || waitingWithData.anyDue();
+    private boolean anySingle() {
+        return !singles.isEmpty() || waitingSingles.anyDue();
     }
 
     /// Sets tasks without a node to SHUTDOWN.
@@ -255,55 +249,61 @@ public final class Scheduler implements ControlLoop {
                 .anyMatch(node -> Filter.allAdmit(Filter.ROOM, nodes.get(node), task));
     }
 
-    /// Decides for the next tasks with data. It takes one task of a slot at a time, because a
+    /// Decides for the next single tasks. It takes one task of a slot at a time, because a
     /// verdict depends on the slot's other tasks.
-    private void placeWithData(Batch batch) {
+    private void placeSingles(Batch batch) {
         TreeSet<String> slots = new TreeSet<>();
-        while (anyWithData() && batch.tasks < BATCH_CHANGES / 2) {
-            if (pendingWithData.isEmpty()) {
-                waitingWithData.take((need, id) -> met(need, batch.read(id), batch))
-                        .ifPresent(pendingWithData::add);
+        while (anySingle() && batch.tasks < BATCH_CHANGES / 2 && batch.takesGroup()) {
+            if (singles.isEmpty()) {
+                waitingSingles.take((need, id) -> met(need, batch.read(id), batch))
+                        .ifPresent(singles::add);
                 continue;
             }
-            Task task = batch.read(pendingWithData.first());
-            if (!slots.add(DataLocation.key(task))) {
+            Task task = batch.read(singles.first());
+            if (!slots.add(SlotRecord.key(task))) {
                 return;
             }
             dequeue(task);
             placer.dropRanking();
-            placeWithData(task, batch);
+            placeSingle(task, batch);
         }
     }
 
-    private void placeWithData(Task task, Batch batch) {
+    private void placeSingle(Task task, Batch batch) {
         switch (affinity.decide(task, batch.view, batch.moment.nowMs())) {
-            case DataAffinity.Verdict.Free _ -> {
+            case DataAffinity.Verdict.Free _
+                    when Replacements.replacedBy(task, batch.view).isEmpty() -> {
                 groups.add(task);
-                awaitWithData(task, task.status(), List.of(), batch);
+                awaitSingle(task, task.status(), List.of(), batch);
             }
-            case DataAffinity.Verdict.Return(NodeInfo node) -> placer.assign(task, node, batch)
-                    .ifPresent(refusal -> awaitWithData(task, task.status().withErr(refusal.err()),
-                            refusal.needs(), batch));
+            case DataAffinity.Verdict.Free _ -> replace(task, Optional.empty(), batch);
+            case DataAffinity.Verdict.Return(NodeInfo node) ->
+                replace(task, Optional.of(node), batch);
             case DataAffinity.Verdict.Wait _ ->
-                awaitWithData(task, task.status().withErr(""), List.of(), batch);
+                awaitSingle(task, task.status().withErr(""), List.of(), batch);
             case DataAffinity.Verdict.WaitForData(Problem problem) ->
-                awaitWithData(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
+                awaitSingle(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
             case DataAffinity.Verdict.StopFirst(List<Task> old) -> {
-                awaitWithData(task, task.status(), List.of(), batch);
-                old.forEach(oldTask -> batch.changes.add(
-                        new Change.TaskUpdate(oldTask.withDesired(TaskState.SHUTDOWN))));
+                awaitSingle(task, task.status(), List.of(), batch);
+                batch.makeRoom(old);
             }
         }
     }
 
-    /// Lets a task with data wait for `more`, and for all that the verdict about it depends on.
-    private void awaitWithData(Task task, TaskStatus status, List<Need> more, Batch batch) {
+    private void replace(Task task, Optional<NodeInfo> node, Batch batch) {
+        replacements.place(task, node, batch).ifPresent(refusal ->
+                awaitSingle(task, task.status().withErr(refusal.err()), refusal.needs(), batch));
+    }
+
+    /// Lets a single task wait for `more`, and for all that the verdict about it depends on.
+    private void awaitSingle(Task task, TaskStatus status, List<Need> more, Batch batch) {
         List<Need> needs = new ArrayList<>(more);
         needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
-        locations.of(task, batch.view).ifPresent(location -> needs.add(Need.node(location.node())));
-        locations.tasksOf(DataLocation.key(task), batch.view)
+        batch.view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home).map(Need::node)
+                .ifPresent(needs::add);
+        DataAffinity.others(task, batch.view)
                 .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
-        waitingWithData.await(task.id(), needs);
+        waitingSingles.await(task.id(), needs);
         batch.explain(task, status);
     }
 
@@ -349,7 +349,7 @@ public final class Scheduler implements ControlLoop {
             TaskStatus status = task.status().withErr(refusal.err());
             if (Storage.concerns(task)) {
                 dequeue(task);
-                awaitWithData(task, status, refusal.needs(), batch);
+                awaitSingle(task, status, refusal.needs(), batch);
             } else {
                 batch.explain(task, status);
             }

@@ -7,12 +7,14 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import swarm.core.model.Cluster;
 import swarm.core.model.ContainerSpec;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Subnet;
 import swarm.core.model.Task;
@@ -32,6 +34,10 @@ enum Index {
     STACK(Index::stack),
     MANAGERS(of(Node.class, node -> when(node.manager().isPresent(), ""))),
     TASKS_BY_SERVICE(of(Task.class, task -> List.of(Key.of(task.serviceId().text())))),
+    TASKS_BY_SLOT(of(Task.class, task -> List.of(slot(Slot.of(task))))),
+    /// Tasks that can have data, by the key of their slot's record.
+    TASKS_BY_DATA_SLOT(of(Task.class, task ->
+            Storage.concerns(task) ? List.of(Key.of(SlotRecord.key(task))) : List.of())),
     TASKS_BY_NODE(of(Task.class, task ->
             task.nodeId().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
     TASKS_BY_CONTAINER(of(Task.class, task ->
@@ -54,7 +60,8 @@ enum Index {
     /// Networks by the nodes of their containers that are not tasks.
     NETWORKS_BY_NODE(of(Network.class, network ->
             each(network.attachments(), attachment -> Key.of(attachment.node().text())))),
-    DATA_LOCATIONS_BY_NODE(of(DataLocation.class, data -> List.of(Key.of(data.node().text())))),
+    SLOTS_BY_HOME(of(SlotRecord.class, slot ->
+            slot.home().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
     NETWORKS_BY_SUBNET(of(Network.class, network ->
             each(networks(network), found -> subnet(found.subnet())))),
     /// The subnets of networks, and of tasks that hold addresses.
@@ -87,6 +94,12 @@ enum Index {
         return new Key(stack, kind.ordinal());
     }
 
+    /// The keys of one service follow each other, in the order of its slots.
+    static Key slot(Slot slot) {
+        return slot.node().isEmpty() ? new Key(slot.service().text(), slot.slot())
+                : Key.of(slot.service().text() + " " + slot.nodeText());
+    }
+
     static Key onNetwork(String network, String node) {
         return Key.of(network + "/" + node);
     }
@@ -108,7 +121,7 @@ enum Index {
             case Task task -> List.of(name(task.kind(), task.serviceName()));
             case Dependency some -> List.of(name(some.kind(), some.spec().name()));
             case Network network -> List.of(name(network.kind(), network.name()));
-            case Cluster _, DataLocation _ -> List.of();
+            case Cluster _, SlotRecord _ -> List.of();
         };
     }
 
@@ -118,7 +131,7 @@ enum Index {
             case Task task -> stack(object, task.serviceLabels());
             case Dependency some -> stack(object, some.spec().labels());
             case Network network -> stack(object, network.spec().labels());
-            case Cluster _, Node _, DataLocation _ -> List.of();
+            case Cluster _, Node _, SlotRecord _ -> List.of();
         };
     }
 
@@ -139,7 +152,7 @@ enum Index {
             case Network network -> network.isOverlay() ? List.of(network) : List.of();
             case Task task when task.holdsAddresses() ->
                     each(task.networks(), TaskNetwork::network);
-            case Cluster _, Node _, Service _, Task _, Dependency _, DataLocation _ -> List.of();
+            case Cluster _, Node _, Service _, Task _, Dependency _, SlotRecord _ -> List.of();
         };
     }
 
@@ -149,7 +162,7 @@ enum Index {
                     address(Subnet.parse(ip.addr()).orElseThrow(), ip.addr()));
             case Task task -> each(task.networks(), attached ->
                     address(attached.network().subnet(), attached.addresses().getFirst()));
-            case Cluster _, Node _, Network _, Dependency _, DataLocation _ -> List.of();
+            case Cluster _, Node _, Network _, Dependency _, SlotRecord _ -> List.of();
         };
     }
 

@@ -2,7 +2,13 @@ package swarm.core.store;
 
 import java.time.Instant;
 import java.util.random.RandomGenerator;
+import swarm.json.Since;
 
 /// Time and randomness for one decision of the leader. `nowMs` is monotonic and drives deadlines;
 /// `wallClock` is only recorded; `random` is for ids. The two clocks are never compared.
-public record Moment(long nowMs, Instant wallClock, RandomGenerator random) { }
+/// `release` is the latest whose records every manager can read.
+public record Moment(long nowMs, Instant wallClock, RandomGenerator random, int release) {
+    public Moment(long nowMs, Instant wallClock, RandomGenerator random) {
+        this(nowMs, wallClock, random, Since.RELEASE);
+    }
+}

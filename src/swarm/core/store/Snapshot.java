@@ -49,7 +49,7 @@ public final class Snapshot {
         List.of(StoredObject.Kind.SECRET, StoredObject.Kind.CONFIG).forEach(kind ->
                 view.dependencies(kind).forEach(some -> parts.add(new Part.Stored(some))));
         view.networks().forEach(network -> parts.add(new Part.Stored(network)));
-        view.dataLocations().forEach(location -> parts.add(new Part.Stored(location)));
+        view.slotRecords().forEach(location -> parts.add(new Part.Stored(location)));
         view.services().forEach(service -> parts.add(new Part.Stored(service)));
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));

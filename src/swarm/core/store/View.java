@@ -1,17 +1,19 @@
 package swarm.core.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Dependency;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -149,6 +151,24 @@ public final class View {
         return taskTable().find(Index.TASKS_BY_SERVICE, Key.of(id.text()));
     }
 
+    /// Returns the tasks of a slot, oldest first.
+    public List<Task> tasksIn(Slot slot) {
+        List<Task> tasks = new ArrayList<>(taskTable().find(Index.TASKS_BY_SLOT, Index.slot(slot)));
+        tasks.sort(Task.BY_AGE);
+        return tasks;
+    }
+
+    /// Returns the service's next slot that has a task.
+    public Optional<Slot> slotAfter(Slot slot) {
+        return taskTable().between(Index.TASKS_BY_SLOT, Index.slot(slot).plus(1),
+                Key.of(slot.service().text() + " ").endOfPrefix()).findFirst().map(Slot::of);
+    }
+
+    /// Returns the tasks that can have the data of a slot, also those of removed services.
+    public List<Task> tasksWithData(String slotKey) {
+        return taskTable().find(Index.TASKS_BY_DATA_SLOT, Key.of(slotKey));
+    }
+
     /// Returns the tasks assigned to a node, including those that have ended.
     public List<Task> tasksOn(NodeId id) {
         return taskTable().find(Index.TASKS_BY_NODE, Key.of(id.text()));
@@ -215,23 +235,23 @@ public final class View {
         return new Allocations(tables);
     }
 
-    public Table<DataLocation> dataLocationTable() {
-        return new Table<>(tables, StoredObject.Kind.DATA_LOCATION, DataLocation.class);
+    public Table<SlotRecord> slotRecordTable() {
+        return new Table<>(tables, StoredObject.Kind.SLOT, SlotRecord.class);
     }
 
-    /// Returns the location of a slot's data by its key.
-    public Optional<DataLocation> dataLocation(String key) {
-        return dataLocationTable().find(key);
+    /// Returns the record of a slot by its key.
+    public Optional<SlotRecord> slotRecord(String key) {
+        return slotRecordTable().find(key);
     }
 
-    /// Returns the locations of the data of all slots.
-    public List<DataLocation> dataLocations() {
-        return dataLocationTable().all();
+    /// Returns the records of all slots.
+    public List<SlotRecord> slotRecords() {
+        return slotRecordTable().all();
     }
 
-    /// Returns the locations of the slots whose data is on a node.
-    public List<DataLocation> dataLocationsOn(NodeId node) {
-        return dataLocationTable().find(Index.DATA_LOCATIONS_BY_NODE, Key.of(node.text()));
+    /// Returns the records of the slots whose home is a node.
+    public List<SlotRecord> slotRecordsOn(NodeId node) {
+        return slotRecordTable().find(Index.SLOTS_BY_HOME, Key.of(node.text()));
     }
 
     /// Returns the outcome of a client's write; empty if it is unknown or too old.
@@ -260,7 +280,7 @@ public final class View {
             case Service service -> serviceTable().named(service.spec().name());
             case Dependency some -> dependencyTable(some.kind()).named(some.spec().name());
             case Network network -> networkTable().named(network.name());
-            case Cluster _, Node _, Task _, DataLocation _ -> List.of();
+            case Cluster _, Node _, Task _, SlotRecord _ -> List.of();
         };
         return !named.isEmpty()
                 && named.stream().anyMatch(other -> !other.key().equals(object.key()));

@@ -62,7 +62,7 @@ final class ServiceWritesTest {
                 waiting("nfs", 1).replace("data-wait", "data"));
         assertEquals(400, refused.status());
         assertTrue(new String(refused.body(), StandardCharsets.UTF_8)
-                .contains("swarm.data: use local, shared or none"));
+                .contains("swarm.data: use pinned, local, shared or none"));
         create("", waiting("shared", 1).replace("data-wait", "data"));
     }
 

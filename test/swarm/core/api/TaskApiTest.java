@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
 import swarm.json.Json;
@@ -26,15 +26,33 @@ final class TaskApiTest {
         swarm.task("db", 1, "node1", TaskState.RUNNING);
         swarm.task("db", 2, "node1", TaskState.RUNNING);
         Node old = Lookup.node(swarm.view(), "node2").fold(node -> node, Node.class::cast);
+        Task first = swarm.view().tasks().getFirst();
         swarm.apply(new Change.Create(
-                DataLocation.of(swarm.view().tasks().getFirst(), old, Optional.empty())));
+                SlotRecord.empty(SlotRecord.key(first), first.serviceId())
+                        .withHome(first.serviceId(), old, SlotRecord.sources(first, old))));
         assertEquals(List.of("old data is on node2 (volume rows, path /srv)", ""),
                 Json.parse(swarm.ask("GET", "/tasks", "", "").body()).asArr().stream()
                         .map(task -> task.asObj().obj("Status").str("Err")).toList());
-        assertTrue(shown(swarm).contains("node.hostname==node2"));
+        assertTrue(shown(swarm).contains("move db.1 node2"));
         swarm.apply(Change.Delete.of(old));
-        assertFalse(shown(swarm).contains("node.hostname=="), shown(swarm));
+        assertFalse(shown(swarm).contains("move db.1 node2"), shown(swarm));
         assertTrue(shown(swarm).contains("That node was removed."), shown(swarm));
+    }
+
+    @Test void nodeListsItsSlotsWithDataAndDockersUpdateKeepsThemPinned() {
+        TestSwarm swarm = new TestSwarm();
+        swarm.ask("POST", "/services/create", "", """
+                {"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":
+                [{"Type":"volume","Source":"rows","Target":"/a"}]}}}""");
+        swarm.task("db", 1, "node1", TaskState.RUNNING);
+        for (String setting : List.of("\"PinVolumes\":true", "", "\"PinVolumes\":false")) {
+            swarm.ask("POST", "/swarm/update?version="
+                    + swarm.view().cluster().orElseThrow().version().index(), "",
+                    "{\"Orchestration\":{" + setting + "}}");
+            assertEquals("[{\"Name\":\"db.1\",\"Data\":\"node1 (volume rows)\",\"Pinned\":"
+                    + !setting.endsWith("false") + "}]", new String(swarm.ask("GET",
+                            "/nodes/node1/slots", "", "").body(), StandardCharsets.UTF_8).strip());
+        }
     }
 
     private static String shown(TestSwarm swarm) {

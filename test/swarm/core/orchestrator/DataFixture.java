@@ -1,6 +1,7 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -66,9 +67,13 @@ final class DataFixture {
                         Optional.empty(), "")))));
     }
 
+    List<NodeId> homes() {
+        return leader.view.slotRecords().stream().flatMap(slot -> slot.home().stream()).toList();
+    }
+
     /// Returns the newest task of `db` that is wanted.
     Task newest() {
-        return leader.desired(DB).stream().max(SlotOrder.BY_AGE).orElseThrow();
+        return leader.desired(DB).stream().max(Task.BY_AGE).orElseThrow();
     }
 
     /// Lets time pass while the agents work. Tasks of the image `bad` fail.
@@ -99,6 +104,19 @@ final class DataFixture {
         assertEquals(List.of(Optional.of(node)), running().stream().map(Task::nodeId).toList());
         assertEquals(running(), leader.desired(DB));
         return running().getFirst();
+    }
+
+    /// Lets a new leader wait for an hour while `first` does not end, and checks that its
+    /// replacement gets no further than being prepared.
+    void assertWaitsForTheFirstTask() {
+        if (newest().nodeId().isPresent()) {
+            leader.report(newest(), TaskState.READY);
+        }
+        assertTrue(leader.current(first).shouldStop());
+        leader.elect();
+        leader.pass(3_600_000);
+        assertTrue(newest().nodeId().isEmpty() || newest().desiredState() == TaskState.READY);
+        assertEquals("", newest().status().err());
     }
 
     /// Returns the only wanted task without a node.

@@ -83,9 +83,7 @@ final class DataReturnTest {
     @Test void onlyAfterTheOldTaskHasEndedEvenUnderANewLeader() {
         DataFixture db = new DataFixture("", "");
         db.leader.update(DB, spec(1, "j", "", ""));
-        db.leader.elect();
-        db.leader.pass(600_000);
-        assertEquals("", db.pending().status().err());
+        db.assertWaitsForTheFirstTask();
         db.run(1_000);
         db.assertRunsOn(db.home);
     }
@@ -173,7 +171,7 @@ final class DataReturnTest {
         leader.write(new Change.Update(task.withStatus(error.apply(
                 task.status().withState(task.createdAt(), TaskState.FAILED, "")
                         .withContainer(new TaskStatus.ContainerStatus("c", 0, 1))))));
-        return leader.view.dataLocation("db/1").isPresent();
+        return leader.view.slotRecord("db/1").isPresent();
     }
 
     @Test void serviceWithTheSameNameAndVolumeFollowsOnceTheOldTaskHasEnded() {

@@ -37,7 +37,7 @@ final class DataRollbackTest {
                     assertRolledBack(db);
                     Task task = db.assertRunsOn(db.home);
                     assertEquals(Optional.empty(),
-                            db.leader.view.dataLocation("db/1").orElseThrow().noteFor(task));
+                            db.leader.view.slotRecord("db/1").orElseThrow().noteFor(task));
                 }
             }
         }
@@ -97,6 +97,7 @@ final class DataRollbackTest {
         db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + cpus
                 + ",'Placement':{'Constraints':['node.id==n9']}");
         db.leader.update(DB, spec(1, "i", cpus, ""));
+        db.leader.report(db.first, TaskState.FAILED);
         db.run(120_000 + PROVED_MS);
         db.assertRunsOn(db.spare);
         db.rollBack();

@@ -117,18 +117,18 @@ final class DataWaitTest {
         db.assertRunsOn(db.home);
     }
 
-    @Test void labelsOfAnEngineThatDoesNotAnswerAreNotMissed() {
+    @Test void slotWaitsForAnEngineThatDoesNotAnswer() {
         DataFixture db = new DataFixture("", "");
         TreeMap<String, String> labels = new TreeMap<>();
         labels.put("disk", "ssd");
         db.describeEngine(_ -> new Node.Engine("1", labels, List.of()));
         db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['engine.labels.disk==ssd']}",
                 ""));
-        db.describeEngine(_ -> Node.Engine.in("slow"));
+        db.describeEngine(_ -> new Node.Engine("1", labels, List.of(), "slow", List.of()));
         assertEquals(db.first, db.leader.current(db.first));
         db.leader.report(db.first, TaskState.FAILED);
         assertTrue(db.pending().status().err().startsWith("waiting for data on n9"));
-        assertEquals(Phrases.ofTask("db", db.pending().status().err()),
+        assertEquals(Phrases.ofTask("db.1", db.pending().status().err()),
                 db.pending().status().problem());
     }
 
@@ -143,7 +143,7 @@ final class DataWaitTest {
                 + ",'Placement':{'Constraints':['node.id==n9']}");
         full.leader.update(DB, spec(1, "i", cpus, ""));
         full.leader.report(full.first, TaskState.SHUTDOWN);
-        assertMovesAfter(full, 119_999);
+        assertMovesAfter(full, 120_000);
     }
 
     @Test void updateDuringTheWaitEndsOnTheSameNode() {

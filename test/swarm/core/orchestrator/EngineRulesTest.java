@@ -48,6 +48,7 @@ final class EngineRulesTest {
         leader.node("n2");
         report(Problem.Kind.ENGINE_RULES.ifAny("they are gone"));
         leader.update(web, spec(mode, "new"));
+        leader.report(leader.desired(web).getLast(), TaskState.READY);
         assertEquals(TaskState.SHUTDOWN, leader.current(old).desiredState());
         run();
         assertEquals(TaskState.RUNNING, leader.desired(web).getFirst().state());

@@ -11,6 +11,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;

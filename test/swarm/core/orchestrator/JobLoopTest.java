@@ -89,7 +89,8 @@ final class JobLoopTest {
         job("'ReplicatedJob':{}", "");
         leader.clockBehindMs = 3_600_000;
         leader.elect();
-        leader.setStatus(running().getFirst().nodeId().orElseThrow(), Node.Availability.DRAIN);
+        end(TaskState.FAILED);
+        leader.pass(5_000);
         leader.runAgents();
         assertEquals(2, leader.tasks(JOB).size());
         end(TaskState.COMPLETE);
@@ -124,14 +125,34 @@ final class JobLoopTest {
                 task -> task.jobIteration().equals(Optional.of(new Version(1)))));
     }
 
-    @Test void taskOfALostNodeRunsOnAnother() {
+    @Test void taskOfALostNodeRunsOnAnotherAfterHalfAMinute() {
+        job("'ReplicatedJob':{}", "");
+        Task first = running().getFirst();
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.pass(29_999);
+        assertEquals(List.of(first), leader.tasks(JOB));
+        leader.pass(1);
+        leader.runAgents();
+        leader.setStatus(n1, Node.State.READY);
+        leader.runAgents();
+        assertEquals(List.of(Optional.of(n2)), running().stream().map(Task::nodeId).toList());
+    }
+
+    @Test void taskThatMustNotBeRestartedWaitsForItsNode() {
         job("'ReplicatedJob':{}", "'Condition':'none'");
         Task first = running().getFirst();
-        leader.setStatus(first.nodeId().orElseThrow(), Node.Availability.DRAIN);
-        leader.runAgents();
-        assertEquals(TaskState.SHUTDOWN, leader.current(first).state());
-        assertEquals(1, running().size());
-        assertEquals(first.slot(), running().getFirst().slot());
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.pass(3_600_000);
+        leader.setStatus(n1, Node.State.READY);
+        assertEquals(List.of(first), leader.tasks(JOB));
+    }
+
+    @Test void taskCompletesOnADrainedNode() {
+        job("'ReplicatedJob':{}", "");
+        Task first = running().getFirst();
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        leader.pass(3_600_000);
+        assertEquals(List.of(first), leader.tasks(JOB));
     }
 
     @Test void taskWithDataOutlastsAShortLossOfItsNode() {

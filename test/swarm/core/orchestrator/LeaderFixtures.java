@@ -3,6 +3,7 @@ package swarm.core.orchestrator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
@@ -17,14 +18,14 @@ final class LeaderFixtures {
             return List.of(new ConstraintEnforcer(), new ReplicatedLoop(restarter),
                     new GlobalLoop(restarter),
                     new JobLoop(restarter), new Updater(restarter), new Scheduler(),
-                    new TaskReaper());
+                    new TaskReaper(), new SlotReaper());
         });
     }
 
     /// Groups tasks by slot, oldest first.
     static TreeMap<Slot, List<Task>> bySlot(List<Task> tasks) {
         TreeMap<Slot, List<Task>> slots = new TreeMap<>();
-        tasks.stream().sorted(SlotOrder.BY_AGE).forEach(task ->
+        tasks.stream().sorted(Task.BY_AGE).forEach(task ->
                 slots.computeIfAbsent(Slot.of(task), _ -> new ArrayList<>()).add(task));
         return slots;
     }

@@ -149,7 +149,7 @@ final class LoopsTest {
                 if (leader.events.get(checkedEvents) instanceof StoreEvent.Updated(Task before,
                         Task task)) {
                     boolean healthy = before.state() == TaskState.RUNNING
-                            && SlotOrder.wanted(before) && !SlotOrder.wanted(task);
+                            && before.wanted() && !task.wanted();
                     assertTrue(!healthy || expectedFailures.contains(task.id()) || updated(task)
                             || shared(task), "seed " + seed + ": stopped for nothing: " + task);
                 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;

@@ -109,12 +109,15 @@ final class RestarterTest {
         assertEquals(TaskState.RUNNING, newest(web).desiredState());
     }
 
-    @Test void delayGoesOnUnderANewLeader() {
-        ServiceId web = service("");
+    @Test void longDelayGoesOnUnderNewLeadersWhateverTheirClocksSay() {
+        ServiceId web = service("'Delay':60000000000");
         end(web, TaskState.FAILED);
-        leader.pass(3_000);
-        leader.elect();
-        leader.pass(1_990);
+        for (long behindMs : List.of(180_000L, -180_000L)) {
+            leader.pass(20_000);
+            leader.clockBehindMs = behindMs;
+            leader.elect();
+        }
+        leader.pass(19_990);
         assertEquals(TaskState.READY, newest(web).desiredState());
         leader.pass(10);
         assertEquals(TaskState.RUNNING, newest(web).desiredState());

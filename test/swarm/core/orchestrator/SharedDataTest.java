@@ -8,19 +8,17 @@ import static swarm.core.orchestrator.DataFixture.START_FIRST;
 import static swarm.core.orchestrator.DataFixture.mounting;
 import static swarm.core.orchestrator.DataFixture.spec;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import swarm.core.model.DataLocation;
 import swarm.core.model.Node;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.model.Version;
 import swarm.core.store.Change;
 
 /// A slot whose data is not on its node may run anywhere, but has one writer at a time.
@@ -63,7 +61,7 @@ final class SharedDataTest {
     @Test void labelBindsATaskThatAlreadyRuns() {
         DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
         db.leader.update(DB, mounting(NFS, 1, "i", "", label("local")));
-        assertEquals(db.home, db.leader.view.dataLocation("db/1").orElseThrow().node());
+        assertEquals(List.of(db.home), db.homes());
     }
 
     @Test void waitSaysForWhatAndIsNotRepeatedForATaskThatWasGivenUp() {
@@ -110,7 +108,7 @@ final class SharedDataTest {
             db.leader.update(DB, mounting(mount, 4, "i", "'ForceUpdate':1", ""));
             db.run(10_000);
             assertEquals(Set.of(db.home, db.spare), new TreeSet<>(db.nodesBySlot().values()));
-            assertEquals(List.of(), db.leader.view.dataLocations());
+            assertEquals(List.of(), db.homes());
         }
     }
 
@@ -124,12 +122,21 @@ final class SharedDataTest {
                         db.leader.update(DB, mounting(NFS, replicas, "i", labelled, ""))))) {
             DataFixture db = new DataFixture(mounting(NFS, 1, "i", labelled, ""));
             stop.accept(db);
-            db.leader.elect();
-            db.leader.pass(3_600_000);
-            db.pending();
+            db.assertWaitsForTheFirstTask();
             db.run(6_000);
             db.assertRunsOn(db.spare);
         }
+    }
+
+    @Test void preparedTaskWaitsIfTheNodeIsLostWhileTheOldOneStops() {
+        DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
+        db.leader.update(DB, mounting(NFS, 1, "j", "", ""));
+        db.leader.report(db.newest(), TaskState.READY);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.run(29_000);
+        assertEquals(TaskState.READY, db.newest().desiredState());
+        db.run(1_000);
+        db.assertRunsOn(db.spare);
     }
 
     @Test void startFirstOverlapsOnlyUntilTheNewTaskRuns() {
@@ -144,11 +151,11 @@ final class SharedDataTest {
         for (List<String> mount : List.of(List.of(NFS, "share"),
                 List.of(LOCALTIME, "/etc/localtime"))) {
             DataFixture db = new DataFixture(mounting(mount.getFirst(), 1, "i", "", ""));
-            db.leader.view.dataLocations().forEach(its -> db.leader.apply(Change.Delete.of(its)));
-            db.leader.apply(new Change.Create(new DataLocation("db/1", Version.NONE, Instant.EPOCH,
-                    DB, db.spare, "n1", List.of(mount.getLast()), Optional.empty())));
+            db.leader.view.slotRecords().forEach(its -> db.leader.apply(Change.Delete.of(its)));
+            db.leader.apply(new Change.Create(SlotRecord.empty("db/1", DB).withHome(DB,
+                    db.leader.view.node(db.spare).orElseThrow(), List.of(mount.getLast()))));
             db.leader.elect();
-            assertEquals(List.of(), db.leader.view.dataLocations());
+            assertEquals(List.of(), db.homes());
         }
     }
 }

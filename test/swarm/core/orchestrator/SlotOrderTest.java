@@ -26,6 +26,6 @@ final class SlotOrderTest {
     }
 
     @Test void tasksOfOlderBuildsAreOrderedByTheirTime() throws JsonException {
-        assertEquals(-1, Integer.signum(SlotOrder.BY_AGE.compare(old("b", 1), old("a", 2))));
+        assertEquals(-1, Integer.signum(Task.BY_AGE.compare(old("b", 1), old("a", 2))));
     }
 }

@@ -34,6 +34,12 @@ final class StopFirstTest {
         return leader.desired(WEB).getFirst();
     }
 
+    /// Updates the service, and lets the node prepare the new task.
+    private void prepare(String image) {
+        leader.update(WEB, spec(image, ""));
+        leader.report(leader.desired(WEB).stream().max(Task.BY_AGE).orElseThrow(), TaskState.READY);
+    }
+
     private void assertDesired(TaskState state) {
         assertEquals(List.of(state), leader.desired(WEB).stream().map(Task::desiredState).toList());
     }
@@ -47,7 +53,7 @@ final class StopFirstTest {
 
     @Test void inAnUpdate() {
         running("");
-        leader.update(WEB, spec("j", ""));
+        prepare("j");
         assertStartsAMinuteAfterTheGracePeriod();
     }
 
@@ -60,7 +66,7 @@ final class StopFirstTest {
     /// The fixture fails if the store refuses the second start.
     @Test void onlyOnceIfTheOldTaskEndsWhenTheWaitIsOver() {
         Task old = running("");
-        leader.update(WEB, spec("j", ""));
+        prepare("j");
         leader.pass(GRACE_MS + 59_999);
         leader.report(old, TaskState.SHUTDOWN);
         assertDesired(TaskState.RUNNING);
@@ -68,16 +74,16 @@ final class StopFirstTest {
 
     @Test void underANewLeader() {
         running("");
-        leader.update(WEB, spec("j", ""));
+        prepare("j");
         leader.elect();
         assertStartsAMinuteAfterTheGracePeriod();
     }
 
     @Test void whenASecondUpdateReplacesTheWaitingTask() {
         Task old = running("");
-        leader.update(WEB, spec("j", ""));
+        prepare("j");
         Task waiting = leader.desired(WEB).getFirst();
-        leader.update(WEB, spec("k", ""));
+        prepare("k");
         leader.report(waiting, TaskState.SHUTDOWN);
         assertDesired(TaskState.READY);
         leader.report(old, TaskState.SHUTDOWN);
@@ -88,7 +94,7 @@ final class StopFirstTest {
         String config = "'UpdateConfig':{'Order':'start-first'}";
         running(config);
         leader.update(WEB, spec("j", config));
-        Task next = leader.desired(WEB).stream().max(SlotOrder.BY_AGE).orElseThrow();
+        Task next = leader.desired(WEB).stream().max(Task.BY_AGE).orElseThrow();
         leader.report(next, TaskState.RUNNING);
         leader.report(next, TaskState.FAILED);
         assertDesired(TaskState.RUNNING);

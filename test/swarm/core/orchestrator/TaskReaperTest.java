@@ -4,15 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import swarm.core.model.Cluster;
-import swarm.core.model.ClusterSpec;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -26,13 +23,7 @@ final class TaskReaperTest {
     private final LeaderFixture leader = new LeaderFixture(() -> List.of(new TaskReaper()));
 
     private void history(long limit) {
-        Cluster cluster = leader.view.cluster().orElseThrow();
-        ClusterSpec spec = cluster.spec();
-        leader.write(
-                new Change.Update(cluster.withSpec(new ClusterSpec(spec.name(), new TreeMap<>(),
-                        new ClusterSpec.Orchestration(Optional.of(limit)), spec.raft(),
-                        spec.dispatcher(),
-                        spec.caConfig(), spec.taskDefaults(), spec.encryptionConfig()))));
+        leader.configure(limit, false);
     }
 
     private TaskId task(ServiceId service, long slot, TaskState state, TaskState desired) {
@@ -61,7 +52,7 @@ final class TaskReaperTest {
                 TaskState.REJECTED, TaskState.ORPHANED)) {
             ServiceId web = leader.service("web" + state, 0, "");
             task(web, 1, state, TaskState.SHUTDOWN);
-            TaskId wanted = task(web, 2, state, TaskState.RUNNING);
+            TaskId wanted = task(web, 1, state, TaskState.RUNNING);
             leader.pass(1_000);
             boolean kept = !state.before(TaskState.ASSIGNED) && !state.after(TaskState.RUNNING);
             assertEquals(kept ? 2 : 1, left(web).size(), "dead in " + state);
@@ -88,8 +79,9 @@ final class TaskReaperTest {
         ServiceId web = leader.service("web", 0, "");
         task(web, 1, TaskState.FAILED, TaskState.REMOVE);
         task(web, 1, TaskState.FAILED, TaskState.SHUTDOWN);
+        TaskId newest = task(web, 1, TaskState.FAILED, TaskState.SHUTDOWN);
         leader.pass(1_000);
-        assertEquals(List.of(), left(web));
+        assertEquals(List.of(newest), left(web));
     }
 
     @Test void currentTaskCountsInTheHistory() {
@@ -106,7 +98,7 @@ final class TaskReaperTest {
         history(1);
         ServiceId web = leader.service("web", 0, "'RestartPolicy':{'MaxAttempts':2}");
         for (int i = 0; i < 5; i++) {
-            task(web, 1, TaskState.FAILED, TaskState.SHUTDOWN);
+            task(web, 1, TaskState.SHUTDOWN, TaskState.SHUTDOWN);
         }
         leader.pass(1_000);
         assertEquals(3, left(web).size());

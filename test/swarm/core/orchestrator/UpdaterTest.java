@@ -18,6 +18,7 @@ import swarm.core.model.Resources;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
@@ -186,6 +187,8 @@ final class UpdaterTest {
 
     /// Ends a task that is being replaced and starts its successor, which is returned.
     private Task started(ServiceId web) {
+        leader.desired(web).stream().filter(task -> task.state() == TaskState.ASSIGNED)
+                .forEach(task -> leader.report(task, TaskState.READY));
         Task old = leader.tasks(web).stream().filter(task -> task.state() == TaskState.RUNNING
                 && task.desiredState() == TaskState.SHUTDOWN).findFirst().orElseThrow();
         leader.report(old, TaskState.SHUTDOWN);

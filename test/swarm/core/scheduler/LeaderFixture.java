@@ -36,6 +36,7 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 
 /// A simulated leader for tests of control loops. It runs the loops until none has anything to do,
 /// applies their decisions, moves a virtual clock from deadline to deadline, and acts as the nodes'
@@ -57,6 +58,8 @@ public final class LeaderFixture {
     public long now = 1_000;
     /// How far the current leader's wall clock is behind the virtual one, in ms.
     public long clockBehindMs;
+    /// The release that every manager can read.
+    public int release = Since.RELEASE;
     /// All events so far, for checks.
     public final List<StoreEvent> events = new ArrayList<>();
 
@@ -154,8 +157,8 @@ public final class LeaderFixture {
         return loops.stream().mapToLong(ControlLoop::deadline).min().orElse(NEVER);
     }
 
-    private Moment moment() {
-        return new Moment(now, wallClock(), random);
+    public Moment moment() {
+        return new Moment(now, wallClock(), random, release);
     }
 
     /// Returns the leader's wall clock.
@@ -190,6 +193,15 @@ public final class LeaderFixture {
         Node node = view.node(id).orElseThrow();
         write(new Change.Update(node.withSpec(new Node.Spec("", node.spec().labels(),
                 node.spec().role(), availability))));
+    }
+
+    /// Changes the history limit, and whether volumes are pinned, as an operator does.
+    public void configure(long historyLimit, boolean pinVolumes) {
+        ClusterSpec spec = view.settings();
+        write(new Change.Update(view.cluster().orElseThrow().withSpec(new ClusterSpec(spec.name(),
+                spec.labels(), new ClusterSpec.Orchestration(Optional.of(historyLimit),
+                        Optional.of(pinVolumes)), spec.raft(), spec.dispatcher(), spec.caConfig(),
+                spec.taskDefaults(), spec.encryptionConfig()).after(spec))));
     }
 
     /// Adds a label to a node, as an operator does.

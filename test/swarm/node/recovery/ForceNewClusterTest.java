@@ -165,8 +165,8 @@ class ForceNewClusterTest {
         ClusterSpec old = state.force(state.nodeState, false, Optional.empty());
         assertEquals(ClusterSpec.initial(), old);
         ClusterSpec asked = new ClusterSpec("", new TreeMap<>(),
-                new ClusterSpec.Orchestration(Optional.of(2L)), old.raft(), old.dispatcher(),
-                old.caConfig(), old.taskDefaults(), old.encryptionConfig());
+                new ClusterSpec.Orchestration(Optional.of(2L), Optional.empty()), old.raft(),
+                old.dispatcher(), old.caConfig(), old.taskDefaults(), old.encryptionConfig());
         NodeState moved =
                 state.nodeState.withAddress(new HostPort("10.0.0.9", 2400), "10.0.0.9:2400");
         assertEquals(2, state.force(moved, true, Optional.of(asked)).taskHistory());

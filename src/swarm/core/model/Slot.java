@@ -1,22 +1,20 @@
-package swarm.core.orchestrator;
+package swarm.core.model;
 
 import java.util.Optional;
-import swarm.core.model.NodeId;
-import swarm.core.model.ServiceId;
-import swarm.core.model.Task;
 
 /// The place where a service runs one task at a time: a numbered slot or, for global services, a
 /// node. The replacement of a task is a new task in the same slot.
-record Slot(ServiceId service, long slot, Optional<NodeId> node) implements Comparable<Slot> {
-    static Slot numbered(ServiceId service, long slot) {
+public record Slot(ServiceId service, long slot, Optional<NodeId> node)
+        implements Comparable<Slot> {
+    public static Slot numbered(ServiceId service, long slot) {
         return new Slot(service, slot, Optional.empty());
     }
 
-    static Slot on(NodeId node, ServiceId service) {
+    public static Slot on(NodeId node, ServiceId service) {
         return new Slot(service, 0, Optional.of(node));
     }
 
-    static Slot of(Task task) {
+    public static Slot of(Task task) {
         return new Slot(task.serviceId(), task.slot(),
                 task.slot() > 0 ? Optional.empty() : task.nodeId());
     }
@@ -27,7 +25,8 @@ record Slot(ServiceId service, long slot, Optional<NodeId> node) implements Comp
         return bySlot != 0 || slot > 0 ? bySlot : nodeText().compareTo(other.nodeText());
     }
 
-    private String nodeText() {
+    /// Returns the id of the node; "" for a numbered slot.
+    public String nodeText() {
         return node.map(NodeId::text).orElse("");
     }
 }

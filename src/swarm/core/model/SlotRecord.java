@@ -1,0 +1,179 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import swarm.json.JsonName;
+import swarm.json.Since;
+
+/// The facts about a slot that outlive its tasks. A slot with nothing to remember has no record.
+///
+/// `node` is the slot's home, with the local data that `service` wrote. Volumes outlive services,
+/// and so does the home: the key has the service's name. `sources` are the volumes and paths, with
+/// templates expanded. `hostname` names the home in messages, also after its removal. `move` is
+/// set if the slot has left data on another node.
+@Since(3) @JsonName("DataLocation")
+public record SlotRecord(String key, Version version, Instant createdAt, ServiceId service,
+        NodeId node, String hostname, List<String> sources,
+        Optional<Move> move, @Since(5) Optional<Holder> holder,
+        @Since(5) Optional<Restarts> restarts) implements StoredObject {
+    private static final NodeId NO_HOME = new NodeId("");
+
+    /// The node that a slot has left, its data there, and the spec version and `ForceUpdate` of the
+    /// task that moved. `node` is where a rollback leads back to, from the update that caused a
+    /// move to the next.
+    public record Move(String hostname, List<String> sources, Version specVersion,
+            @Since(4) Optional<NodeId> node, @Since(5) Optional<Long> forceUpdate) {
+
+        /// Returns whether the move is still reported for a task. A forced update accepts it.
+        public boolean concerns(Task task) {
+            return specVersion.equals(task.specVersion())
+                    || forceUpdate.equals(Optional.of(task.spec().forceUpdate()));
+        }
+    }
+
+    /// The last task that has had the slot's data, by the index of its [Task#firstVersion]. Later
+    /// tasks are on probation; `away` is the last node other than the home on which one has run.
+    public record Holder(long task, Optional<NodeId> away) { }
+
+    /// The restarts under one spec version. `attempts` tasks have ended by themselves, the last of
+    /// them being `lastTask`; `expired` of these are outside the policy's window. A slot that has
+    /// `finished` gets no further task. `delayLeftMs` is the rest of a long restart delay.
+    public record Restarts(Version specVersion, long attempts, long lastTask, long expired,
+            boolean finished, long delayLeftMs) { }
+
+    /// Returns a record without facts.
+    public static SlotRecord empty(String key, ServiceId service) {
+        return new SlotRecord(key, Version.NONE, Instant.EPOCH, service, NO_HOME, "",
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public Optional<NodeId> home() {
+        return node.equals(NO_HOME) ? Optional.empty() : Optional.of(node);
+    }
+
+    public boolean isEmpty() {
+        return home().isEmpty() && holder.isEmpty() && restarts.isEmpty();
+    }
+
+    @Override public Kind kind() {
+        return Kind.SLOT;
+    }
+
+    @Override public SlotRecord withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts);
+    }
+
+    public SlotRecord withHome(ServiceId service, Node node, List<String> sources) {
+        return new SlotRecord(key, version, createdAt, service, node.id(),
+                node.description().hostname(), sources, move, holder, restarts);
+    }
+
+    public SlotRecord withoutHome(ServiceId service) {
+        return new SlotRecord(key, version, createdAt, service, NO_HOME, "", List.of(),
+                Optional.empty(), holder, restarts);
+    }
+
+    public SlotRecord withMove(Optional<Move> move) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts);
+    }
+
+    public SlotRecord with(Optional<Holder> holder, Optional<Restarts> restarts) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts);
+    }
+
+    /// Returns the part that managers of a release can read.
+    public SlotRecord readableBy(int release) {
+        return release >= 5 ? this : with(Optional.empty(), Optional.empty())
+                .withMove(move.map(left -> new Move(left.hostname, left.sources, left.specVersion,
+                        left.node, Optional.empty())));
+    }
+
+    /// Returns the key of the record of a task's slot.
+    public static String key(Task task) {
+        return key(task.serviceName(), Slot.of(task));
+    }
+
+    public static String key(String serviceName, Slot slot) {
+        return keyPrefix(serviceName) + (slot.slot() > 0 ? slot.slot() : slot.nodeText());
+    }
+
+    /// Returns the beginning of the keys of all slots of a service.
+    public static String keyPrefix(String serviceName) {
+        return serviceName + "/";
+    }
+
+    public String serviceName() {
+        return key.substring(0, key.lastIndexOf('/'));
+    }
+
+    /// Returns the number of a slot that has a home.
+    public long slot() {
+        return Long.parseLong(key.substring(key.lastIndexOf('/') + 1));
+    }
+
+    /// Returns whether the home has the data of a task in the slot. A later service with the same
+    /// name inherits it if it mounts one of the sources.
+    public boolean belongsTo(Task task) {
+        return home().isPresent() && (service.equals(task.serviceId()) || isMountedBy(task));
+    }
+
+    /// Returns whether one of the sources is among those that decide the task's [Storage].
+    public boolean isMountedBy(Task task) {
+        return sources(task, node, hostname).stream().anyMatch(sources::contains);
+    }
+
+    /// Returns the note for a task that is away from its home, or whose slot has left its data.
+    public Optional<Problem> noteFor(Task task) {
+        if (task.nodeId().isEmpty() || !belongsTo(task)) {
+            return Optional.empty();
+        }
+        if (task.nodeId().equals(home())) {
+            return move.filter(left -> left.concerns(task))
+                    .map(left -> note(task, left.hostname(), left.sources()));
+        }
+        return isOnProbation(task) ? Optional.of(note(task, hostname, sources)) : Optional.empty();
+    }
+
+    /// Returns whether a task is newer than the holder.
+    public boolean isOnProbation(Task task) {
+        return holder.filter(last -> task.firstVersion().index() <= last.task).isEmpty();
+    }
+
+    private static Problem note(Task task, String hostname, List<String> sources) {
+        return Problem.Kind.DATA_LEFT.about(hostname,
+                "old data is on " + describe(hostname, sources), name(task));
+    }
+
+    /// Returns the name by which users know a task's slot: `db.1`. Those of jobs count from 0.
+    public static String name(Task task) {
+        return task.serviceName() + "." + (task.slot() - (task.jobIteration().isPresent() ? 1 : 0));
+    }
+
+    /// Returns a node and its data for messages: `node2 (volume rows, path /srv)`.
+    public static String describe(String hostname, List<String> sources) {
+        if (sources.isEmpty()) {
+            return hostname + " (label " + Storage.LABEL + ")";
+        }
+        return sources.stream()
+                .map(source -> (source.startsWith("/") ? "path " : "volume ") + source)
+                .collect(Collectors.joining(", ", hostname + " (", ")"));
+    }
+
+    /// Returns the volumes and paths in which a task keeps its data on a node.
+    public static List<String> sources(Task task, Node node) {
+        return sources(task, node.id(), node.description().hostname());
+    }
+
+    private static List<String> sources(Task task, NodeId node, String hostname) {
+        return switch (TemplateExpansion.of(task, node, hostname, new Placement.Platform("", ""))) {
+            case TemplateExpansion.Expanded(ContainerSpec expanded) ->
+                    task.spec().withContainer(expanded).dataSources();
+            case TemplateExpansion.Invalid _ -> task.spec().dataSources();
+        };
+    }
+}

@@ -1,0 +1,102 @@
+package swarm.core.slots;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.Version;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+
+/// A slot as of one view: its tasks, oldest first, and its record.
+///
+/// The record is the stored one, advanced by what the tasks have done since ([SlotTransition]).
+/// So every loop sees the same facts, whether or not they are saved yet, and the state of an
+/// earlier release needs no conversion.
+///
+/// Invariant: a task is deleted as history only if the record is the same without it.
+public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord record,
+        View view) {
+
+    public static SlotState of(Service service, Slot slot, View view) {
+        return of(service, slot, view.tasksIn(slot), view);
+    }
+
+    /// Returns the state that the slot would have with these tasks. Those that are being removed
+    /// do not count, nor those of a job's earlier iterations.
+    public static SlotState of(Service service, Slot slot, List<Task> all, View view) {
+        Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
+        List<Task> tasks = all.stream().filter(task -> task.desiredState() != TaskState.REMOVE
+                && task.jobIteration().equals(iteration)).toList();
+        String key = SlotRecord.key(service.spec().name(), slot);
+        SlotRecord stored =
+                view.slotRecord(key).orElseGet(() -> SlotRecord.empty(key, service.id()));
+        return new SlotState(service, slot, tasks, stored, view).after(new SlotEvent.Observed());
+    }
+
+    public SlotState after(SlotEvent event) {
+        return new SlotState(service, slot, tasks, SlotTransition.next(this, event), view);
+    }
+
+    /// Returns the change that stores the record, as far as managers of this release can read it.
+    public Optional<Change> save(int release) {
+        SlotRecord readable = record.readableBy(release);
+        Optional<SlotRecord> stored = view.slotRecord(record.key());
+        if (readable.isEmpty()) {
+            return stored.map(Change.Delete::of);
+        }
+        return stored.isEmpty() ? Optional.of(new Change.Create(readable))
+                : stored.filter(old -> !old.equals(readable)).map(_ -> new Change.Update(readable));
+    }
+
+    /// Returns the tasks that should still run or complete.
+    public List<Task> wanted() {
+        return tasks.stream().filter(Task::wanted).toList();
+    }
+
+    public Storage storage(Task task) {
+        return Storage.of(task, service);
+    }
+
+    /// Returns the node with a task's local data; empty if its slot has never run.
+    public Optional<NodeId> home(Task task) {
+        return record.home().filter(_ -> storage(task) == Storage.LOCAL && record.belongsTo(task));
+    }
+
+    /// Returns whether a task has a home and another node.
+    public boolean isAway(Task task) {
+        return task.nodeId().isPresent() && !task.nodeId().equals(record.home())
+                && home(task).isPresent();
+    }
+
+    /// Returns the last task that has had the slot's data, unless it was removed.
+    public Optional<Task> holder() {
+        return record.holder().flatMap(holder -> tasks.reversed().stream()
+                .filter(task -> task.firstVersion().index() == holder.task()).findFirst());
+    }
+
+    /// Returns whether a task may still write to shared data although its node cannot report that.
+    /// It is given up by a drain, and when it was shut down and the data has had a later holder.
+    public boolean mayWriteUnseen(Task old) {
+        return (!old.state().terminal() || old.state() == TaskState.ORPHANED)
+                && view.nodeOf(old).filter(node -> !node.reports() && !node.drained()).isPresent()
+                && (old.wanted() || record.holder()
+                        .filter(holder -> holder.task() > old.firstVersion().index()).isEmpty());
+    }
+
+    /// Returns whether the slot gets no further task until its service changes.
+    public boolean finished() {
+        return record.restarts().filter(SlotRecord.Restarts::finished).isPresent();
+    }
+
+    /// Returns whether the restart policy allows a task after this one.
+    public boolean mayRestart(Task task) {
+        return task.spec().restart().allowsAfter(task, record.restarts()
+                .map(restarts -> restarts.attempts() - restarts.expired()).orElse(0L));
+    }
+}

@@ -1,0 +1,142 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static swarm.core.orchestrator.DataFixture.DB;
+import static swarm.core.orchestrator.DataFixture.NOT_HOME;
+import static swarm.core.orchestrator.DataFixture.PROVED_MS;
+import static swarm.core.orchestrator.DataFixture.mounting;
+import static swarm.core.orchestrator.DataFixture.spec;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.Route;
+import swarm.core.api.WriteResult;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.store.Change;
+
+/// The operator decides about data: a pinned slot waits for its home, and a move sets another.
+final class PinnedSlotTest {
+    private static final String PINNED = "'Labels':{'swarm.data':'pinned'}";
+
+    /// Returns the refusal, or "".
+    private static String move(DataFixture db, long slot, NodeId node) {
+        Route.Write route = (Route.Write) ApiRouter.route(ApiRequest.of("POST",
+                "/services/db/move?slot=" + slot + "&node=" + node, new TreeMap<>()));
+        return switch (route.operation().decide(db.leader.view, db.leader.moment())) {
+            case WriteResult.Refuse(ApiResponse answer) -> answer.message();
+            case WriteResult.Propose(List<Change> changes, ApiResponse _) -> {
+                db.leader.write(changes.toArray(Change[]::new));
+                yield "";
+            }
+        };
+    }
+
+    private static Optional<String> remedy(DataFixture db, Task task) {
+        return db.leader.view.slotRecord("db/1").orElseThrow().noteFor(task).map(Problem::remedy);
+    }
+
+    @Test void slotWaitsThroughADrainALossAndAnUpdate() {
+        for (String label : List.of(PINNED, "")) {
+            DataFixture db = new DataFixture("", label);
+            db.leader.configure(0, label.isEmpty());
+            db.leader.setStatus(db.home, Node.Availability.DRAIN);
+            db.run(1_000);
+            assertEquals("waiting for data on n9 (volume rows1): the node is drained; the slot is "
+                    + "pinned", db.pending().status().err());
+            db.leader.setStatus(db.home, Node.State.DOWN);
+            db.leader.update(DB, spec(1, "j", "", label));
+            db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+            db.leader.pass(3_600_000);
+            db.leader.setStatus(db.home, Node.State.READY);
+            db.run(1_000);
+            Task task = db.assertRunsOn(db.home);
+            db.leader.update(DB, spec(1, "j", NOT_HOME, label));
+            db.run(200_000);
+            assertEquals(List.of(task), db.running());
+        }
+    }
+
+    @Test void defaultSparesPathsAndLabelledServices() {
+        for (ServiceSpec spec : List.of(mounting("{'Source':'/srv'}", 1, "i", "", ""),
+                spec(1, "i", "", "'Labels':{'swarm.data':'local'}"))) {
+            DataFixture db = new DataFixture(spec);
+            db.leader.configure(5, true);
+            db.leader.setStatus(db.home, Node.Availability.DRAIN);
+            db.run(1_000);
+            db.assertRunsOn(db.spare);
+        }
+    }
+
+    @Test void waitForARemovedNodeEndsWithAMoveOrWithTheSetting() {
+        for (Consumer<DataFixture> end : List.<Consumer<DataFixture>>of(
+                db -> move(db, 1, db.spare), db -> db.leader.configure(5, false))) {
+            DataFixture db = new DataFixture("", "");
+            db.leader.configure(5, true);
+            db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));
+            db.run(200_000);
+            db.pending();
+            end.accept(db);
+            db.run(1_000);
+            db.assertRunsOn(db.spare);
+        }
+    }
+
+    @Test void moveStopsFirstWhateverTheOrder() {
+        DataFixture db = new DataFixture("", DataFixture.START_FIRST);
+        assertEquals("", move(db, 1, db.spare));
+        db.assertWaitsForTheFirstTask();
+        db.run(1_000);
+        assertEquals(Optional.empty(), remedy(db, db.assertRunsOn(db.spare)));
+    }
+
+    @Test void moveReturnsToOldDataOrAcceptsTheNewNode() {
+        for (boolean back : List.of(true, false)) {
+            DataFixture db = new DataFixture("", "");
+            db.leader.setStatus(db.home, Node.Availability.DRAIN);
+            db.run(PROVED_MS);
+            db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+            Task away = db.assertRunsOn(db.spare);
+            assertTrue(remedy(db, away).orElseThrow().contains("`swarm service move db.1 n9`"));
+            assertEquals("", move(db, 1, back ? db.home : db.spare));
+            db.run(2 * PROVED_MS);
+            Task task = db.assertRunsOn(back ? db.home : db.spare);
+            assertEquals(!back, task.equals(away));
+            assertEquals(Optional.empty(), remedy(db, task));
+        }
+    }
+
+    @Test void moveToAFullNodeKeepsTheTaskUntilThereIsRoom() {
+        String memory = "'Resources':{'Reservations':{'MemoryBytes':" + (3L << 30) + "}}";
+        DataFixture db = new DataFixture(memory, "");
+        ServiceId other = db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + memory);
+        move(db, 1, db.spare);
+        db.run(300_000);
+        assertEquals(List.of(db.first), db.running());
+        db.leader.remove(other);
+        db.run(1_000);
+        db.assertRunsOn(db.spare);
+    }
+
+    @Test void moveThatCannotWorkIsRefused() {
+        DataFixture db = new DataFixture("'Placement':{'Constraints':['node.id!=n2']}", "");
+        assertTrue(move(db, 2, db.spare).contains("no such slot"));
+        assertTrue(move(db, 1, db.leader.node("n2")).contains("constraints"));
+        db.leader.setStatus(db.spare, Node.Availability.DRAIN);
+        assertTrue(move(db, 1, db.spare).contains("takes no tasks"));
+        assertEquals(List.of(db.home), db.homes());
+        assertTrue(move(new DataFixture(mounting("", 1, "i", "", "")), 1, db.spare)
+                .contains("no local data"));
+    }
+}
