@@ -27,6 +27,7 @@ import swarm.core.raft.Raft;
 import swarm.core.raft.RaftConfig;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
+import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
@@ -93,6 +94,17 @@ class ReleasesTest {
         assertEquals(Optional.empty(), last.refusal(ROWS, NEW));
         assertEquals(Optional.empty(), last.refusal(ROWS.node(new NodeId("n2")).orElseThrow(), ROWS,
                 (_, _) -> new WriteResult.Propose(NEW.changes(), ApiResponse.empty(200)), MOMENT));
+    }
+
+    @Test
+    void pinnedServiceIsRefusedWhileAManagerWouldMoveIt() {
+        LeaderFixture leader = new LeaderFixture(List::of);
+        leader.service("db", LeaderFixture.spec("db", "'Labels':{'swarm.data':'pinned'}"));
+        link(2, Since.RELEASE);
+        link(3, 4);
+        assertEquals(Optional.of("501 cannot update service db: manager n3 runs an older version; "
+                + "upgrade it first"),
+                refusal(ROWS, Transaction.update(leader.view.services().getFirst())));
     }
 
     @Test
