@@ -34,7 +34,7 @@ final class ReportedProblems {
                 .filter(problem -> problem.is(kind));
     }
 
-    private static List<Problem> typed(Json.Obj owner) {
+    static List<Problem> typed(Json.Obj owner) {
         return owner.arr(PROBLEMS).stream().map(Json::asObj).map(json -> new Problem(
                 json.str("Kind"), json.str("Subject"), json.str("Cause"), json.str("Remedy")))
                 .toList();

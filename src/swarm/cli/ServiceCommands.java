@@ -22,6 +22,9 @@ final class ServiceCommands {
         """ + DETACH + """
         ps|List the tasks of services|SERVICE [SERVICE...]
         """ + TaskCommands.FLAGS + """
+        rebalance|Move the fewest tasks that spread services evenly|[SERVICE...]
+        --dry-run|Only show the moves
+        """ + DETACH + """
         rm|Remove services|SERVICE [SERVICE...]
         rollback|Go back to what a service was before its last update|SERVICE
         -q, --quiet|Show no progress
@@ -48,6 +51,7 @@ final class ServiceCommands {
             case "ls" -> list(context);
             case "move" -> SlotCommands.move(context);
             case "ps" -> TaskCommands.list(context, "service");
+            case "rebalance" -> new RebalanceCommand(context).run();
             case "rollback" -> rollBack(context, args.first());
             case "scale" -> scale(context, args);
             default -> KIND.remove(context, "");

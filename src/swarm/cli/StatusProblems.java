@@ -136,6 +136,7 @@ final class StatusProblems {
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
         boolean paused = update.str("State").endsWith("paused");
+        problems.addAll(ReportedProblems.typed(count));
         boolean waits = checkData(name, tasks);
         Optional<Json.Obj> last = failed.stream().max(BY_TIME);
         String running = !lacks ? "" : count.num("RunningTasks") + " of "

@@ -1,10 +1,15 @@
 package swarm.core.api;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import swarm.core.model.Dependency;
+import swarm.core.model.FileReference;
 import swarm.core.model.Ids;
+import swarm.core.model.Problem;
+import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.Rollback;
@@ -22,6 +27,7 @@ enum SecretConfigApi {
     CONFIG(StoredObject.Kind.CONFIG, 1_024_000, List.of("id", "label", "name"));
 
     private static final String NAME = "[a-zA-Z0-9]([a-zA-Z0-9._-]{0,62}[a-zA-Z0-9])?";
+    private static final String ONLY_LABELS = "only updates to Labels are allowed";
 
     private final StoredObject.Kind kind;
     private final int bytesMax;
@@ -41,7 +47,8 @@ enum SecretConfigApi {
 
     private static boolean matches(Filters asked, Dependency some) {
         List<String> names = asked.of("names");
-        return asked.prefixed("id", some.id()) && asked.prefixed("name", some.spec().name())
+        return !some.superseded()
+                && asked.prefixed("id", some.id()) && asked.prefixed("name", some.spec().name())
                 && (names.isEmpty() || names.contains(some.spec().name()))
                 && asked.labelled("label", some.spec().labels());
     }
@@ -89,32 +96,78 @@ enum SecretConfigApi {
     }
 
     private WriteResult create(Dependency.Spec spec, Moment moment) {
-        String id = Ids.random(moment.random());
-        return new WriteResult.Propose(List.of(new Change.Create(new Dependency(id, Version.NONE,
-                moment.wallClock(), moment.wallClock(), spec, kind))),
-                ApiResponse.json(201, Json.obj().with("ID", id)));
+        Dependency made = made(spec, moment);
+        return new WriteResult.Propose(List.of(new Change.Create(made)),
+                ApiResponse.json(201, Json.obj().with("ID", made.id())));
+    }
+
+    private Dependency made(Dependency.Spec spec, Moment moment) {
+        return new Dependency(Ids.random(moment.random()), Version.NONE, moment.wallClock(),
+                moment.wallClock(), spec, kind);
     }
 
     Route update(String id, ApiRequest request) {
         return RequestBody.update(Messages.lowerCase(kind), request, Dependency.Spec.class,
-                (spec, version) ->
-                new Route.Write((latestView, _) -> Lookup.dependency(latestView, kind, id).fold(
-                        some -> update(some, spec, version), WriteResult.Refuse::new)));
+                (spec, version) -> new Route.Write((latestView, moment) ->
+                        Lookup.dependency(latestView, kind, id).fold(
+                                some -> update(some, spec, version, latestView, moment),
+                                WriteResult.Refuse::new)));
     }
 
-    /// Changes only the labels. Empty data means unchanged data, because a
+    /// Changes the labels, or rotates the data. Empty data means unchanged data, because a
     /// client cannot read a secret's.
-    private static WriteResult update(Dependency some, Dependency.Spec spec, Version version) {
-        boolean same = spec.name().equals(some.spec().name()) && (spec.data().length == 0
-                || Arrays.equals(spec.data(), some.spec().data()));
-        if (!same) {
-            return new WriteResult.Refuse(
-                    GrpcCode.INVALID_ARGUMENT.error("only updates to Labels are allowed"));
+    private WriteResult update(Dependency some, Dependency.Spec spec, Version version,
+            View latestView, Moment moment) {
+        boolean same = spec.data().length == 0 || Arrays.equals(spec.data(), some.spec().data());
+        boolean rotates = "true".equalsIgnoreCase(spec.labels().get(Dependency.ROTATE));
+        Optional<String> flaw = Optional.empty();
+        if (!spec.name().equals(some.spec().name())) {
+            flaw = Optional.of(ONLY_LABELS);
+        } else if (!same) {
+            flaw = rotates ? flaw(spec) : Optional.of(ONLY_LABELS + "; to change the content, "
+                    + "add the label " + Dependency.ROTATE + "=true");
         }
-        return !some.version().equals(version) ? new WriteResult.Refuse(GrpcCode.outOfSequence())
-                : new WriteResult.Propose(
-                List.of(new Change.Update(some.withLabels(spec.labels()))),
-                ApiResponse.empty(200));
+        if (flaw.isPresent()) {
+            return new WriteResult.Refuse(GrpcCode.INVALID_ARGUMENT.error(flaw.get()));
+        }
+        if (!some.version().equals(version) || some.superseded()) {
+            return new WriteResult.Refuse(GrpcCode.outOfSequence());
+        }
+        return new WriteResult.Propose(same
+                ? List.of(new Change.Update(some.withLabels(spec.labels())))
+                : List.of(new Change.Update(some.withSuperseded(true)),
+                        successor(spec, latestView, moment)), ApiResponse.empty(200));
+    }
+
+    /// Superseded data that is given again keeps its id, so the tasks that have it run on.
+    private Change successor(Dependency.Spec spec, View latestView, Moment moment) {
+        return latestView.superseded(kind, spec.name())
+                .filter(old -> old.spec().name().equals(spec.name())
+                        && Arrays.equals(old.spec().data(), spec.data())
+                        && old.spec().templating().equals(spec.templating())).findFirst()
+                .<Change>map(old ->
+                        new Change.Update(old.withLabels(spec.labels()).withSuperseded(false)))
+                .orElseGet(() -> new Change.Create(made(spec, moment)));
+    }
+
+    /// Returns a problem for each secret or config of a service that has newer content.
+    static List<Problem> oldContent(Service service, View view) {
+        List<Problem> problems = new ArrayList<>();
+        for (FileReference file : service.spec().taskTemplate().container().files()) {
+            if (view.dependency(file.id()).filter(Dependency::superseded).isPresent()
+                    && !view.dependencyTable(file.kind()).named(file.name()).isEmpty()) {
+                String kind = Messages.lowerCase(file.kind());
+                FileReference.Target target = file.file().orElseThrow();
+                problems.add(Problem.Kind.OLD_CONTENT.of(service.spec().name()
+                        + " has the old content of " + kind + " " + file.name() + ".")
+                        .withRemedy(String.format(Locale.ROOT, "For the new one, run `swarm "
+                                + "service update --%1$s-rm %2$s --%1$s-add source=%2$s,"
+                                + "target=%3$s,uid=%4$s,gid=%5$s,mode=0%6$o %7$s`.", kind,
+                                file.name(), target.name(), target.uid(), target.gid(),
+                                target.mode(), service.spec().name())));
+            }
+        }
+        return problems;
     }
 
     Route remove(String id) {

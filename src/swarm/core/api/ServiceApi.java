@@ -25,7 +25,8 @@ final class ServiceApi {
                 filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
                 .map(service -> IngressNetwork.shown(view, service))
                 .map(service -> !status ? json(service, false) : json(service, false)
-                        .with("ServiceStatus", status(view, service)))));
+                        .with("ServiceStatus", ProblemsJson.added(status(view, service).asObj(),
+                                SecretConfigApi.oldContent(service, view))))));
     }
 
     private static boolean matches(Filters filters, Service service) {

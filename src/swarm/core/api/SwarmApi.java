@@ -34,6 +34,9 @@ final class SwarmApi {
                     ApiResponse.json(200, Json.Num.of(view.index()))));
             case "GET swarm/raft" -> new Route.Local(Route.LocalEndpoint.RAFT_STATUS);
             case "GET swarm/raft/log" -> new Route.Local(Route.LocalEndpoint.RAFT_LOG);
+            case "GET swarm/rebalance" -> RebalanceApi.progress();
+            case "GET swarm/rebalance/plan" -> RebalanceApi.plan(request);
+            case "POST swarm/rebalance" -> RebalanceApi.start(request);
             case "POST swarm/restore" -> restore(request);
             case "POST swarm/init" -> init(request);
             case "POST swarm/join" -> RequestBody.read(request, Route.Join.class, join ->

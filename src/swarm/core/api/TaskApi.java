@@ -52,7 +52,8 @@ final class TaskApi {
                         .map(task -> json(view, task))));
     }
 
-    private static <T> Optional<ApiResponse> missed(List<String> names,
+    /// Looks up each name. Returns the error for the first that is not found.
+    static <T> Optional<ApiResponse> missed(List<String> names,
             Function<String, Lookup<T>> lookup, Consumer<T> found) {
         for (String name : names) {
             switch (lookup.apply(name)) {

@@ -11,8 +11,10 @@ import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.RootRotation;
 import swarm.core.model.Node;
 import swarm.core.orchestrator.ConstraintEnforcer;
+import swarm.core.orchestrator.DependencyReaper;
 import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
+import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
 import swarm.core.orchestrator.SlotReaper;
@@ -84,8 +86,8 @@ final class Leadership {
         Restarter restarter = new Restarter();
         this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), new Scheduler(), new TaskReaper(), new SlotReaper(),
-                new RootRotation()),
+                new Updater(restarter), new Rebalancer(), new Scheduler(), new TaskReaper(),
+                new SlotReaper(), new DependencyReaper(), new RootRotation()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
         releases.onLeading();

@@ -6,14 +6,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.json.Internal;
 import swarm.json.JsonName;
+import swarm.json.Since;
 import swarm.json.Unsupported;
 import swarm.json.WriteEmpty;
 
 /// A secret or a config: named data that tasks depend on and get as a file. Both have the same form
 /// and differ only in `kind`. The API shows a config's data, but never a secret's. (Docker's
 /// `Secret` and `Config`)
+///
+/// The data never changes. With the label [#ROTATE], new data becomes another object with the same
+/// name. The old one is then `superseded`: it is found only by its id, while anything refers to it.
 public record Dependency(@JsonName("ID") String id, Version version, Instant createdAt,
-        Instant updatedAt, Spec spec, @Internal Kind kind) implements StoredObject {
+        Instant updatedAt, Spec spec, @Internal Kind kind,
+        @Since(5) @Internal boolean superseded) implements StoredObject {
+    public static final String ROTATE = "swarm.rotate";
+
+    public Dependency(String id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
+            Kind kind) {
+        this(id, version, createdAt, updatedAt, spec, kind, false);
+    }
 
     /// The part that the user sets. With a template driver, `data` is a template that is expanded
     /// for each task.
@@ -32,12 +43,16 @@ public record Dependency(@JsonName("ID") String id, Version version, Instant cre
     }
 
     @Override public Dependency withMeta(Version version, Instant createdAt, Instant updatedAt) {
-        return new Dependency(id, version, createdAt, updatedAt, spec, kind);
+        return new Dependency(id, version, createdAt, updatedAt, spec, kind, superseded);
     }
 
-    /// Returns a copy with other labels. Nothing else of a secret or config can change.
+    /// Returns a copy with other labels.
     public Dependency withLabels(SortedMap<String, String> labels) {
         return new Dependency(id, version, createdAt, updatedAt,
-                new Spec(spec.name(), labels, spec.data(), spec.templating()), kind);
+                new Spec(spec.name(), labels, spec.data(), spec.templating()), kind, superseded);
+    }
+
+    public Dependency withSuperseded(boolean superseded) {
+        return new Dependency(id, version, createdAt, updatedAt, spec, kind, superseded);
     }
 }

@@ -1,6 +1,8 @@
 package swarm.core.model;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import swarm.json.JsonName;
 import swarm.json.Unsigned;
 import swarm.json.Unsupported;
@@ -28,6 +30,18 @@ public sealed interface FileReference {
         String name = file().orElseThrow().name();
         String directory = this instanceof Secret ? "/run/secrets/" : "/";
         return name.startsWith("/") ? name : directory + name;
+    }
+
+    /// Returns the references of a task that is wanted, or of a service and its previous spec.
+    static List<FileReference> in(StoredObject object) {
+        return switch (object) {
+            case Task task -> task.files();
+            case Service service -> Stream
+                    .concat(Stream.of(service.spec()), service.previousSpec().stream())
+                    .flatMap(spec -> spec.taskTemplate().containerSpec().stream())
+                    .flatMap(container -> container.files().stream()).toList();
+            case StoredObject _ -> List.of();
+        };
     }
 
     /// A file's name, owner and mode.

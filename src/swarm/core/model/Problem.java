@@ -68,6 +68,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task has moved without its data. `%2$s` is its slot.
         DATA_LEFT("To return to it, run `swarm service move %2$s %1$s`. To stay, name the "
                 + "present node instead."),
+        /// The service has a secret or config that was rotated since.
+        OLD_CONTENT,
 
         /// The kinds that `swarm status` finds by itself.
         MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "
@@ -134,7 +136,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
-        return is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
+        return is(Kind.OLD_CONTENT) || is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
     }
 
     /// Returns a copy with another subject.

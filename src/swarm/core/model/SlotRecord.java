@@ -17,7 +17,8 @@ import swarm.json.Since;
 public record SlotRecord(String key, Version version, Instant createdAt, ServiceId service,
         NodeId node, String hostname, List<String> sources,
         Optional<Move> move, @Since(5) Optional<Holder> holder,
-        @Since(5) Optional<Restarts> restarts) implements StoredObject {
+        @Since(5) Optional<Restarts> restarts, @Since(5) Optional<Transfer> transfer)
+        implements StoredObject {
     private static final NodeId NO_HOME = new NodeId("");
 
     /// The node that a slot has left, its data there, and the spec version and `ForceUpdate` of the
@@ -43,10 +44,14 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     public record Restarts(Version specVersion, long attempts, long lastTask, long expired,
             boolean finished, long delayLeftMs) { }
 
+    /// A step of a rebalance: the task that ran at the log index `plannedAt` is to be replaced by
+    /// one on `node`, unless the spec version changes. Steps are taken in their `order`.
+    public record Transfer(long order, long plannedAt, NodeId node, Version specVersion) { }
+
     /// Returns a record without facts.
     public static SlotRecord empty(String key, ServiceId service) {
         return new SlotRecord(key, Version.NONE, Instant.EPOCH, service, NO_HOME, "",
-                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public Optional<NodeId> home() {
@@ -54,7 +59,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     public boolean isEmpty() {
-        return home().isEmpty() && holder.isEmpty() && restarts.isEmpty();
+        return home().isEmpty() && holder.isEmpty() && restarts.isEmpty() && transfer.isEmpty();
     }
 
     @Override public Kind kind() {
@@ -63,27 +68,32 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     @Override public SlotRecord withMeta(Version version, Instant createdAt, Instant updatedAt) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts);
+                holder, restarts, transfer);
     }
 
     public SlotRecord withHome(ServiceId service, Node node, List<String> sources) {
         return new SlotRecord(key, version, createdAt, service, node.id(),
-                node.description().hostname(), sources, move, holder, restarts);
+                node.description().hostname(), sources, move, holder, restarts, transfer);
     }
 
     public SlotRecord withoutHome(ServiceId service) {
         return new SlotRecord(key, version, createdAt, service, NO_HOME, "", List.of(),
-                Optional.empty(), holder, restarts);
+                Optional.empty(), holder, restarts, transfer);
     }
 
     public SlotRecord withMove(Optional<Move> move) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts);
+                holder, restarts, transfer);
     }
 
     public SlotRecord with(Optional<Holder> holder, Optional<Restarts> restarts) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts);
+                holder, restarts, transfer);
+    }
+
+    public SlotRecord withTransfer(Optional<Transfer> transfer) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts, transfer);
     }
 
     /// Returns the part that managers of a release can read.
@@ -111,7 +121,12 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         return key.substring(0, key.lastIndexOf('/'));
     }
 
-    /// Returns the number of a slot that has a home.
+    /// Returns whether the record has what only a numbered slot can have.
+    public boolean isNumbered() {
+        return home().isPresent() || transfer.isPresent();
+    }
+
+    /// Returns the number of such a slot.
     public long slot() {
         return Long.parseLong(key.substring(key.lastIndexOf('/') + 1));
     }

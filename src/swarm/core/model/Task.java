@@ -71,6 +71,12 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
                 serviceLabels, endpoint, specVersion, firstVersion);
     }
 
+    public Task withSpec(TaskSpec spec) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion);
+    }
+
     public Task withLabels(SortedMap<String, String> labels) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,

@@ -193,7 +193,7 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     boolean isOutdated(Task task) {
-        return NewTask.isOutdated(task, slot.service(), slot.view());
+        return slot.isTransferred(task) || NewTask.isOutdated(task, slot.service(), slot.view());
     }
 
     boolean passed(Task task, long ms) {

@@ -94,8 +94,10 @@ abstract class ServiceLoop implements ControlLoop {
             case StoreEvent.Created(Service service) -> onService(service, view);
             case StoreEvent.Updated(Service _, Service service) -> onService(service, view);
             case StoreEvent.Deleted(Service service) -> onService(service, view);
-            case StoreEvent.Created(SlotRecord record) -> touchHomeOf(record, view);
-            case StoreEvent.Updated(SlotRecord _, SlotRecord record) -> touchHomeOf(record, view);
+            case StoreEvent.Created(SlotRecord record) -> touch(record, view);
+            case StoreEvent.Updated(SlotRecord before, SlotRecord record) ->
+                touch(before.isNumbered() ? before : record, view);
+            case StoreEvent.Deleted(SlotRecord record) -> touch(record, view);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
     }
@@ -121,9 +123,9 @@ abstract class ServiceLoop implements ControlLoop {
         slotsOf(slot.service()).ifPresent(slots -> slots.touch(slot));
     }
 
-    private void touchHomeOf(SlotRecord record, View view) {
-        record.home().flatMap(_ -> view.serviceNamed(record.serviceName()))
-                .filter(service -> !global.contains(service.id()))
+    private void touch(SlotRecord record, View view) {
+        view.serviceNamed(record.serviceName())
+                .filter(service -> record.isNumbered() && !global.contains(service.id()))
                 .ifPresent(service -> touch(Slot.numbered(service.id(), record.slot())));
     }
 
@@ -193,7 +195,7 @@ abstract class ServiceLoop implements ControlLoop {
 
     private void touchSlotsOfNodes(View view) {
         sweep.next(view).forEach(task -> touch(Slot.of(task)));
-        homes.next(view).forEach(record -> touchHomeOf(record, view));
+        homes.next(view).forEach(record -> touch(record, view));
         for (int i = 0; i < CHECKS_MAX && !changedNodes.isEmpty(); i += 1 + global.size()) {
             NodeId node = changedNodes.removeFirst();
             global.forEach(service -> touch(Slot.on(node, service)));

@@ -183,8 +183,9 @@ final class DataAffinity {
             return new Verdict.Wait();
         }
         boolean startFirst = context.slot.service().startsFirst() && old.stream().allMatch(other ->
-                other.wanted() && !(other.spec().equals(task.spec())
-                        && other.endpoint().equals(task.endpoint())));
+                other.wanted() && (context.slot.isTransferred(other)
+                        || !other.spec().equals(task.spec())
+                        || !other.endpoint().equals(task.endpoint())));
         if (startFirst && old.stream().allMatch(Task::serves) && hasRoomForBoth(node, context)) {
             return place;
         }
@@ -206,10 +207,14 @@ final class DataAffinity {
         node.add(standing);
     }
 
-    /// Returns whether the operator and the placement allow the task on the node.
+    /// Returns whether the operator and the placement allow the task on the node. A leader of
+    /// version 0.5 has erased the description of a node without its engine.
     private static boolean eligible(NodeInfo info, Task task) {
-        return !info.node().drained() && task.spec().allows(info.node())
-                && Filter.platforms(task).admits(info, task);
+        Node node = info.node();
+        boolean erased = !node.engineError().isEmpty()
+                && node.description().engine().engineVersion().isEmpty();
+        return !node.drained() && (erased
+                || task.spec().allows(node) && Filter.platforms(task).admits(info, task));
     }
 
     /// Returns the first filter that would reject the node even without the slot's old tasks.

@@ -52,7 +52,8 @@ final class PlacementTree {
         return root.pick(fits);
     }
 
-    private static List<String> labels(Task task) {
+    /// Returns the labels over which a task is spread, the most important first.
+    static List<String> labels(Task task) {
         List<String> labels = new ArrayList<>();
         for (Placement.Preference preference : task.spec().placementOrAnywhere().preferences()) {
             preference.spread().map(Placement.Spread::spreadDescriptor).ifPresent(labels::add);

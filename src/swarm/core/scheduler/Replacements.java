@@ -1,5 +1,6 @@
 package swarm.core.scheduler;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -7,6 +8,7 @@ import java.util.TreeMap;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
@@ -25,8 +27,20 @@ final class Replacements {
         this.nodes = nodes;
     }
 
+    /// Returns whether a pending task replaces one that still runs, or is a step of a rebalance.
+    static boolean concerns(Task task, View view) {
+        return !replacedBy(task, view).isEmpty() || target(task, view).isPresent();
+    }
+
+    private static Optional<NodeId> target(Task task, View view) {
+        return view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::transfer)
+                .map(SlotRecord.Transfer::node)
+                .filter(_ -> view.tasksIn(Slot.of(task)).stream().anyMatch(old -> old.serves()
+                        && view.nodeOf(old).filter(node -> !node.invalid()).isPresent()));
+    }
+
     /// Returns the tasks that will stop once a pending one is prepared.
-    static List<Task> replacedBy(Task task, View view) {
+    private static List<Task> replacedBy(Task task, View view) {
         if (task.desiredState() != TaskState.READY
                 || view.service(task.serviceId()).map(Service::startsFirst).orElse(true)) {
             return List.of();
@@ -40,9 +54,12 @@ final class Replacements {
     /// preparation: if only that is missing, an old task with one on each network stops first.
     Optional<Refusal> place(Task task, Optional<NodeInfo> home, Batch batch) {
         List<Task> old = replacedBy(task, batch.view);
+        List<Filter> filters = new ArrayList<>(Filter.of(task, batch.view));
+        target(task, batch.view).ifPresent(target -> filters.addFirst(new Filter(
+                "NODES not chosen to rebalance", (node, _) -> node.node().id().equals(target))));
         old.forEach(other -> nodeOf(other).remove(other));
         Optional<Refusal> refusal = home.isPresent() ? placer.assign(task, home.get(), batch)
-                : placer.place(task, Filter.of(task, batch.view), batch);
+                : placer.place(task, filters, batch);
         placer.dropRanking();
         for (Task other : old) {
             nodeOf(other).add(other);

@@ -120,8 +120,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     private void add(Task task, View view) {
-        if (pending(task)
-                && (Storage.concerns(task) || !Replacements.replacedBy(task, view).isEmpty())) {
+        if (pending(task) && (Storage.concerns(task) || Replacements.concerns(task, view))) {
             singles.add(task.id());
         } else if (pending(task)) {
             groups.add(task);
@@ -271,8 +270,7 @@ public final class Scheduler implements ControlLoop {
 
     private void placeSingle(Task task, Batch batch) {
         switch (affinity.decide(task, batch.view, batch.moment.nowMs())) {
-            case DataAffinity.Verdict.Free _
-                    when Replacements.replacedBy(task, batch.view).isEmpty() -> {
+            case DataAffinity.Verdict.Free _ when !Replacements.concerns(task, batch.view) -> {
                 groups.add(task);
                 awaitSingle(task, task.status(), List.of(), batch);
             }

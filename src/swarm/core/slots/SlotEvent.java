@@ -1,6 +1,8 @@
 package swarm.core.slots;
 
+import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 
 /// The causes for which a slot's record changes. Times are measured by the leader's own monotonic
@@ -14,6 +16,9 @@ public sealed interface SlotEvent {
 
     /// The operator has chosen the home.
     record Moved(Node home) implements SlotEvent { }
+
+    /// A rebalance has planned a step for the slot, or has ended it.
+    record Rebalanced(Optional<SlotRecord.Transfer> transfer) implements SlotEvent { }
 
     /// This many attempts are outside the restart window now.
     record Expired(long attempts) implements SlotEvent { }

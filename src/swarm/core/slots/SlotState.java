@@ -74,6 +74,12 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 && home(task).isPresent();
     }
 
+    /// Returns whether a rebalance is to replace a task.
+    public boolean isTransferred(Task task) {
+        return record.transfer().filter(step -> task.firstVersion().index() <= step.plannedAt())
+                .isPresent();
+    }
+
     /// Returns the last task that has had the slot's data, unless it was removed.
     public Optional<Task> holder() {
         return record.holder().flatMap(holder -> tasks.reversed().stream()

@@ -27,10 +27,15 @@ final class SlotTransition {
         return switch (event) {
             case SlotEvent.Observed _ -> {
                 SlotRecord held = underSpec(slot, withHolder(slot));
-                yield held.with(held.holder(), restarts(slot));
+                yield held.with(held.holder(), restarts(slot)).withTransfer(held.transfer()
+                        .filter(step -> step.specVersion().equals(slot.service().specVersion())
+                                && slot.wanted().stream()
+                                        .anyMatch(task -> slot.storage(task) != Storage.LOCAL)));
             }
             case SlotEvent.Proved(Task task) -> passedTo(task, slot);
             case SlotEvent.Moved(Node home) -> moved(home, slot);
+            case SlotEvent.Rebalanced(Optional<SlotRecord.Transfer> step) ->
+                record.withTransfer(step);
             case SlotEvent.Expired(long expired) -> record.with(record.holder(),
                     record.restarts().map(old -> new Restarts(old.specVersion(), old.attempts(),
                             old.lastTask(), expired, old.finished(), old.delayLeftMs())));

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import swarm.core.model.Cluster;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Dependency;
+import swarm.core.model.FileReference;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -62,6 +63,10 @@ enum Index {
             each(network.attachments(), attachment -> Key.of(attachment.node().text())))),
     SLOTS_BY_HOME(of(SlotRecord.class, slot ->
             slot.home().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
+    SLOTS_BY_TRANSFER(of(SlotRecord.class, slot ->
+            slot.transfer().map(step -> List.of(Key.of(step.order()))).orElse(List.of()))),
+    /// The services and tasks that refer to a secret or config.
+    FILE_USERS(object -> each(FileReference.in(object), file -> Key.of(file.id()))),
     NETWORKS_BY_SUBNET(of(Network.class, network ->
             each(networks(network), found -> subnet(found.subnet())))),
     /// The subnets of networks, and of tasks that hold addresses.
@@ -73,6 +78,9 @@ enum Index {
     /// The same without those of tasks that have ended for good.
     HELD_ADDRESSES(object -> object instanceof Task task && !task.holdsAddresses() ? List.of()
             : addresses(object));
+
+    /// Precedes the name of superseded content. No name has this character.
+    static final String SUPERSEDED = "~";
 
     private final Function<StoredObject, List<Key>> keys;
 
@@ -119,7 +127,8 @@ enum Index {
             case Node node -> List.of(name(node.kind(), node.description().hostname()));
             case Service service -> List.of(name(service.kind(), service.spec().name()));
             case Task task -> List.of(name(task.kind(), task.serviceName()));
-            case Dependency some -> List.of(name(some.kind(), some.spec().name()));
+            case Dependency some -> List.of(name(some.kind(),
+                    some.superseded() ? SUPERSEDED + some.spec().name() : some.spec().name()));
             case Network network -> List.of(name(network.kind(), network.name()));
             case Cluster _, SlotRecord _ -> List.of();
         };

@@ -205,6 +205,16 @@ public final class View {
         return dependencyTable(kind).all();
     }
 
+    /// Returns the superseded secrets or configs whose names begin with a text.
+    public Stream<Dependency> superseded(StoredObject.Kind kind, String prefix) {
+        return dependencyTable(kind).withNamePrefix(Index.SUPERSEDED + prefix);
+    }
+
+    /// Returns whether a spec, a previous spec or a wanted task refers to a secret or config.
+    public boolean isReferenced(Dependency some) {
+        return !tables.of(Index.FILE_USERS).find(Key.of(some.id()), id -> id).isEmpty();
+    }
+
     public Table<Network> networkTable() {
         return new Table<>(tables, StoredObject.Kind.NETWORK, Network.class);
     }
@@ -254,6 +264,12 @@ public final class View {
         return slotRecordTable().find(Index.SLOTS_BY_HOME, Key.of(node.text()));
     }
 
+    /// Returns the records of the slots that a rebalance has yet to move, in its order.
+    public Stream<SlotRecord> transfers() {
+        return slotRecordTable().between(Index.SLOTS_BY_TRANSFER, Key.of(0),
+                Key.of(Long.MAX_VALUE));
+    }
+
     /// Returns the outcome of a client's write; empty if it is unknown or too old.
     public Optional<Outcome> answer(String requestId) {
         return results.find(requestId);
@@ -278,6 +294,7 @@ public final class View {
     boolean nameTaken(StoredObject object) {
         List<? extends StoredObject> named = switch (object) {
             case Service service -> serviceTable().named(service.spec().name());
+            case Dependency some when some.superseded() -> List.of();
             case Dependency some -> dependencyTable(some.kind()).named(some.spec().name());
             case Network network -> networkTable().named(network.name());
             case Cluster _, Node _, Task _, SlotRecord _ -> List.of();

@@ -10,14 +10,9 @@ import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.Route;
-import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
@@ -32,15 +27,9 @@ final class PinnedSlotTest {
 
     /// Returns the refusal, or "".
     private static String move(DataFixture db, long slot, NodeId node) {
-        Route.Write route = (Route.Write) ApiRouter.route(ApiRequest.of("POST",
-                "/services/db/move?slot=" + slot + "&node=" + node, new TreeMap<>()));
-        return switch (route.operation().decide(db.leader.view, db.leader.moment())) {
-            case WriteResult.Refuse(ApiResponse answer) -> answer.message();
-            case WriteResult.Propose(List<Change> changes, ApiResponse _) -> {
-                db.leader.write(changes.toArray(Change[]::new));
-                yield "";
-            }
-        };
+        ApiResponse answer = LeaderFixtures.ask(db.leader, "POST",
+                "/services/db/move?slot=" + slot + "&node=" + node, "");
+        return answer.status() == 200 ? "" : answer.message();
     }
 
     private static Optional<String> remedy(DataFixture db, Task task) {

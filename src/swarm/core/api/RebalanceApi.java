@@ -1,0 +1,89 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.model.NodeId;
+import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.scheduler.RebalancePlan;
+import swarm.core.slots.SlotEvent;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonName;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+import swarm.json.Unsigned;
+
+/// Serves `/swarm/rebalance`. A client reads a plan, sends its moves back, and watches them become
+/// fewer. So the long search is a read, which does not delay the manager.
+final class RebalanceApi {
+    private RebalanceApi() { }
+
+    /// The moves of a plan, or some of them. `order` is a move's place in the plan.
+    record Plan(List<Move> moves, List<String> warnings) { }
+
+    record Move(@Unsigned long order, @JsonName("TaskID") TaskId task,
+            @JsonName("NodeID") NodeId node, String name, String from, String to) { }
+
+    static Route progress() {
+        return new Route.Read((view, _) ->
+                ApiResponse.json(200, Json.obj().with("Left", view.transfers().count())));
+    }
+
+    static Route plan(ApiRequest request) {
+        return new Route.Read((view, _) -> {
+            List<Service> named = new ArrayList<>();
+            return TaskApi.missed(request.query().getOrDefault("service", List.of()),
+                    text -> Lookup.service(view, text), named::add).orElseGet(() ->
+                    ApiResponse.json(200, RecordCodec.toJson(plan(named, view), JsonView.API)));
+        });
+    }
+
+    private static Plan plan(List<Service> named, View view) {
+        List<Move> moves = new ArrayList<>();
+        for (RebalancePlan.Move move : RebalancePlan.of(named, view)) {
+            moves.add(new Move(moves.size(), move.task().id(), move.node(),
+                    SlotRecord.name(move.task()),
+                    view.nodeOf(move.task()).orElseThrow().description().hostname(),
+                    view.node(move.node()).orElseThrow().description().hostname()));
+        }
+        return new Plan(moves, named.stream().flatMap(service -> RebalancePlan.obstacle(service)
+                .map(cause -> service.spec().name() + " is not moved: " + cause).stream())
+                .toList());
+    }
+
+    static Route start(ApiRequest request) {
+        return RequestBody.read(request, Plan.class, plan ->
+                plan.moves.size() > ControlLoop.BATCH_CHANGES ? new Route.Refused(400,
+                        "cannot rebalance: send at most " + ControlLoop.BATCH_CHANGES
+                                + " moves in one request")
+                        : new Route.Write((latestView, _) -> start(plan, latestView)));
+    }
+
+    private static WriteResult start(Plan plan, View latestView) {
+        TreeMap<TaskId, Change> changes = new TreeMap<>();
+        for (Move move : plan.moves) {
+            Optional<Task> task = latestView.task(move.task)
+                    .filter(found -> RebalancePlan.isMovable(found, latestView));
+            if (task.isEmpty() || latestView.node(move.node).isEmpty()) {
+                return new WriteResult.Refuse(ApiResponse.error(409, "cannot rebalance: task "
+                        + move.task + " or its new node has changed; try again"));
+            }
+            Service service = latestView.service(task.get().serviceId()).orElseThrow();
+            SlotState.of(service, Slot.of(task.get()), latestView)
+                    .after(new SlotEvent.Rebalanced(Optional.of(new SlotRecord.Transfer(move.order,
+                            latestView.index(), move.node, service.specVersion()))))
+                    .save(Since.RELEASE).ifPresent(change -> changes.put(move.task, change));
+        }
+        return new WriteResult.Propose(List.copyOf(changes.values()), ApiResponse.empty(200));
+    }
+}

@@ -1,0 +1,94 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import swarm.core.api.ApiResponse;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Snapshot;
+import swarm.json.Json;
+import swarm.json.JsonException;
+
+/// A config with the label `swarm.rotate` takes new content. The requests are a stack deploy's.
+final class RotationTest {
+    private static final String LABEL = "'swarm.rotate':'true'";
+    private final LeaderFixture leader = LeaderFixtures.all();
+    private final ServiceId web;
+    private final String first;
+
+    RotationTest() {
+        leader.node("n1");
+        LeaderFixtures.ask(leader, "POST", "/configs/create", "{'Name':'conf','Data':'AAAA'}");
+        first = get("/configs/conf").asObj().str("ID");
+        web = leader.service("web", spec("i"));
+        leader.runAgents();
+    }
+
+    private Json get(String target) {
+        return Json.parseOrNull(LeaderFixtures.ask(leader, "GET", target, "").body());
+    }
+
+    private ServiceSpec spec(String image) {
+        assertEquals(1, get("/configs").asArr().size());
+        return LeaderFixture.replicated("web", 1, "'ContainerSpec':{'Image':'" + image
+                + "','Configs':[{'File':{'Name':'/c','UID':'0','GID':'0','Mode':256},'ConfigName':"
+                + "'conf','ConfigID':'" + get("/configs/conf").asObj().str("ID") + "'}]}",
+                "'UpdateConfig':{'FailureAction':'rollback'}");
+    }
+
+    private ApiResponse send(String data, String labels) {
+        return LeaderFixtures.ask(leader, "POST", "/configs/conf/update?version="
+                + get("/configs/conf").asObj().obj("Version").num("Index"),
+                "{'Name':'conf','Data':'" + data + "','Labels':{" + labels + "}}");
+    }
+
+    private Task deploy(String data, String image) {
+        assertEquals(200, send(data, LABEL).status());
+        leader.update(web, spec(image));
+        leader.runAgents("bad");
+        leader.pass(10_000);
+        return leader.desired(web).getFirst();
+    }
+
+    private int stored() {
+        return leader.view.dependencies(StoredObject.Kind.CONFIG).size();
+    }
+
+    @Test void oldContentLastsAsLongAsARollbackCouldNeedIt() throws JsonException {
+        Task task = deploy("BBBB", "i");
+        assertNotEquals(first, task.files().getFirst().id());
+        leader.view = Snapshot.read(Snapshot.write(leader.view));
+        leader.elect();
+        assertEquals(2, stored());
+        assertEquals(task, deploy("BBBB", "i"));
+        assertEquals(1, stored());
+    }
+
+    @Test void rollbackHasTheOldContentAndGivingThatAgainRestartsNothing() {
+        Task task = deploy("BBBB", "bad");
+        assertEquals(first, task.files().getFirst().id());
+        assertEquals(task, deploy("AAAA", "i"));
+        assertEquals(1, stored());
+    }
+
+    @Test void serviceThatIsNotUpdatedIsNamedAndKeepsItsContent() {
+        send("BBBB", LABEL);
+        assertTrue(get("/services?status=true").text().contains("--config-rm conf --config-add "
+                + "source=conf,target=/c,uid=0,gid=0,mode=0400 web"));
+        assertEquals(204, LeaderFixtures.ask(leader, "DELETE", "/configs/conf", "").status());
+        assertTrue(leader.view.dependency(first).isPresent());
+        leader.remove(web);
+        assertEquals(0, stored());
+    }
+
+    @Test void refusalWithoutTheLabelNamesIt() {
+        assertTrue(send("BBBB", "").message().contains("swarm.rotate=true"));
+        assertEquals(1, stored());
+    }
+}
