@@ -183,7 +183,7 @@ final class NodeSession {
     /// change.
     Optional<Node> takeNode(Node stored) {
         untold = false;
-        Node wanted = stored.withDescription(description)
+        Node wanted = stored.withDescription(description.orLastKnown(stored.description()))
                 .withStatus(new Node.Status(state(),
                         Problem.causes(NodeProblems.of(description, suppressed)), addr));
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
@@ -268,7 +268,7 @@ final class NodeSession {
 
     private boolean matches(Node stored) {
         return stored.status().state() == state() && stored.status().addr().equals(addr)
-                && stored.description().equals(description);
+                && stored.description().equals(description.orLastKnown(stored.description()));
     }
 
     private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {

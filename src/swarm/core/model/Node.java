@@ -60,6 +60,19 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
             this(hostname, platform, resources, engine, tlsInfo, Problem.causes(problems), stopping,
                     dataPath, problems);
         }
+
+        /// Returns this report with the values of `last` for all that the node cannot know,
+        /// because its engine does not answer.
+        public Description orLastKnown(Description last) {
+            if (engine.error.isEmpty()) {
+                return this;
+            }
+            Description host = platform.equals(EMPTY.platform) ? last : this;
+            Engine known = new Engine(last.engine.engineVersion, last.engine.labels,
+                    last.engine.plugins, engine.error, last.engine.subnets);
+            return new Description(hostname, host.platform, host.resources, known, tlsInfo, causes,
+                    stopping, dataPath, problems);
+        }
     }
 
     /// The container engine of a node. `error` is the reason why it cannot be used, and is empty if

@@ -80,11 +80,13 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         return self;
     }
 
-    /// Returns the change that makes this machine a node. It keeps its settings if it was one.
+    /// Returns the change that makes this machine a node. If it was one, it keeps its settings and
+    /// its description.
     private Change record(View backup, NodeState self) {
         Node node = self.toNode(Node.Availability.ACTIVE, now);
         return backup.node(self.node()).<Change>map(old -> new Change.Update(node
-                .withMeta(old.version(), old.createdAt(), now).withSpec(old.spec())))
+                .withMeta(old.version(), old.createdAt(), now).withSpec(old.spec())
+                .withDescription(old.description())))
                 .orElseGet(() -> new Change.Create(node));
     }
 
