@@ -1,15 +1,19 @@
 package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A forced update after a rollback, for an image that no registry has.
-class RolledBackBuildSlow {
+/// Updates and rollbacks between builds of one manager, which no registry has.
+public class RolledBackBuildSlow {
     private static final String NAME = "127.0.0.1:1/rolled:1";
 
     private static String build(String version) throws IOException {
@@ -28,10 +32,31 @@ class RolledBackBuildSlow {
         return lab.docker("service", "inspect", "-f", "{{" + field + "}}", "app").text();
     }
 
-    /// The first task stays, and is older than the bad build. No task of that build is kept.
-    @Test void forcedUpdateTakesARolledBackBuildOnlyIfItIsTaggedAgain() throws IOException {
+    @Test void forcedUpdateTakesANewBuildButNoneThatWasRolledBack() throws IOException {
+        updateAndRollBack(List.of());
+    }
+
+    @Test void stackTakesTheNextBuildAfterItsImageWasRemoved() throws IOException {
         try (Lab lab = Lab.ofContainers(TestEngine.address())) {
             lab.start().init();
+            Path file = Files.writeString(lab.dir().resolve("stack.yml"), """
+                    version: "3.8"
+                    services: {app: {image: "%s", deploy: {replicas: 0}}}
+                    """.formatted(NAME));
+            for (String version : List.of("first", "second")) {
+                String id = build(version);
+                lab.docker("stack", "deploy", "-c", file.toString(), "s").ok();
+                assertTrue(lab.docker("service", "inspect", "--pretty", "s_app").ok().out()
+                        .contains(id), version);
+                lab.docker("rmi", NAME).ok();
+            }
+        }
+    }
+
+    /// The daemon runs `under` another program, if any. No task of the bad build is kept.
+    public static void updateAndRollBack(List<String> under) throws IOException {
+        try (Lab lab = Lab.ofContainers(TestEngine.address())) {
+            lab.start(under).init();
             String good = build("good");
             service(lab, "create -d --name app --stop-signal KILL --update-order start-first "
                     + "--rollback-monitor 1ms " + NAME + " sleep 1d");
@@ -47,8 +72,8 @@ class RolledBackBuildSlow {
                             && lab.docker("service", "ps", "-q", "app").lines().size() == 1);
             assertEquals(good, service(lab, "update -d --label-add any=thing app"));
             assertEquals(good, service(lab, "update -d --force app"));
-            lab.docker("rmi", NAME).ok();
-            assertEquals(build("bad"), service(lab, "update -d --force app"));
+            assertEquals(bad, service(lab, "update -d --image " + NAME + " app"));
+            assertEquals(build("mended"), service(lab, "update -d --force app"));
         }
     }
 }

@@ -1,8 +1,10 @@
 package swarm.core.model;
 
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import swarm.json.Internal;
 import swarm.json.JsonName;
 import swarm.json.Since;
@@ -12,15 +14,18 @@ import swarm.json.WriteEmpty;
 /// is the version at which the task template or the ports last changed. Tasks with the same spec
 /// version are up to date without a comparison.
 ///
-/// `rolledBackImage` is the last image that a rollback has given up, or "". Only the updater sets
-/// it, because a client's write with it would be refused while a manager runs an earlier release.
+/// `formerDigests` has the digests of the last images that the service has given up, oldest first,
+/// with spaces between them. It is one string, so that managers of 0.5.0 store it too.
 public record Service(@JsonName("ID") ServiceId id, Version version, Instant createdAt,
         Instant updatedAt, ServiceSpec spec, Optional<ServiceSpec> previousSpec,
         Endpoint endpoint, Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
-        @Internal Version specVersion, @Internal @Since(4) String rolledBackImage)
+        @Internal Version specVersion,
+        @JsonName("RolledBackImage") @Internal @Since(4) String formerDigests)
         implements StoredObject {
+    /// Adds at most 1.5 kB to a service.
+    private static final int FORMER_DIGESTS_MAX = 20;
 
-    /// Creates a service that was never rolled back.
+    /// Creates a service that has had no other image.
     public Service(ServiceId id, Version version, Instant createdAt, Instant updatedAt,
             ServiceSpec spec, Optional<ServiceSpec> previousSpec, Endpoint endpoint,
             Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
@@ -59,7 +64,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     @Override public Service withMeta(Version version, Instant createdAt, Instant updatedAt) {
         Version made = specVersion.equals(Version.NONE) ? version : specVersion;
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                updateStatus, jobStatus, made, rolledBackImage);
+                updateStatus, jobStatus, made, formerDigests);
     }
 
     /// Returns the service's virtual address on a network, without the prefix length.
@@ -113,10 +118,8 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns a copy with another update status.
     public Service withUpdateStatus(UpdateStatus status) {
-        String image = previousSpec.isPresent() && rollingBack()
-                ? givenUp(previousSpec.get(), spec) : rolledBackImage;
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                Optional.of(status), jobStatus, specVersion, image);
+                Optional.of(status), jobStatus, specVersion, formerDigests);
     }
 
     /// Returns a copy that runs once more if it is a job.
@@ -124,21 +127,21 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
                 updateStatus, jobStatus.map(job -> new JobStatus(
                         new Version(job.jobIteration().index() + 1), now)), specVersion,
-                rolledBackImage);
+                formerDigests);
     }
 
     /// Returns a copy with these numbers for the ports that its spec asks for.
     public Service withPorts(List<PortConfig> ports) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec,
                 ports.isEmpty() ? Endpoint.NONE : new Endpoint(spec.endpoint(), ports, List.of()),
-                updateStatus, jobStatus, specVersion, rolledBackImage);
+                updateStatus, jobStatus, specVersion, formerDigests);
     }
 
     /// The same with these addresses on its networks.
     public Service withVirtualIps(List<VirtualIp> addresses) {
         return addresses.isEmpty() ? this : new Service(id, version, createdAt, updatedAt, spec,
                 previousSpec, new Endpoint(spec.endpoint(), endpoint.ports(), addresses),
-                updateStatus, jobStatus, specVersion, rolledBackImage);
+                updateStatus, jobStatus, specVersion, formerDigests);
     }
 
     /// Returns a copy with a new spec; the current spec becomes the previous one. If neither the
@@ -149,18 +152,45 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 && spec.endpoint().equals(this.spec.endpoint());
         return new Service(id, version, createdAt, updatedAt, spec, Optional.of(this.spec),
                 Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE,
-                rolledBackImage);
+                digestsBefore(spec));
     }
 
     /// Returns a copy with a former spec and no previous spec.
     public Service rolledBack(ServiceSpec former, UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),
                 Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE,
-                givenUp(spec, former));
+                digestsBefore(former));
     }
 
-    private String givenUp(ServiceSpec from, ServiceSpec to) {
-        String image = from.taskTemplate().container().image();
-        return image.equals(to.taskTemplate().container().image()) ? rolledBackImage : image;
+    /// Returns whether the service has the image with this digest, or is known to have had it.
+    public boolean hasHad(String digest) {
+        return digests().contains(digest);
+    }
+
+    /// Returns the digests of the former images and of the present one, oldest first.
+    private SequencedSet<String> digests() {
+        SequencedSet<String> all = new LinkedHashSet<>();
+        for (String former : formerDigests.split(" ")) {
+            // Version 0.5.0 stores the image's name too.
+            all.addLast(former.substring(former.indexOf('@') + 1));
+        }
+        previousSpec.ifPresent(previous -> all.addLast(digest(previous)));
+        all.addLast(digest(spec));
+        all.remove("");
+        return all;
+    }
+
+    private String digestsBefore(ServiceSpec next) {
+        SequencedSet<String> all = digests();
+        all.remove(digest(next));
+        while (all.size() > FORMER_DIGESTS_MAX) {
+            all.removeFirst();
+        }
+        return String.join(" ", all);
+    }
+
+    private static String digest(ServiceSpec spec) {
+        String image = spec.taskTemplate().containerSpec().map(ContainerSpec::image).orElse("");
+        return image.contains("@") ? image.substring(image.indexOf('@') + 1) : "";
     }
 }

@@ -6,34 +6,22 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.ImageChoice;
 import swarm.core.api.Lookup;
+import swarm.core.model.Placement;
 import swarm.core.model.Service;
-import swarm.core.model.Task;
-import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
-import swarm.io.engine.docker.DockerImages;
 import swarm.io.engine.docker.ImageOrigins;
 import swarm.json.Json;
 import swarm.json.JsonException;
-import swarm.json.JsonView;
-import swarm.json.RecordCodec;
 
 /// Chooses the digest that a service records, on the manager whose socket the client uses. It is
 /// the registry's. If no registry has the image and it was built here, it is the image's id.
 ///
-/// Clients ask for the digest when the user names an image. Three kinds of update need more, and
-/// are revised before they go to the leader:
-///
-/// - A forced update takes a build that is newer than the service's digest. Docker runs that build
-///   too, because it records no digest for it.
-/// - An update that drops the digest while no registry answers keeps the digest. Each node would
-///   otherwise go back to the image that has the tag there.
-/// - A stack that is deployed on a manager with an older build keeps its digest too. Docker changes
-///   nothing then.
+/// Clients ask for the digest when the user names an image. For an update this class asks the
+/// engine and the registry for the facts from which [ImageChoice] decides.
 public record ImageResolver(ImageOrigins origins, View view) {
     private static final String AUTH = "x-registry-auth";
-    /// The label in which `docker stack deploy` keeps the image as the stack's file names it.
-    private static final String STACK_IMAGE = "com.docker.stack.image";
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 
     /// An update as the leader gets it. `warning` is for the client, or empty.
@@ -61,6 +49,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
         Optional<Json.Obj> found = local || own.isEmpty() ? Optional.empty()
                 : origins.published(image, request.header(AUTH));
         if (found.isEmpty() && own.isPresent() && origins.built(own.get())) {
+            origins.rememberBuild(own.get().id());
             found = own.map(built -> Json.obj()
                     .with("Descriptor", Json.obj().with("mediaType", MANIFEST)
                             .with("digest", built.id()).with("size", built.size()))
@@ -76,110 +65,51 @@ public record ImageResolver(ImageOrigins origins, View view) {
     public Revised revise(ApiRequest update, String service) {
         try {
             return Lookup.service(view, service) instanceof Lookup.Found<Service>(Service old)
-                    ? revise(update, Json.parse(update.body()).asObj(), old)
+                    ? revise(update, new ImageChoice(old, Json.parse(update.body()).asObj()))
                     : new Revised(update, "");
         } catch (IOException | JsonException unknown) {
             return new Revised(update, "");
         }
     }
 
-    private Revised revise(ApiRequest update, Json.Obj spec, Service service) throws IOException {
-        TaskSpec old = service.spec().taskTemplate();
-        Json.Obj task = spec.obj("TaskTemplate");
-        String recorded = old.container().image();
-        String name = DockerImages.name(recorded);
-        String wanted = task.obj("ContainerSpec").str("Image");
-        boolean tagged = name.equals(recorded) || name.lastIndexOf(':') > name.lastIndexOf('/');
-        boolean forced = wanted.equals(recorded) && task.num("ForceUpdate") != old.forceUpdate();
-        boolean dropped = wanted.equals(name) && !name.equals(recorded);
-        if (!tagged || update.value("rollback").equals("previous")) {
-            return new Revised(update, "");
+    private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
+        Revised unchanged = new Revised(update, "");
+        if (rule.intent() == ImageChoice.Intent.OTHER
+                || update.value("rollback").equals("previous")) {
+            return unchanged;
         }
-        if (deploysATag(spec) && isOldBuild(wanted, service)) {
-            return new Revised(withRecordedImage(update, spec, old), "this manager's build is "
-                    + "older than the service's last change, so the service keeps " + recorded
-                    + "; to use the build, run `swarm service update --image " + name + " "
-                    + service.spec().name() + "`");
+        Optional<ImageOrigins.Own> other =
+                origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));
+        String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
+                : rule.service().spec().taskTemplate().container().registryAuth();
+        if (other.isEmpty() && rule.intent() != ImageChoice.Intent.DROP_DIGEST
+                || origins.published(rule.tag(), auth).isPresent()) {
+            return unchanged;
         }
-        if (!forced && !dropped) {
-            return new Revised(update, "");
-        }
-        String auth = update.header(AUTH).isEmpty() ? old.container().registryAuth()
-                : update.header(AUTH);
-        Optional<ImageOrigins.Own> newer = origins.own(name).filter(own -> newer(own, service));
-        if (dropped && newer.isEmpty() && origins.published(name, auth).isEmpty()) {
-            return new Revised(withRecordedImage(update, spec, old), "no registry answers for "
-                    + "image " + name + ", so the service keeps " + recorded);
-        }
-        if (forced && newer.isPresent() && !pulled(recorded) && origins.built(newer.get())
-                && origins.published(name, auth).isEmpty()) {
-            return new Revised(with(update, spec, withBuild(task, name, newer.get())), "");
-        }
-        return new Revised(update, "");
+        ImageChoice.Choice choice = rule.decide(other.isPresent() && origins.built(other.get())
+                ? Optional.of(build(other.get(), rule.recorded())) : Optional.empty());
+        return new Revised(update.with(choice.spec().text().getBytes(StandardCharsets.UTF_8)),
+                choice.warning());
     }
 
-    /// Whether a spec comes from `stack deploy`, and the file names no digest. `service update`
-    /// sends the label too, but not the empty privileges, because they are not stored.
-    private static boolean deploysATag(Json.Obj spec) {
-        Json.Obj container = spec.obj("TaskTemplate").obj("ContainerSpec");
-        return spec.obj("Labels").str(STACK_IMAGE).matches("[^@]+")
-                && container.find("Privileges").orElse(Json.NULL) != Json.NULL;
+    private ImageChoice.Build build(ImageOrigins.Own build, String recorded) throws IOException {
+        origins.rememberBuild(build.id());
+        return new ImageChoice.Build(build.id(),
+                new Placement.Platform(build.architecture(), build.os()), origin(recorded, build));
     }
 
-    /// Whether `wanted` is this manager's build of the service's tag, and the service has a later
-    /// image from elsewhere. Between two builds of this manager the tag decides, and no clock.
-    private boolean isOldBuild(String wanted, Service service) throws IOException {
-        String recorded = service.spec().taskTemplate().container().image();
-        String name = DockerImages.name(recorded);
-        if (wanted.equals(recorded) || name.equals(recorded) || !wanted.startsWith(name + "@")) {
-            return false;
-        }
-        Optional<ImageOrigins.Own> own = origins.own(name);
-        return own.isPresent() && wanted.endsWith(own.get().id()) && !newer(own.get(), service)
-                && origins.built(own.get())
-                && (origins.own(recorded).isEmpty() || pulled(recorded));
-    }
-
-    /// Whether an image got its name after the service had recorded its own image. The service had
-    /// done so by its last change, and by the creation of each task with that image. Tasks prove
-    /// nothing about a build that the service has had and given up: it has returned to theirs.
-    private boolean newer(ImageOrigins.Own image, Service service) {
-        String recorded = service.spec().taskTemplate().container().image();
-        List<Task> tasks = view.tasksOf(service.id());
-        boolean had = service.rolledBackImage().endsWith(image.id()) || tasks.stream()
-                .anyMatch(task -> task.spec().container().image().endsWith(image.id()));
-        return image.namedAt().isAfter(service.updatedAt()) || !had && tasks.stream()
-                .anyMatch(task -> task.spec().container().image().equals(recorded)
-                        && image.namedAt().isAfter(task.createdAt()));
-    }
-
-    /// Whether this engine got the image with this digest from a registry.
-    private boolean pulled(String recorded) throws IOException {
+    /// Returns how this host got the service's image. Both times are by this host's clock.
+    private ImageChoice.Origin origin(String recorded, ImageOrigins.Own build) throws IOException {
         Optional<ImageOrigins.Own> own = origins.own(recorded);
-        return own.isPresent() && !origins.built(own.get());
-    }
-
-    /// Returns the update with the image and the platforms that the service has.
-    private static ApiRequest withRecordedImage(ApiRequest update, Json.Obj spec, TaskSpec old) {
-        Json placement = RecordCodec.toJson(old.placementOrAnywhere(), JsonView.API);
-        return with(update, spec, withImage(spec.obj("TaskTemplate"), old.container().image(),
-                placement.asObj().arr("Platforms")));
-    }
-
-    /// Nodes name the architecture `arm` in many ways, so it is left open, as clients do.
-    private static Json.Obj withBuild(Json.Obj task, String name, ImageOrigins.Own build) {
-        Json platform = Json.obj().with("OS", build.os()).with("Architecture",
-                build.architecture().equals("arm") ? "" : build.architecture());
-        return withImage(task, name + "@" + build.id(), List.of(platform));
-    }
-
-    private static Json.Obj withImage(Json.Obj task, String image, List<Json> platforms) {
-        Json.Obj placement = task.obj("Placement").with("Platforms", new Json.Arr(platforms));
-        return task.with("ContainerSpec", task.obj("ContainerSpec").with("Image", image))
-                .with("Placement", placement);
-    }
-
-    private static ApiRequest with(ApiRequest update, Json.Obj spec, Json.Obj task) {
-        return update.with(spec.with("TaskTemplate", task).text().getBytes(StandardCharsets.UTF_8));
+        if (own.isPresent()) {
+            return origins.built(own.get()) ? ImageChoice.Origin.BUILT : ImageChoice.Origin.PULLED;
+        }
+        String digest = recorded.substring(recorded.indexOf('@') + 1);
+        if (origins.rememberedBuilds().contains(digest)) {
+            return ImageChoice.Origin.BUILT;
+        }
+        return origins.receivedAt(digest).map(at -> at.isBefore(build.namedAt())
+                ? ImageChoice.Origin.RECEIVED_BEFORE_BUILD
+                : ImageChoice.Origin.RECEIVED_AFTER_BUILD).orElse(ImageChoice.Origin.ABSENT);
     }
 }

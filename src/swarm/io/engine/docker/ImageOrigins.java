@@ -13,7 +13,7 @@ import swarm.http.Timeouts;
 import swarm.json.Json;
 
 /// Where the images of an engine come from: a registry, another node, or a build on this machine.
-/// The decisions that follow from it are those of [swarm.node.images.ImageResolver].
+/// The decisions that follow from it are those of [swarm.core.api.ImageChoice].
 public final class ImageOrigins {
     /// A machine that cannot reach a registry must not wait long before it uses its own build.
     private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
@@ -43,7 +43,8 @@ public final class ImageOrigins {
         }
         Instant created = time(found.get().str("Created"));
         Instant tagged = time(found.get().obj("Metadata").str("LastTagTime"));
-        return found.map(here -> new Own(here.str("Id"), tagged.isAfter(created) ? tagged : created,
+        Instant named = tagged.isAfter(Instant.EPOCH) ? tagged : created;
+        return found.map(here -> new Own(here.str("Id"), named,
                 here.str("Os"), here.str("Architecture"), here.num("Size"),
                 here.arr("RepoDigests").stream().map(Json::asStr).toList()));
     }
@@ -55,6 +56,21 @@ public final class ImageOrigins {
         return image.digests().isEmpty()
                 || image.digests().stream().allMatch(digest -> digest.endsWith(image.id()))
                 && !savedIndex(image.id()).contains(SOURCE);
+    }
+
+    /// Returns when the image with this digest came from another node; empty if it did not.
+    public Optional<Instant> receivedAt(String digest) throws IOException {
+        return received.time(digest);
+    }
+
+    /// Records that an image was built here. The engine may drop it once another has its tag.
+    public void rememberBuild(String id) throws IOException {
+        received.addBuild(id);
+    }
+
+    /// Returns the ids that were last passed to [#rememberBuild].
+    public List<String> rememberedBuilds() throws IOException {
+        return received.builds();
     }
 
     /// Returns the registry's digest and platforms of an image; empty if the registry does not

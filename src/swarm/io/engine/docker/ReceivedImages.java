@@ -1,21 +1,28 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The images that came from other nodes. An engine with another kind of store than the sender's
 /// gives an image another id, and cannot find it by the digest that the service has.
 ///
 /// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
-/// makes the node receive the image again.
+/// makes the node receive the image again. The file `builds` lists images that began here instead.
 record ReceivedImages(Path dir) {
+    /// More than a manager builds between two deployments of one service.
+    private static final int BUILDS_MAX = 1_000;
+    private static final String BUILDS = "builds";
+
     /// An image by the digest in its service, and by its id in this node's engine.
     record Entry(String digest, String id) { }
 
@@ -42,12 +49,34 @@ record ReceivedImages(Path dir) {
         return Files.readAllBytes(file(entry));
     }
 
+    Optional<Instant> time(String digest) throws IOException {
+        Optional<Entry> entry = withDigest(digest);
+        return entry.isEmpty() ? Optional.empty()
+                : Optional.of(Files.getLastModifiedTime(file(entry.get())).toInstant());
+    }
+
+    List<String> builds() throws IOException {
+        Path file = dir.resolve(BUILDS);
+        return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
+                : List.of();
+    }
+
+    synchronized void addBuild(String id) throws IOException {
+        replace(dir.resolve(BUILDS), Stream.concat(Stream.of(id), builds().stream()).distinct()
+                .limit(BUILDS_MAX).collect(Collectors.joining("\n"))
+                .getBytes(StandardCharsets.ISO_8859_1));
+    }
+
     void add(Entry entry, byte[] chain) throws IOException {
+        replace(file(entry), chain);
+    }
+
+    private void replace(Path file, byte[] content) throws IOException {
         Files.createDirectories(dir, PosixFilePermissions.asFileAttribute(
                 PosixFilePermissions.fromString("rwx------")));
-        Path written = Files.write(Files.createTempFile(dir, "", ".tmp"), chain,
+        Path written = Files.write(Files.createTempFile(dir, "", ".tmp"), content,
                 StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(written, file(entry), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     void remove(Entry entry) throws IOException {

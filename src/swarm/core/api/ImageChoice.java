@@ -1,0 +1,132 @@
+package swarm.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Placement;
+import swarm.core.model.Service;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// Decides which image an update runs if no registry answers for the service's tag. `spec` is the
+/// new spec as the client has sent it. Neither tasks nor the times of the service take part.
+///
+/// Source: swarm-service(1), IMAGES. Departs: Docker records no digest for a build, so each of its
+/// nodes runs whatever has the tag there.
+public record ImageChoice(Service service, Json.Obj spec) {
+    /// The label in which `docker stack deploy` keeps the image as the stack's file names it.
+    private static final String STACK_IMAGE = "com.docker.stack.image";
+
+    /// What an update says about the service's tag.
+    public enum Intent {
+        /// `update --force`, with the recorded digest.
+        FORCE,
+        /// `stack deploy` of a file without a digest, for which the client has found another one.
+        DEPLOY,
+        /// The tag without a digest.
+        DROP_DIGEST,
+        /// Anything else. The update stays as it is.
+        OTHER
+    }
+
+    /// How the manager at which an update arrives got the image that the service has.
+    public enum Origin { BUILT, PULLED, RECEIVED_BEFORE_BUILD, RECEIVED_AFTER_BUILD, ABSENT }
+
+    /// That manager's build of the tag, other than the service's image, and the origin of the
+    /// service's image there.
+    public record Build(String id, Placement.Platform platform, Origin recorded) { }
+
+    /// The spec for the leader. `warning` is for the client, or empty.
+    public record Choice(Json.Obj spec, String warning) { }
+
+    /// Returns the image that the service has.
+    public String recorded() {
+        return service.spec().taskTemplate().container().image();
+    }
+
+    /// Returns that image without its digest.
+    public String tag() {
+        return recorded().split("@", -1)[0];
+    }
+
+    public Intent intent() {
+        if (tag().equals(recorded()) || tag().lastIndexOf(':') <= tag().lastIndexOf('/')) {
+            return Intent.OTHER;
+        }
+        if (wanted().equals(recorded())) {
+            return task().num("ForceUpdate") == service.spec().taskTemplate().forceUpdate()
+                    ? Intent.OTHER : Intent.FORCE;
+        }
+        if (wanted().equals(tag())) {
+            return Intent.DROP_DIGEST;
+        }
+        return deploysATag() && wanted().startsWith(tag() + "@") ? Intent.DEPLOY : Intent.OTHER;
+    }
+
+    public Choice decide(Optional<Build> build) {
+        Choice unchanged = new Choice(spec, "");
+        return switch (intent()) {
+            case FORCE -> build.filter(own -> own.recorded() != Origin.PULLED)
+                    .map(own -> isNew(own) ? take(own) : new Choice(spec, notTaken(own)))
+                    .orElse(unchanged);
+            case DEPLOY -> build.filter(own -> wanted().endsWith(own.id()) && !isLater(own))
+                    .map(own -> keep(notTaken(own))).orElse(unchanged);
+            case DROP_DIGEST -> build.filter(this::isNew).isPresent() ? unchanged
+                    : keep("no registry answers for image " + tag() + ", so the service keeps "
+                            + recorded());
+            case OTHER -> unchanged;
+        };
+    }
+
+    private boolean isNew(Build build) {
+        return !service.hasHad(build.id()) && build.recorded() != Origin.RECEIVED_AFTER_BUILD;
+    }
+
+    /// Whether the build is known to have got the tag after the service's image. Docker changes
+    /// nothing for an unchanged file, so a deployment needs this proof.
+    private static boolean isLater(Build build) {
+        return build.recorded() == Origin.BUILT || build.recorded() == Origin.RECEIVED_BEFORE_BUILD;
+    }
+
+    /// Whether the spec comes from `stack deploy`, and the file names no digest. `service update`
+    /// sends the label too, but not the empty privileges, because they are not stored.
+    private boolean deploysATag() {
+        return spec.obj("Labels").str(STACK_IMAGE).matches("[^@]+")
+                && task().obj("ContainerSpec").find("Privileges").orElse(Json.NULL) != Json.NULL;
+    }
+
+    private String notTaken(Build build) {
+        return "this manager's build " + (service.hasHad(build.id()) ? "was replaced or rolled back"
+                : "may be older") + ", so the service keeps " + recorded() + "; to use the build, "
+                + "run `swarm service update --image " + tag() + " " + service.spec().name() + "`";
+    }
+
+    /// Chooses the image and the platforms that the service has.
+    private Choice keep(String warning) {
+        return new Choice(withImage(recorded(),
+                service.spec().taskTemplate().placementOrAnywhere().platforms()), warning);
+    }
+
+    /// Nodes name the architecture `arm` in many ways, so it is left open, as clients do.
+    private Choice take(Build build) {
+        Placement.Platform platform = build.platform().architecture().equals("arm")
+                ? new Placement.Platform("", build.platform().os()) : build.platform();
+        return new Choice(withImage(tag() + "@" + build.id(), List.of(platform)), "");
+    }
+
+    private Json.Obj withImage(String image, List<Placement.Platform> platforms) {
+        Json list = new Json.Arr(platforms.stream()
+                .map(platform -> RecordCodec.toJson(platform, JsonView.API)).toList());
+        return spec.with("TaskTemplate", task()
+                .with("ContainerSpec", task().obj("ContainerSpec").with("Image", image))
+                .with("Placement", task().obj("Placement").with("Platforms", list)));
+    }
+
+    private Json.Obj task() {
+        return spec.obj("TaskTemplate");
+    }
+
+    private String wanted() {
+        return task().obj("ContainerSpec").str("Image");
+    }
+}

@@ -1,0 +1,126 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import swarm.core.model.Placement;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.UpdateStatus;
+import swarm.core.model.Version;
+import swarm.json.Json;
+import swarm.json.JsonException;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// The table of the rule for images. The services have no tasks, and their platform is s390x. The
+/// manager's build is `b`, for amd64.
+class ImageChoiceTest {
+    private static Json.Obj spec(String digest, String architecture) throws JsonException {
+        return Json.parse("""
+                {"Name":"web","Labels":{"com.docker.stack.image":"app:1"},"TaskTemplate":{
+                 "ContainerSpec":{"Image":"app:1%s"},
+                 "Placement":{"Platforms":[{"Architecture":"%s","OS":"linux"}]}}}"""
+                .formatted(digest.equals("-") ? "" : "@" + digest, architecture)
+                .getBytes(StandardCharsets.UTF_8)).asObj();
+    }
+
+    private static ServiceSpec stored(String digest) throws JsonException {
+        return RecordCodec.fromBytes(ServiceSpec.class,
+                spec(digest, "s390x").text().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns a service that has had these digests. `-` is none, and `<` an automatic rollback.
+    private static Service service(String history) throws JsonException {
+        List<String> steps = List.of(history.split(" "));
+        Service service = stored(steps.getFirst(), Optional.empty(), "");
+        for (String step : steps.subList(1, steps.size())) {
+            service = !step.equals("<") ? service.withSpec(stored(step), Optional.empty())
+                    : service.rolledBack(service.previousSpec().orElseThrow(), new UpdateStatus(
+                            UpdateStatus.State.ROLLBACK_STARTED, Optional.empty(),
+                            Optional.empty(), ""));
+        }
+        return service;
+    }
+
+    private static Service stored(String digest, Optional<ServiceSpec> previous, String former)
+            throws JsonException {
+        return new Service(new ServiceId("web"), Version.NONE, Instant.EPOCH, Instant.EPOCH,
+                stored(digest), previous, Service.Endpoint.NONE, Optional.empty(), Optional.empty(),
+                Version.NONE, former);
+    }
+
+    private static Json.Obj sent(String command, String digest) throws JsonException {
+        Json.Obj spec = spec(digest, command.equals("force") ? "s390x" : "amd64");
+        Json.Obj task = spec.obj("TaskTemplate");
+        return spec.with("TaskTemplate", switch (command) {
+            case "force" -> task.with("ForceUpdate", 1);
+            case "deploy" -> task.with("ContainerSpec",
+                    task.obj("ContainerSpec").with("Privileges", Json.obj()));
+            default -> task;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # two builds on one manager
+            a         | force  | a | BUILT                 | app:1@b amd64
+            a         | deploy | b | BUILT                 | app:1@b amd64
+            a         | update | a | BUILT                 | app:1@a amd64
+            # a build that was rolled back or replaced
+            a b <     | force  | a | BUILT                 | app:1@a s390x warned
+            a b < c < | force  | a | RECEIVED_BEFORE_BUILD | app:1@a s390x warned
+            a b a a a | force  | a | BUILT                 | app:1@a s390x warned
+            b c d a   | force  | a | ABSENT                | app:1@a s390x warned
+            a b <     | deploy | b | BUILT                 | app:1@b amd64
+            a b <     | update | b | BUILT                 | app:1@b amd64
+            # another manager, with an older build, a newer one, or one of unknown age
+            a         | deploy | b | RECEIVED_AFTER_BUILD  | app:1@a s390x warned
+            a         | force  | a | RECEIVED_AFTER_BUILD  | app:1@a s390x warned
+            a         | update | b | RECEIVED_AFTER_BUILD  | app:1@b amd64
+            a         | deploy | b | RECEIVED_BEFORE_BUILD | app:1@b amd64
+            a         | force  | a | RECEIVED_BEFORE_BUILD | app:1@b amd64
+            a         | deploy | b | ABSENT                | app:1@a s390x warned
+            a         | force  | a | ABSENT                | app:1@b amd64
+            # an image of a registry; an empty origin means that there is no build
+            a         | force  | a | PULLED                | app:1@a s390x
+            a         | deploy | b | PULLED                | app:1@a s390x warned
+            a         | deploy | c | PULLED                | app:1@c amd64
+            a         | force  | a |                       | app:1@a s390x
+            # no digest
+            a         | update | - |                       | app:1@a s390x warned
+            b a       | deploy | - | ABSENT                | app:1@a s390x warned
+            a         | update | - | BUILT                 | app:1 amd64
+            -         | force  | - | BUILT                 | app:1 s390x
+            """)
+    void updateRunsTheImageOfTheTable(String history, String command, String digest,
+            ImageChoice.Origin origin, String expected) throws JsonException {
+        ImageChoice.Choice choice = new ImageChoice(service(history), sent(command, digest)).decide(
+                Optional.ofNullable(origin).map(found -> new ImageChoice.Build("b",
+                        new Placement.Platform("amd64", "linux"), found)));
+        Json.Obj task = choice.spec().obj("TaskTemplate");
+        assertEquals(expected, task.obj("ContainerSpec").str("Image") + " "
+                + task.obj("Placement").arr("Platforms").getFirst().asObj().str("Architecture")
+                + (choice.warning().isEmpty() ? "" : " warned"));
+    }
+
+    @Test
+    void lastTwentyDigestsAreStoredSoThatTheOldestPeerReadsThem() throws JsonException {
+        Service service = service("a b c d e f g h i j k l m n o p q r s t u v v v");
+        assertEquals("b c d e f g h i j k l m n o p q r s t u", service.formerDigests());
+        assertEquals(Since.OLDEST_PEER, RecordCodec.release(service));
+    }
+
+    @Test
+    void serviceOfAnEarlierReleaseKeepsItsPreviousAndItsRolledBackImage() throws JsonException {
+        assertEquals("a b c", stored("c", Optional.of(stored("b")), "app:1@a")
+                .withSpec(stored("d"), Optional.empty()).formerDigests());
+    }
+}
