@@ -57,7 +57,7 @@ final class SharedParts {
                 service.updatedAt(), among(service.spec(), before.spec(), older), previous,
                 service.endpoint(), service.updateStatus(), service.jobStatus(),
                 service.specVersion(),
-                service.rolledBackImage());
+                service.formerDigests());
     }
 
     /// Returns the first of two known values that equals `value`; otherwise `value`.

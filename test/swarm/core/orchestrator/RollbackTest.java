@@ -120,7 +120,6 @@ final class RollbackTest {
         }
         assertEquals(Optional.of(UpdateStatus.State.ROLLBACK_COMPLETED), lab.view.service(web)
                 .flatMap(Service::updateStatus).map(UpdateStatus::state));
-        assertEquals("bad", lab.view.service(web).orElseThrow().rolledBackImage());
         assertEquals(Set.of("i"), startedAfterFailure(), mode + restart + order);
         assertEquals(4, lab.desired(web).stream().filter(task ->
                 task.spec().container().image().equals("i")).count());
