@@ -2,6 +2,7 @@ package swarm.core.agent;
 
 import static swarm.runtime.Deadline.NEVER;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -294,15 +295,15 @@ final class ManagerSession {
         askAt = askAt == NEVER ? NEVER : at;
     }
 
-    void tick(long now, List<AgentOutput> out) {
+    void tick(long now, Instant wallClock, List<AgentOutput> out) {
         if (!linked) {
             redial("no link to a manager", now, out);
         } else if (mislinked) {
-            seekLeader(now, out);
+            seekLeader(now, wallClock, out);
         } else if (id.isEmpty()) {
             ask(now, out);
         } else {
-            beat(now, out);
+            beat(now, wallClock, out);
         }
     }
 
@@ -356,7 +357,7 @@ final class ManagerSession {
 
     /// Dials the leader that was named. Also asks the present manager again, because it may have
     /// become the leader since, and can then grant or end a session.
-    private void seekLeader(long now, List<AgentOutput> out) {
+    private void seekLeader(long now, Instant wallClock, List<AgentOutput> out) {
         if (leader.isPresent() && hops.due(now)) {
             hops.failed(now);
             out.add(new AgentOutput.Redial("another manager leads", leader));
@@ -365,7 +366,7 @@ final class ManagerSession {
         if (now >= askAt) {
             mislinked = false;
             beatAt = id.isEmpty() ? NEVER : now;
-            tick(now, out);
+            tick(now, wallClock, out);
         }
     }
 
@@ -382,7 +383,7 @@ final class ManagerSession {
         }
     }
 
-    private void beat(long now, List<AgentOutput> out) {
+    private void beat(long now, Instant wallClock, List<AgentOutput> out) {
         if (!described.equals(description)) {
             described = description;
             description.ifPresent(machine -> out.add(new AgentOutput.ToManager(
@@ -391,7 +392,8 @@ final class ManagerSession {
         if (now >= beatAt) {
             beatAt = now + periodMs;
             unansweredSince = Math.min(unansweredSince, now);
-            out.add(new AgentOutput.ToManager(new AgentMessage.Heartbeat(id)));
+            out.add(new AgentOutput.ToManager(
+                    new AgentMessage.Heartbeat(id, Optional.of(wallClock))));
             if (now >= reserveAt) {
                 reserveAt = now + RESERVE_MS;
                 out.add(new AgentOutput.OpenStandbyLinks());

@@ -1,9 +1,11 @@
 package swarm.core.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -53,7 +55,7 @@ final class NodeApi {
     /// Returns a node as the API shows it.
     private static Json json(Node node, QuorumStatus quorum) {
         Json.Obj json = RecordCodec.toJson(node, JsonView.API).asObj();
-        json = json.with("Status", ProblemsJson.added(json.obj("Status"), NodeProblems.of(node)));
+        json = json.with("Status", ProblemsJson.added(json.obj("Status"), problems(node, quorum)));
         if (state(node) == Node.State.DISCONNECTED) {
             json = json.with("Status", json.obj("Status").with("State", "disconnected"));
         }
@@ -68,6 +70,16 @@ final class NodeApi {
         }
         return node.manager().isEmpty() ? json
                 : json.with("ManagerStatus", manager(node, node.manager().get(), quorum));
+    }
+
+    private static List<Problem> problems(Node node, QuorumStatus quorum) {
+        List<Problem> all = new ArrayList<>(NodeProblems.of(node));
+        long aheadS = quorum.wrongClocks().getOrDefault(node.id(), 0L);
+        if (aheadS != 0) {
+            all.add(Problem.Kind.CLOCK.about(node.description().hostname(), "its clock is "
+                    + Math.abs(aheadS) + " seconds " + (aheadS > 0 ? "ahead" : "behind")));
+        }
+        return all;
     }
 
     private static Json manager(Node node, Node.Manager manager, QuorumStatus quorum) {

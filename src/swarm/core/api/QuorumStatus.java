@@ -11,18 +11,19 @@ import swarm.core.model.NodeId;
 /// `reachable` has the managers that it monitors. `problem` says why the swarm has no leader; it is
 /// empty if nothing prevents one. The store is known to have been current at `asOf`. `versions`
 /// has the nodes whose version of this program is known, and is empty unless they differ.
+/// `wrongClocks` has the nodes whose clocks differ from the others, with the seconds ahead.
 public record QuorumStatus(NodeId self, Optional<NodeId> leader,
         SortedMap<NodeId, Boolean> reachable, String problem, Instant asOf,
-        SortedMap<NodeId, String> versions) {
-    /// A status without versions.
+        SortedMap<NodeId, String> versions, SortedMap<NodeId, Long> wrongClocks) {
+    /// A status without versions and clocks.
     public QuorumStatus(NodeId self, Optional<NodeId> leader, SortedMap<NodeId, Boolean> reachable,
             String problem, Instant asOf) {
-        this(self, leader, reachable, problem, asOf, new TreeMap<>());
+        this(self, leader, reachable, problem, asOf, new TreeMap<>(), new TreeMap<>());
     }
 
     /// Returns a copy with these versions.
     public QuorumStatus withVersions(SortedMap<NodeId, String> versions) {
-        return new QuorumStatus(self, leader, reachable, problem, asOf, versions);
+        return new QuorumStatus(self, leader, reachable, problem, asOf, versions, wrongClocks);
     }
 
     /// Returns the warning that is sent with a view that may be out of date.

@@ -111,11 +111,7 @@ public final class Manager {
                         raft.entries(from, INSPECTED_BYTES_MAX), committed, names));
             case ManagerInput.TransferLeadership transfer -> transferLeadership(moment, transfer);
             case ManagerInput.Installed in -> onInstalled(moment, in);
-            case ManagerInput.FromAgent received -> leading.ifPresentOrElse(
-                    leadership -> leadership.onAgent(received, now),
-                    () -> output(new ManagerOutput.SendToAgent(received.agent(),
-                            Dispatcher.notLeading(received.message(),
-                                    quorum.leaderAddr(committed)))));
+            case ManagerInput.FromAgent received -> onAgent(moment, received);
             case ManagerInput.AgentDisconnected gone ->
                 leading.ifPresent(leadership -> leadership.onAgentDisconnected(gone));
         }
@@ -202,6 +198,16 @@ public final class Manager {
         clients.expire(isLeading(), committed, moment.nowMs());
     }
 
+    private void onAgent(Moment moment, ManagerInput.FromAgent received) {
+        if (leading.isPresent()) {
+            quorum.clocks.onAgent(received, moment.wallClock());
+            leading.get().onAgent(received, moment.nowMs());
+        } else {
+            output(new ManagerOutput.SendToAgent(received.agent(),
+                    Dispatcher.notLeading(received.message(), quorum.leaderAddr(committed))));
+        }
+    }
+
     /// Answers the reads of this manager's own view, if that view is complete after this step.
     private void answerStaleReads(Moment moment) {
         View known = quorum.known(committed);
@@ -231,6 +237,7 @@ public final class Manager {
         if (leading.isEmpty() && settled && committed.index() == raft.commitIndex()) {
             leading = Optional.of(
                     new Leadership(committed, raft, releases, this::output, moment));
+            quorum.clocks.onLeading();
             happened(new ManagerEvent.Leading(raft.term(), committed.index()));
         }
     }

@@ -51,6 +51,7 @@ final class QuorumMonitor {
 
     private final Manager.Self self;
     private final Raft raft;
+    final NodeClocks clocks = new NodeClocks();
     private final TreeMap<MemberId, LastContact> heard = new TreeMap<>();
     /// The last contact with a leader or, while this manager leads, with a majority.
     private LastContact led;
@@ -226,7 +227,8 @@ final class QuorumMonitor {
         }
         String problem = raft.leader().isPresent() ? "" : noLeader(committed, moment.nowMs());
         return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
-                raft.isLeader() ? moment.wallClock() : asOf(view));
+                raft.isLeader() ? moment.wallClock() : asOf(view), new TreeMap<>(),
+                raft.isLeader() ? clocks.wrong(view) : new TreeMap<>());
     }
 
     /// Returns up to when the view is current: the last contact with a leader, or the last change

@@ -109,7 +109,9 @@ final class Releases {
 
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
-        return readable(latestView, AgentMessage.ToManager.class, message);
+        // Heartbeats are many, and nothing of them is stored.
+        return message instanceof AgentMessage.Heartbeat ? Optional.of(message)
+                : readable(latestView, AgentMessage.ToManager.class, message);
     }
 
     /// Returns a record without the fields that some manager cannot read; empty if nothing is left.

@@ -30,6 +30,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
         /// The subject runs a release that is too old for this one.
         OUTDATED,
+        /// The node's clock differs from those of the others.
+        CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
+                + "`timedatectl set-ntp true`."),
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
                 + "`swarm node rm %1$s`."),

@@ -1,5 +1,6 @@
 package swarm.core.protocol;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import swarm.Program;
@@ -71,7 +72,13 @@ public sealed interface AgentMessage {
     }
 
     /// Reports that the agent is alive.
-    record Heartbeat(String session) implements ToManager { }
+    /// `wallClock` is the node's time of day, which serves only to name a wrong clock.
+    record Heartbeat(String session, @Since(5) Optional<Instant> wallClock) implements ToManager {
+        /// A heartbeat without the time.
+        public Heartbeat(String session) {
+            this(session, Optional.empty());
+        }
+    }
 
     /// Reports a change of the node's engine or machine.
     @JsonName("Described") record UpdateDescription(String session, Node.Description description)

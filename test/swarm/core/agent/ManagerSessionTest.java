@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ class ManagerSessionTest {
     @BeforeEach
     void linkIsUp() {
         session.describe(Node.Description.EMPTY);
-        session.tick(now, out);
+        session.tick(now, Instant.EPOCH, out);
         assertEquals(List.of(Optional.empty()), redialTarget());
         session.linkUp(now);
         pass(0);
@@ -302,11 +303,11 @@ class ManagerSessionTest {
     /// more than once per millisecond, because the time would then stand still.
     private void pass(long ms) {
         long until = now + ms;
-        session.tick(now, out);
+        session.tick(now, Instant.EPOCH, out);
         for (int turn = 0; session.deadline() <= until; turn++) {
             assertTrue(turn <= ms, "it asks to be woken at once, again and again");
             now = Math.max(now, session.deadline());
-            session.tick(now, out);
+            session.tick(now, Instant.EPOCH, out);
         }
         now = until;
     }
