@@ -110,7 +110,7 @@ public final class Agent {
         collect(now, out);
         lines.takeDue(now).ifPresent(out::add);
         watch.description(now, routes.tables().dataPath(), ofParts()).ifPresent(session::describe);
-        session.tick(now, out);
+        session.tick(now, wallClock, out);
         if (session.live()) {
             reporter.tick(session.id(), now, out);
         }
