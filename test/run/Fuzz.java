@@ -11,7 +11,8 @@ public final class Fuzz {
     private static final String[] TESTS = {"swarm.http.HttpReaderTest", "swarm.json.JsonFuzzTest",
             "swarm.core.api.FuzzTest", "swarm.core.api.FieldsTest", "swarm.ca.JoinTokenTest",
             "swarm.cli.CallsTest", "swarm.core.protocol.AgentMessageTest",
-            "swarm.io.wire.FrameReaderTest", "swarm.io.engine.LogFrameTest"};
+            "swarm.io.wire.FrameReaderTest", "swarm.io.engine.LogFrameTest",
+            "swarm.json.TemplateFuzzTest"};
 
     private Fuzz() {
     }

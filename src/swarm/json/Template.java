@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import swarm.json.TemplateFunctions.Pair;
 
 /// Expands Go templates on JSON, as Docker's users need them: in services
@@ -16,66 +14,37 @@ import swarm.json.TemplateFunctions.Pair;
 /// functions of `TemplateFunctions`. `define` and `template` are missing, because a
 /// single line does not need them.
 ///
-/// Templates are parsed and expanded at the same time by recursive descent, with one function for
-/// each rule of the grammar. Branches that are not taken are still parsed, so that errors are
-/// found. The body of a `range` is parsed once for each item. Templates are untrusted input that
-/// managers expand, so reads and output are bounded.
+/// [TemplateParser] makes a tree, which this class evaluates within a [TemplateBudget].
 ///
 /// Source: Go's package text/template; Docker's client and swarmkit add functions.
 public final class Template {
-    /// Maximum number of characters read and written. A step counts as [#STEP] characters. All
-    /// this takes milliseconds.
-    private static final long WORK_MAX = 1 << 20;
-    private static final long STEP = 64;
-    /// Maximum nesting of blocks and brackets. Each level needs some stack frames.
-    private static final int DEPTH_MAX = 100;
-    private static final List<String> BLOCKS = List.of("if", "with", "range");
-    private static final String END = "}}";
-    /// The end of an action with the blanks that it trims, or a comment or token:
-    /// `.Name.Name`, `$x.Name`, `name`, `"text"`, `12`, `|`, `(`, `).Name`, `:=`, `=` and `,`.
-    private static final Pattern WORD = Pattern.compile("\\s*(?:(-}}\\s*|}})|(/\\*(?s:.*?)\\*/|:="
-            + "|[=|(,]|\"(?:[^\"\\\\]|\\\\.)*+\"|`[^`]*`|\\)?[\\w.$+\\p{L}-]+|\\)))");
-
-    private final String source;
     private final Json.Obj data;
     private final List<String> optional;
     private final SortedMap<String, UnaryOperator<Json>> more;
+    private final TemplateBudget budget;
     private final StringBuilder out = new StringBuilder();
-    /// The variables of all open blocks, outermost first. Each block removes its
-    /// own. The dot is one of them.
-    private final ArrayList<Variable> variables = new ArrayList<>();
-    /// False in branches that are not taken. All values are null then.
-    private boolean live = true;
-    /// Index of the next character of the source. Decreases only to repeat the body of a `range`.
-    private int at;
-    /// The tokens of the current action, and the index of the next one. The last token is `END`.
-    /// The end of the text is an action with one empty token.
-    private List<String> words = List.of();
-    private int next;
-    /// Number of open blocks and brackets.
-    private int depth;
-    /// Characters and steps so far. Never decreases.
-    private long work;
-
-    private record Variable(String name, Json value) { }
+    /// The values of the variables, by their numbers.
+    private final TreeMap<Integer, Json> variables = new TreeMap<>();
 
     /// A template that cannot be parsed or expanded, and why.
     public static final class TemplateException extends Exception {
         private static final long serialVersionUID = 1;
+        /// Messages quote values, and are stored in the statuses of tasks.
+        private static final int LENGTH_MAX = 2_000;
 
         TemplateException(String message) {
-            super("template: " + message);
+            super("template: " + (message.length() <= LENGTH_MAX ? message
+                    : message.substring(0, LENGTH_MAX) + "..."));
         }
     }
 
-    private Template(String source, Json.Obj data, List<String> optional,
-            SortedMap<String, UnaryOperator<Json>> more) {
-        this.source = source;
+    private Template(Json.Obj data, List<String> optional,
+            SortedMap<String, UnaryOperator<Json>> more, TemplateBudget budget) {
         this.data = data;
         this.optional = optional;
         this.more = more;
-        variables.add(new Variable("$", data));
-        variables.add(new Variable(".", data));
+        this.budget = budget;
+        variables.put(TemplateNode.ROOT, data);
     }
 
     /// Expands `text`. Fields that the data lacks are rejected.
@@ -87,215 +56,109 @@ public final class Template {
     /// all. `more` has additional functions.
     public static String expand(String text, Json.Obj data, List<String> optional,
             SortedMap<String, UnaryOperator<Json>> more) throws TemplateException {
-        Template template = new Template(text, data, optional, more);
-        template.sequence(true);
-        template.expect("");
-        return template.out.toString();
+        return new Template(data, optional, more, new TemplateBudget()).execute(text);
     }
 
-    /// Expands text and actions up to `{{else}}`, `{{end}}` or the end of the text.
-    private void sequence(boolean taken) throws TemplateException {
-        boolean outer = live;
-        live &= taken;
-        int scope = variables.size();
-        text();
-        while (!List.of("", "else", "end").contains(word())) {
-            if (BLOCKS.contains(word())) {
-                block();
-            } else {
-                action();
-            }
-            text();
-        }
-        forget(scope);
-        live = outer;
+    private String execute(String text) throws TemplateException {
+        walk(new TemplateParser(text, more.keySet(), budget).parse(), data);
+        return out.toString();
     }
 
-    /// Expands the text up to the next action. Also reads that action's tokens, because the
-    /// first one may trim the text.
-    private void text() throws TemplateException {
-        int open = source.indexOf("{{", at);
-        String text = source.substring(at, open < 0 ? source.length() : open);
-        words = open < 0 ? List.of("") : words(open + 2);
-        next = words.getFirst().equals("-") ? 1 : 0;
-        append(next == 1 ? text.stripTrailing() : text);
-    }
-
-    private List<String> words(int from) throws TemplateException {
-        ArrayList<String> found = new ArrayList<>();
-        Matcher matcher = WORD.matcher(source);
-        at = from;
-        while (found.isEmpty() || !found.getLast().equals(END)) {
-            if (!matcher.region(at, source.length()).lookingAt()) {
-                throw new TemplateException("{{ without }}");
-            }
-            found.add(matcher.start(1) < 0 ? matcher.group(2) : END);
-            at = matcher.end();
-        }
-        spend(at - from);
-        return found;
-    }
-
-    /// Prints the value of a pipeline, or stores it in a variable. A comment does nothing.
-    private void action() throws TemplateException {
-        if (word().startsWith("/*")) {
-            next++;
-        } else {
-            List<String> target = target();
-            Json value = pipeline();
-            assign(target, new Pair(Json.NULL, value));
-            append(target.isEmpty() ? TemplateFunctions.shown(value) : "");
-        }
-        expect(END);
-    }
-
-    /// Expands an `if`, `with` or `range` up to its `{{end}}`, which also ends its `{{else if}}`.
-    /// The body is expanded once for each item, or parsed once without output if there is none.
-    private void block() throws TemplateException {
-        enter();
-        String kind = words.get(next++);
-        Variable dot = variables.get(place("."));
-        int scope = variables.size();
-        List<String> target = target();
-        Json value = pipeline();
-        expect(END);
-        List<Pair> rounds = kind.equals("range") ? TemplateFunctions.pairs(value)
-                : value.isEmpty() ? List.of() : List.of(new Pair(Json.NULL, value));
-        boolean taken = !rounds.isEmpty();
-        if (!taken && !value.isEmpty()) {
-            throw new TemplateException("range goes over lists and maps, not " + value.text());
-        }
-        int body = at;
-        for (Pair round : taken ? rounds : List.of(new Pair(Json.NULL, Json.NULL))) {
-            assign(target, round);
-            variables.add(kind.equals("if") ? dot : new Variable(".", round.value()));
-            at = body;
-            sequence(taken);
-        }
-        variables.add(dot);
-        boolean outer = live;
-        live &= !taken;
-        if (took("else") && BLOCKS.contains(word())) {
-            block();
-        } else {
-            if (took(END)) {
-                sequence(true);
-            }
-            expect("end");
-            expect(END);
-        }
-        live = outer;
-        forget(scope);
-        depth--;
-    }
-
-    /// Returns the tokens of an action up to `:=` or `=`, if there is one: `$x :=`, `$i, $x :=`.
-    private List<String> target() {
-        int from = next;
-        next = Math.max(next, 1 + Math.max(words.indexOf(":="), words.indexOf("=")));
-        return words.subList(from, next);
-    }
-
-    /// Declares or sets the variables of a target. The one before a comma gets the key.
-    private void assign(List<String> target, Pair given) throws TemplateException {
-        for (String name : target) {
-            boolean key = target.indexOf(name) < target.indexOf(",");
-            Variable variable = new Variable(name, key ? given.key() : given.value());
-            if (target.getLast().equals(":=")) {
-                variables.add(variable);
-            } else if (name.startsWith("$") && live) {
-                variables.set(place(name), variable);
-            }
-        }
-    }
-
-    private int place(String name) throws TemplateException {
-        int place = variables.size() - 1;
-        while (place >= 0 && !variables.get(place).name().equals(name)) {
-            place--;
-        }
-        if (place < 0) {
-            throw new TemplateException("undefined variable " + name);
-        }
-        return place;
-    }
-
-    private void forget(int scope) {
-        variables.subList(scope, variables.size()).clear();
-    }
-
-    /// Evaluates a series of commands. Each one gets the result of the previous one.
-    private Json pipeline() throws TemplateException {
-        Json value = command(List.of());
-        while (took("|")) {
-            value = command(List.of(value));
-        }
-        return live ? value : Json.NULL;
-    }
-
-    /// Evaluates a value, or a function with its operands. `and` and `or` stop at the first operand
-    /// that decides the result.
-    private Json command(List<Json> piped) throws TemplateException {
-        String name = word();
-        if (!more.containsKey(name) && !TemplateFunctions.known(name)) {
-            Json value = operand();
-            if (!piped.isEmpty()) {
-                throw new TemplateException("found " + name + ", expected a function");
-            }
-            return value;
-        }
-        next++;
-        boolean outer = live;
-        ArrayList<Json> values = new ArrayList<>();
-        while (!word().equals("|") && !word().startsWith(")") && !word().equals(END)) {
-            Json value = operand();
-            spend(value.asStr().length());
-            values.addAll(live ? List.of(value) : List.of());
-            live &= !name.equals(value.isEmpty() ? "and" : "or");
-        }
-        values.addAll(live ? piped : List.of());
-        live = outer;
-        return !live ? Json.NULL : more.containsKey(name) && values.size() == 1
-                ? more.get(name).apply(values.getFirst()) : TemplateFunctions.call(name, values);
-    }
-
-    private Json operand() throws TemplateException {
-        String word = words.get(next++);
-        int dot = (word + ".").indexOf('.');
-        return switch (word.charAt(0)) {
-            case '(' -> {
-                enter();
-                Json inner = pipeline();
-                String close = words.get(next++);
-                if (!close.startsWith(")")) {
-                    throw new TemplateException("found " + close + ", expected )");
+    private void walk(List<TemplateNode> nodes, Json dot) throws TemplateException {
+        for (TemplateNode node : nodes) {
+            switch (node) {
+                case TemplateNode.Text text -> print(text.text());
+                case TemplateNode.Block block -> walk(block, dot);
+                case TemplateNode.Action action -> {
+                    Json value = evaluate(action.value(), dot);
+                    assign(action, Json.NULL, value);
+                    if (action.variables().isEmpty()) {
+                        print(TemplateFunctions.shown(value));
+                    }
                 }
-                depth--;
-                yield field(inner, close.substring(1));
             }
-            case '.', '$' -> field(variables.get(place(dot == 0 ? "." : word.substring(0, dot)))
-                    .value(), word.substring(dot));
-            case '`' -> new Json.Str(word.substring(1, word.length() - 1));
-            default -> constant(word);
+        }
+    }
+
+    private void walk(TemplateNode.Block block, Json dot) throws TemplateException {
+        Json value = evaluate(block.head().value(), dot);
+        assign(block.head(), Json.NULL, value);
+        if (value.isEmpty()) {
+            walk(block.otherwise(), dot);
+        } else if (!block.keyword().equals("range")) {
+            walk(block.body(), block.keyword().equals("with") ? value : dot);
+        } else if (value.asArr().isEmpty() && value.asObj().isEmpty()) {
+            throw new TemplateException("range goes over lists and maps, not " + value.text());
+        } else {
+            for (Pair item : TemplateFunctions.pairs(value)) {
+                budget.spend(item.key().asStr().length());
+                assign(block.head(), item.key(), item.value());
+                walk(block.body(), item.value());
+            }
+        }
+    }
+
+    /// Sets the variables of an action. A single one gets the value.
+    private void assign(TemplateNode.Action action, Json key, Json value) {
+        if (!action.variables().isEmpty()) {
+            variables.put(action.variables().getFirst(), key);
+            variables.put(action.variables().getLast(), value);
+        }
+    }
+
+    private void print(String text) throws TemplateException {
+        budget.print(text);
+        out.append(text);
+    }
+
+    private Json evaluate(TemplateNode.Expression expression, Json dot) throws TemplateException {
+        budget.spend(0);
+        return switch (expression) {
+            case TemplateNode.Constant constant -> constant.value();
+            case TemplateNode.Dot _ -> dot;
+            case TemplateNode.Variable variable -> variables.get(variable.number());
+            case TemplateNode.Field field -> field(evaluate(field.of(), dot), field.path());
+            case TemplateNode.Call call -> call(call, List.of(), dot);
+            case TemplateNode.Pipeline pipeline -> {
+                Json value = evaluate(pipeline.first(), dot);
+                for (TemplateNode.Call call : pipeline.calls()) {
+                    value = call(call, List.of(value), dot);
+                }
+                yield value;
+            }
         };
     }
 
-    /// Parses a constant. Constants have the syntax of JSON, except for `nil`.
-    private static Json constant(String word) throws TemplateException {
-        try {
-            return Json.parse(word.equals("nil") ? "null" : word.replace("\t", "\\t"));
-        } catch (JsonException none) {
-            throw new TemplateException("found " + word + ", expected a value or a function");
+    /// Calls a function. No other place makes new values. `and` and `or` stop at the first operand
+    /// that decides the result.
+    private Json call(TemplateNode.Call call, List<Json> piped, Json dot) throws TemplateException {
+        String name = call.function();
+        List<Json> values = new ArrayList<>();
+        for (TemplateNode.Expression operand : call.operands()) {
+            Json value = evaluate(operand, dot);
+            if (name.equals(value.isEmpty() ? "and" : "or")) {
+                return value;
+            }
+            values.add(value);
         }
+        values.addAll(piped);
+        if (more.containsKey(name) && values.size() == 1) {
+            Json result = more.get(name).apply(values.getFirst());
+            budget.spend(TemplateBudget.size(values.getFirst()) + TemplateBudget.size(result));
+            return result;
+        }
+        return TemplateFunctions.call(name, values, budget);
     }
 
     /// Returns the value at a path such as `.Service.Name`. The dot alone returns `from`.
     private Json field(Json from, String path) throws TemplateException {
+        budget.spend(path.length());
         Json value = from;
         for (String name : path.split("\\.")) {
+            budget.spend(0);
             Optional<Json> found = name.isEmpty() ? Optional.of(value) : value.asObj().find(name);
             boolean mayLack = value == data ? optional.contains(name) : !optional.isEmpty();
-            if (found.isEmpty() && live && !mayLack) {
+            if (found.isEmpty() && !mayLack) {
                 throw new TemplateException(path + ": there is no " + name
                         + (value.asObj().isEmpty() ? ""
                         : ", but " + String.join(", ", value.asObj().members().keySet())));
@@ -303,44 +166,5 @@ public final class Template {
             value = found.orElse(Json.NULL);
         }
         return value;
-    }
-
-    private String word() {
-        return words.get(next);
-    }
-
-    /// Skips the next token if it is this one. Returns whether it was.
-    private boolean took(String expected) {
-        boolean found = word().equals(expected);
-        next += found ? 1 : 0;
-        return found;
-    }
-
-    private void expect(String expected) throws TemplateException {
-        if (!took(expected)) {
-            throw new TemplateException("found " + (word().isEmpty() ? "the end" : word())
-                    + ", expected " + expected);
-        }
-    }
-
-    private void enter() throws TemplateException {
-        depth++;
-        if (depth > DEPTH_MAX) {
-            throw new TemplateException("more than " + DEPTH_MAX
-                    + " blocks and brackets inside each other");
-        }
-    }
-
-    private void append(String text) throws TemplateException {
-        spend(text.length());
-        out.append(live ? text : "");
-    }
-
-    private void spend(long count) throws TemplateException {
-        work += STEP + count;
-        if (work > WORK_MAX) {
-            throw new TemplateException("it takes more than " + WORK_MAX / STEP + " steps or "
-                    + WORK_MAX + " characters");
-        }
     }
 }

@@ -27,6 +27,8 @@ final class TemplateFunctions {
     private static final Pattern VERB =
             Pattern.compile("%([-+# 0]{0,5})(\\d{0,3}(?:\\.\\d{0,3})?)([a-zA-Z%])");
     private static final Pattern FIRST_LETTER = Pattern.compile("(?<!\\S)\\S");
+    /// The length of the largest number that `%f` prints.
+    private static final int DOUBLE_DIGITS = 317;
 
     /// A key or index, and its value.
     record Pair(Json key, Json value) { }
@@ -44,10 +46,51 @@ final class TemplateFunctions {
                 || count >= 2 && VARIADIC.contains(name);
     }
 
-    static Json call(String name, List<Json> of) throws TemplateException {
+    /// Pays for a call before it is made: for the operands that it reads, and for the most by which
+    /// its result can be larger than they are.
+    private static void pay(String name, List<Json> of, TemplateBudget budget)
+            throws TemplateException {
+        List<Json> read = switch (name) {
+            case "and", "len", "not", "or" -> List.of();
+            case "index" -> of.subList(1, of.size());
+            default -> of;
+        };
+        for (Json operand : read) {
+            budget.spend(TemplateBudget.size(operand));
+        }
+        Json first = of.getFirst();
+        switch (name) {
+            case "join" -> budget.spend(first instanceof Json.Arr arr
+                    ? (long) arr.items().size() * shown(of.getLast()).length()
+                    : (long) of.size() * shown(first).length());
+            case "eq", "ne" -> budget.spend((of.size() - 2) * TemplateBudget.size(first));
+            case "printf" -> {
+                for (Matcher verb = VERB.matcher(shown(first)); verb.find(); ) {
+                    budget.spend(verb.group(3).equals("f") ? DOUBLE_DIGITS : 0);
+                    for (String width : verb.group(2).split("\\.")) {
+                        budget.spend(Integer.parseInt("0" + width));
+                    }
+                }
+            }
+            case "split" -> {
+                String text = shown(first);
+                String separator = shown(of.getLast());
+                // A search may compare the whole separator at each place.
+                budget.spend((long) text.length() * separator.length() / TemplateBudget.STEP);
+                for (int at = 0; at >= 0 && at < text.length(); ) {
+                    budget.spend(TemplateBudget.STEP);
+                    at = text.indexOf(separator, at + 1);
+                }
+            }
+            default -> budget.spend(0);
+        }
+    }
+
+    static Json call(String name, List<Json> of, TemplateBudget budget) throws TemplateException {
         if (!takes(name, of.size())) {
             throw new TemplateException(name + " does not take " + of.size() + " values");
         }
+        pay(name, of, budget);
         Json first = of.getFirst();
         Json last = of.getLast();
         List<Json> rest = of.subList(1, of.size());
@@ -63,7 +106,7 @@ final class TemplateFunctions {
             case "json" -> new Json.Str(first.text());
             case "le" -> new Json.Bool(compared(first, last) <= 0);
             case "len" -> Json.Num.of(length(first));
-            case "lower" -> new Json.Str(shown(first).toLowerCase(Locale.ROOT));
+            case "lower" -> inCase(shown(first), false);
             case "lt" -> new Json.Bool(compared(first, last) < 0);
             case "ne" -> new Json.Bool(!equalsAny(first, rest));
             case "not" -> new Json.Bool(first.isEmpty());
@@ -74,9 +117,20 @@ final class TemplateFunctions {
             case "split" -> Json.arr(
                     List.of(shown(first).split(Pattern.quote(shown(last)), -1)));
             case "title" -> new Json.Str(FIRST_LETTER.matcher(shown(first)).replaceAll(
-                    letter -> Matcher.quoteReplacement(letter.group().toUpperCase(Locale.ROOT))));
-            default -> new Json.Str(shown(first).toUpperCase(Locale.ROOT));
+                    letter -> Matcher.quoteReplacement(inCase(letter.group(), true).value())));
+            default -> inCase(shown(first), true);
         };
+    }
+
+    /// Changes the case letter by letter, as Go does. `String.toUpperCase` makes two letters of
+    /// `ß`, and copies the whole text each time.
+    private static Json.Str inCase(String text, boolean upper) {
+        StringBuilder out = new StringBuilder(text.length());
+        for (int at = 0; at < text.length(); at += Character.charCount(text.codePointAt(at))) {
+            int c = text.codePointAt(at);
+            out.appendCodePoint(upper ? Character.toUpperCase(c) : Character.toLowerCase(c));
+        }
+        return new Json.Str(out.toString());
     }
 
     /// Returns a value as printed by Go: text unquoted, `map[a:1]`, `[a b]`.
@@ -123,7 +177,7 @@ final class TemplateFunctions {
     }
 
     private static int length(Json value) {
-        return value.asStr().length() + pairs(value).size();
+        return value.asStr().length() + value.asArr().size() + value.asObj().members().size();
     }
 
     private static Json slice(Json of, List<Json> bounds) throws TemplateException {
@@ -165,9 +219,13 @@ final class TemplateFunctions {
         if (a.getClass() != b.getClass() && a != Json.NULL && b != Json.NULL) {
             throw new TemplateException("cannot compare " + a.text() + " with " + b.text());
         }
-        return a instanceof Json.Num && b instanceof Json.Num
-                ? new BigDecimal(a.text()).compareTo(new BigDecimal(b.text()))
-                : shown(a).compareTo(shown(b));
+        try {
+            return a instanceof Json.Num && b instanceof Json.Num
+                    ? new BigDecimal(a.text()).compareTo(new BigDecimal(b.text()))
+                    : shown(a).compareTo(shown(b));
+        } catch (NumberFormatException huge) {
+            throw new TemplateException("cannot compare " + a.text() + " with " + b.text());
+        }
     }
 
     private static String printf(String format, List<Json> values) throws TemplateException {

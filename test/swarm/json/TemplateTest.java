@@ -110,6 +110,35 @@ class TemplateTest {
     }
 
     @Test
+    void resultIsRefusedBeforeItIsBuilt() {
+        String large = "{{$s := printf `%999s` `x`}}"
+                + "{{$s = print $s $s $s $s $s $s $s}}".repeat(2);
+        for (String action : List.of("{{$l := split $s ``}}{{len (print $l $l $l $l)}}",
+                "{{len (split (print $s $s) (print $s `y`))}}",
+                "{{len (join (split $s ``) $s)}}", "{{len (join $s" + " 1".repeat(999) + ")}}",
+                "{{$s" + " | json".repeat(40) + " | len}}",
+                "{{len (printf `" + "%999d".repeat(9_000) + "`" + " 1".repeat(9_000) + ")}}")) {
+            assertTrue(wrong(large + action).contains("more than"), action);
+        }
+    }
+
+    @Test
+    void hugeNumbersAreRefused() {
+        wrong("{{lt 1 1e99999999999}}");
+        assertTrue(wrong("{{lt 1 " + "9".repeat(500_000) + "}}").length() < 5_000);
+    }
+
+    @Test
+    void largeTemplatesAndValuesAreExpanded() throws Template.TemplateException {
+        String large = "x".repeat(1_000_000);
+        assertEquals(large + "3", expand(large + "{{.Task.Slot}}"));
+        assertEquals("3".repeat(5_000), expand("{{.Task.Slot}}".repeat(5_000)));
+        assertEquals("1", expand("{{1" + " | print".repeat(10_000) + "}}"));
+        Json.Obj data = Json.obj().with("Data", large);
+        assertEquals(data.text(), Template.expand("{{json .}}", data));
+    }
+
+    @Test
     void anyTemplateIsPrintedOrRefused() {
         String all = "{{range $i, $x := (split \"a|b\" \"|\").X}}{{- $x | printf `%s` -}}"
                 + "{{else if eq 1 -2.5}}{{/* c */}}{{with nil}}{{end}}{{end}}";
