@@ -38,6 +38,22 @@ public final class Template {
         }
     }
 
+    /// Expands many templates, which together have the limits of a single one.
+    public static final class Batch {
+        private final Json.Obj data;
+        private final TemplateBudget budget = new TemplateBudget();
+
+        public Batch(Json.Obj data) {
+            this.data = data;
+        }
+
+        /// Expands `text`. Fields that the data lacks are rejected.
+        public String expand(String text) throws TemplateException {
+            return !text.contains("{{") ? text
+                    : new Template(data, List.of(), new TreeMap<>(), budget).execute(text);
+        }
+    }
+
     private Template(Json.Obj data, List<String> optional,
             SortedMap<String, UnaryOperator<Json>> more, TemplateBudget budget) {
         this.data = data;
@@ -49,7 +65,7 @@ public final class Template {
 
     /// Expands `text`. Fields that the data lacks are rejected.
     public static String expand(String text, Json.Obj data) throws TemplateException {
-        return text.contains("{{") ? expand(text, data, List.of(), new TreeMap<>()) : text;
+        return new Batch(data).expand(text);
     }
 
     /// Expands `text`. Absent fields count as empty: at the top level those in `optional`, below it

@@ -56,6 +56,7 @@ public sealed interface TemplateExpansion {
     }
 
     private static TemplateExpansion expanded(ContainerSpec spec, Json.Obj data) {
+        Template.Batch batch = new Template.Batch(data);
         String place = "env";
         try {
             List<String> env = new ArrayList<>();
@@ -63,41 +64,42 @@ public sealed interface TemplateExpansion {
                 place = "env \"" + entry + "\"";
                 int equals = entry.indexOf('=');
                 env.add(entry.substring(0, equals + 1) + (equals < 0 ? entry
-                        : Template.expand(entry.substring(equals + 1), data)));
+                        : batch.expand(entry.substring(equals + 1))));
             }
             List<Mount> mounts = new ArrayList<>();
             for (Mount mount : spec.mounts()) {
                 place = "mount of \"" + mount.source() + "\" to \"" + mount.target() + "\"";
-                mounts.add(expanded(mount, data));
+                mounts.add(expanded(mount, batch));
             }
             place = "hostname \"" + spec.hostname() + "\"";
-            return new Expanded(spec.expanded(Template.expand(spec.hostname(), data), env, mounts));
+            return new Expanded(spec.expanded(batch.expand(spec.hostname()), env, mounts));
         } catch (Template.TemplateException templateException) {
             return new Invalid("expanding " + place + " failed: " + templateException.getMessage());
         }
     }
 
-    private static Mount expanded(Mount mount, Json.Obj data) throws Template.TemplateException {
+    private static Mount expanded(Mount mount, Template.Batch batch)
+            throws Template.TemplateException {
         Optional<Mount.VolumeOptions> volume = mount.volumeOptions();
         if (volume.isPresent()) {
             Mount.VolumeOptions old = volume.get();
             Optional<Mount.DriverConfig> driver = old.driverConfig();
             if (driver.isPresent()) {
                 driver = Optional.of(new Mount.DriverConfig(driver.get().name(),
-                        expanded(driver.get().options(), data)));
+                        expanded(driver.get().options(), batch)));
             }
             volume = Optional.of(new Mount.VolumeOptions(old.noCopy(),
-                    expanded(old.labels(), data), old.subpath(), driver));
+                    expanded(old.labels(), batch), old.subpath(), driver));
         }
-        return mount.expanded(Template.expand(mount.source(), data),
-                Template.expand(mount.target(), data), volume);
+        return mount.expanded(batch.expand(mount.source()),
+                batch.expand(mount.target()), volume);
     }
 
     private static SortedMap<String, String> expanded(SortedMap<String, String> values,
-            Json.Obj data) throws Template.TemplateException {
+            Template.Batch batch) throws Template.TemplateException {
         TreeMap<String, String> expanded = new TreeMap<>();
         for (var value : values.entrySet()) {
-            expanded.put(value.getKey(), Template.expand(value.getValue(), data));
+            expanded.put(value.getKey(), batch.expand(value.getValue()));
         }
         return expanded;
     }

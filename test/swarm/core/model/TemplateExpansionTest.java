@@ -3,6 +3,7 @@ package swarm.core.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -63,6 +64,18 @@ class TemplateExpansionTest {
         ContainerSpec spec = spec("{{slice .Service.Name 0 2}}-{{slice .Task.ID 0 12}}",
                 "A={{if eq .Task.Slot \"1\"}}{{slice .Node.ID 3}}{{end}}");
         assertTrue(TemplateExpansion.of(spec) instanceof TemplateExpansion.Expanded);
+    }
+
+    @Test
+    void templatesOfASpecShareOneBudget() {
+        String[] env = new String[3_000];
+        Arrays.fill(env, "A={{.Service.Name}}-{{.Task.Slot}}");
+        assertTrue(expanded(spec("", env)) instanceof TemplateExpansion.Expanded);
+        for (String costly : List.of("{{printf `%999s` 1}}",
+                "{{range split (printf `%999s` 1) ``}}{{end}}")) {
+            Arrays.fill(env, "A=" + costly);
+            assertTrue(expanded(spec("", env)) instanceof TemplateExpansion.Invalid, costly);
+        }
     }
 
     @Test
