@@ -22,6 +22,7 @@ import swarm.http.Headers;
 import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
+import swarm.io.disk.Directories;
 
 /// Starts a daemon in the background and waits until its socket responds, or stops the daemon of a
 /// state directory.
@@ -71,6 +72,7 @@ final class DaemonLauncher {
                 return known;
             }
             Files.createDirectories(log.getParent(), PRIVATE);
+            Directories.requireTrusted(log.getParent());
             if (!Files.exists(log)) {
                 Files.createFile(log, PosixFilePermissions.asFileAttribute(
                         PosixFilePermissions.fromString("rw-------")));

@@ -13,7 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -141,6 +140,7 @@ public final class StateDir implements AutoCloseable {
             throw new IOException("the state directory " + root + " belongs to user "
                     + owner.getName() + ", and this is user " + self().getName());
         }
+        Directories.requireTrusted(root);
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
     }
 
@@ -264,7 +264,7 @@ public final class StateDir implements AutoCloseable {
     /// then no longer a manager.
     public void deleteLog() throws IOException {
         if (Files.exists(path(RAFT))) {
-            delete(path(RAFT));
+            Directories.delete(path(RAFT));
             new FileDisk(root).syncDirectory();
         }
         files.lock().open(NODE_KEY);
@@ -276,10 +276,10 @@ public final class StateDir implements AutoCloseable {
     public void wipe() throws IOException {
         files.replace(LEAVING, new byte[0]);
         files.lock().open(NODE_KEY);
-        deleteIfThere(path(REMOVED));
+        Directories.delete(path(REMOVED));
         for (String name : MEMBERSHIP) {
-            deleteIfThere(path(name));
-            deleteIfThere(path(name + ".tmp"));
+            Directories.delete(path(name));
+            Directories.delete(path(name + ".tmp"));
         }
         new FileDisk(root).syncDirectory();
         files.remove(LEAVING);
@@ -289,7 +289,7 @@ public final class StateDir implements AutoCloseable {
     /// managers restored from an old backup do not know newer nodes. A locked data key stays
     /// locked. If this is interrupted, the next `open` completes it.
     public void setAside() throws IOException {
-        deleteIfThere(path(REMOVED));
+        Directories.delete(path(REMOVED));
         directory(path(REMOVED));
         files.replace(LEAVING, REMOVED.getBytes(StandardCharsets.US_ASCII));
         moveAside();
@@ -302,7 +302,7 @@ public final class StateDir implements AutoCloseable {
             files.lock().open(NODE_KEY);
         }
         for (String name : MEMBERSHIP) {
-            deleteIfThere(path(name + ".tmp"));
+            Directories.delete(path(name + ".tmp"));
             if (Files.exists(path(name))) {
                 Files.move(path(name), path(REMOVED).resolve(name),
                         StandardCopyOption.REPLACE_EXISTING);
@@ -311,20 +311,6 @@ public final class StateDir implements AutoCloseable {
         new FileDisk(path(REMOVED)).syncDirectory();
         new FileDisk(root).syncDirectory();
         files.remove(LEAVING);
-    }
-
-    private static void deleteIfThere(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            delete(tree);
-        }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> all = Files.walk(tree)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 
     /// Unlocks the directory for other daemons.

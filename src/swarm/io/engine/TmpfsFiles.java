@@ -6,7 +6,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,10 +17,14 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall.ContainerFile;
+import swarm.io.disk.Directories;
 
 /// Stores the secrets and configs of containers as files on a tmpfs, so that they are never written
 /// to a disk. Each container has its own directory, named after it. The directory is deleted once
 /// the container has ended, because containers are never started twice.
+///
+/// Every user can create names on that tmpfs, but cannot replace those of others. So a directory's
+/// name cannot be guessed, and entries of other users are ignored.
 public final class TmpfsFiles {
     private static final Path MEMORY = Path.of("/dev/shm");
     /// Prefix of the directories of all engines.
@@ -27,6 +33,7 @@ public final class TmpfsFiles {
     /// names cannot contain it.
     private static final String MARK = "~";
 
+    private final Path memory;
     /// Prefix of this engine's directories.
     private final String ours;
     /// The directories of containers that are being created.
@@ -34,6 +41,12 @@ public final class TmpfsFiles {
 
     /// Creates the store of the engine whose other files are in `home`.
     public TmpfsFiles(Path home) {
+        this(home, MEMORY);
+    }
+
+    /// Creates a store that keeps its directories in `memory`.
+    public TmpfsFiles(Path home, Path memory) {
+        this.memory = memory;
         ours = ALL + UUID.nameUUIDFromBytes(home.toAbsolutePath().toString()
                 .getBytes(StandardCharsets.UTF_8)) + MARK;
     }
@@ -43,16 +56,17 @@ public final class TmpfsFiles {
     public Path write(String container, List<ContainerFile> files, FileAccess access)
             throws IOException {
         if (files.isEmpty()) {
-            return MEMORY;
+            return memory;
         }
-        if (!Files.isDirectory(MEMORY) || !Files.getFileStore(MEMORY).type().equals("tmpfs")) {
-            throw new IOException("secrets and configs are kept in memory only, and " + MEMORY
+        if (!Files.isDirectory(memory) || !Files.getFileStore(memory).type().equals("tmpfs")) {
+            throw new IOException("secrets and configs are kept in memory only, and " + memory
                     + " is no tmpfs");
         }
-        Path dir = Files.createTempDirectory(MEMORY, ours + container + MARK);
+        Path dir = memory.resolve(ours + container + MARK + UUID.randomUUID());
         making.add(dir);
         try {
-            own(dir, "user", access.rootUser(), "");
+            Files.createDirectory(dir, PosixFilePermissions.asFileAttribute(
+                    PosixFilePermissions.fromString("rwx------")));
             for (ContainerFile file : files) {
                 Path path = at(dir, file);
                 Files.createDirectories(path.getParent());
@@ -61,6 +75,8 @@ public final class TmpfsFiles {
                 own(path, "user", access.rootUser(), file.uid());
                 Files.setAttribute(path, "unix:mode", Math.toIntExact(file.mode()));
             }
+            // Last, because the new owner could put links in the way of the writes above.
+            own(dir, "user", access.rootUser(), "");
             return dir;
         } catch (IOException refused) {
             made(dir);
@@ -89,20 +105,33 @@ public final class TmpfsFiles {
     }
 
     /// Returns the directories of containers that were created and may have ended.
-    public List<Path> old() throws IOException {
+    public List<Path> old(FileAccess access) throws IOException {
         List<Path> old = new ArrayList<>();
-        if (Files.isDirectory(MEMORY)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(MEMORY, ours + "*")) {
-                all.forEach(old::add);
+        if (Files.isDirectory(memory)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(memory, ours + "*")) {
+                for (Path entry : all) {
+                    if (isOurs(entry, access)) {
+                        old.add(entry);
+                    }
+                }
             }
         }
         old.removeAll(making);
         return old;
     }
 
-    /// Deletes the directories of a container that is being removed.
+    private static boolean isOurs(Path entry, FileAccess access) {
+        try {
+            return (Directories.owner(entry) == access.rootUser() || Directories.isTrusted(entry))
+                    && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /// Deletes the directories of a container that is being removed, if its users are not mapped.
     public void delete(String container) throws IOException {
-        for (Path dir : old()) {
+        for (Path dir : old(FileAccess.SAME)) {
             if (dir.getFileName().toString().startsWith(ours + container + MARK)) {
                 Directories.delete(dir);
             }
@@ -111,13 +140,17 @@ public final class TmpfsFiles {
 
     /// Deletes the directories of containers that have ended. The list of containers must be newer
     /// than the list of directories.
-    public static void sweep(List<Path> old, List<Container> containers) throws IOException {
+    public static void sweep(List<Path> old, List<Container> containers) {
         TreeSet<String> needed = new TreeSet<>(containers.stream().filter(container ->
                 container.alive() || container.state() == Container.State.CREATED)
                 .map(Container::name).toList());
         for (Path dir : old) {
-            if (!needed.contains(dir.getFileName().toString().split(MARK)[1])) {
-                Directories.delete(dir);
+            try {
+                if (!needed.contains(dir.getFileName().toString().split(MARK, -1)[1])) {
+                    Directories.delete(dir);
+                }
+            } catch (IOException changed) {
+                // The next sweep tries again. One directory must not fail the engine's calls.
             }
         }
     }

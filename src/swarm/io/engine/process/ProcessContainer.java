@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import swarm.core.engine.Container;
 import swarm.core.model.PortConfig;
 import swarm.http.HttpReader;
-import swarm.io.engine.Directories;
+import swarm.io.disk.Directories;
 import swarm.io.engine.ProcessStat;
 import swarm.json.JsonException;
 import swarm.json.JsonView;

@@ -200,7 +200,7 @@ public final class ProcessEngine implements Engine {
 
     /// Returns all tasks, and removes the files of those that have ended.
     private List<Container> shown() throws IOException {
-        List<Path> old = files.old();
+        List<Path> old = files.old(FileAccess.SAME);
         List<Container> shown = new ArrayList<>();
         for (ProcessContainer task : containers.values()) {
             shown.add(task.inspect());
