@@ -32,6 +32,7 @@ import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
 import swarm.core.model.PortConfig;
 import swarm.io.engine.Engine;
+import swarm.io.engine.FileAccess;
 import swarm.io.engine.TmpfsFiles;
 import swarm.io.engine.process.ProcessEngine;
 
@@ -158,7 +159,7 @@ class ProcessEngineTest {
                         "", 0, new byte[1])), HostSettings.NONE))) instanceof EngineAnswer.Failed);
         Files.move(away, root);
         assertEquals(List.of(), listed());
-        assertEquals(List.of(), new TmpfsFiles(root).old());
+        assertEquals(List.of(), new TmpfsFiles(root).old(FileAccess.SAME));
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.HostSettings;
+import swarm.io.engine.FileAccess;
 import swarm.io.engine.TmpfsFiles;
 import swarm.io.engine.process.ProcessEngine;
 
@@ -32,7 +33,7 @@ class ProcessIsolationTest {
             String other = createWithSecret(engine, "one1");
             Path unreadable = Files.createDirectory(root.resolve(other).resolve("pid"));
             EngineAnswer answer = engine.perform(new EngineCall.Remove(id));
-            List<Path> left = new TmpfsFiles(root).old();
+            List<Path> left = new TmpfsFiles(root).old(FileAccess.SAME);
             Files.delete(unreadable);
             engine.perform(new EngineCall.Remove(other));
             assertEquals(new EngineAnswer.Done(), answer);

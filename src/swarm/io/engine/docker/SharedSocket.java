@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
+import swarm.io.disk.Directories;
 import swarm.json.Json;
 
 /// The daemon's socket in containers. Many public stacks mount the engine's socket,
@@ -28,7 +29,7 @@ public record SharedSocket(Path socket, String engine) {
 
     /// Links a new socket into the directory, if some container has used it.
     public static void renew(Path socket) throws IOException {
-        if (Files.isDirectory(directory(socket))) {
+        if (Files.isDirectory(directory(socket)) && Directories.isTrusted(directory(socket))) {
             link(socket);
         }
     }
@@ -113,6 +114,7 @@ public record SharedSocket(Path socket, String engine) {
                 .forEach(place -> mounts.add(readOnly(socket, place)));
         if (!links.isEmpty()) {
             Files.createDirectories(directory(socket));
+            Directories.requireTrusted(directory(socket));
             link(socket);
             mounts.add(readOnly(directory(socket), directory(socket).toString()));
         }
