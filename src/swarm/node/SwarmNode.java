@@ -130,6 +130,11 @@ public final class SwarmNode implements AutoCloseable {
         return traffic.overlay.attachments(state().node());
     }
 
+    /// Sets the node's problem of this kind, for the leader too. An empty cause ends it.
+    public void report(Problem.Kind kind, String cause) {
+        self.problems.accept(kind, cause);
+    }
+
     /// Returns all problems of this node and of its membership, as far as they are known.
     public List<Problem> problems() {
         return Stream.of(self.superseded().or(self.credentials.epochs()::conflict)

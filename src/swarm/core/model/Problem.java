@@ -52,6 +52,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         FILES,
         /// The tunnel does not reach other nodes.
         TUNNEL,
+        /// The certificate for remote clients, or their CA, is not valid now.
+        API_PORT("Renew it, and restart the daemon there."),
 
         /// The task's program never ran.
         START_FAILED,
