@@ -1,5 +1,6 @@
 package swarm.cli;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -8,21 +9,20 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.http.Headers;
 import swarm.http.Request;
+import swarm.io.engine.LogFrame;
 import swarm.json.Json;
 
 /// `service logs`: prints the output of a service's tasks, each line after the name of its task.
 ///
-/// The daemon sends frames: a byte for the stream (2 is standard error, 3 is an error message in
-/// the last frame), three zeros, the length in four bytes (big-endian), and a line of that length.
-/// The requested details identify the task. They come before the message, and after the time if
-/// there is one: `a=1,b=2 message`. The output of tasks with a terminal has no frames.
-///
-/// Source: Docker's Engine API, stream format of "attach to a container".
+/// The daemon sends a [LogFrame] for each line. The requested details identify the task. They come
+/// before the message, and after the time if there is one: `a=1,b=2 message`. The output of tasks
+/// with a terminal has no frames.
 final class LogCommand {
     static final String FLAGS = """
         --details|Show the details that the logging driver adds
@@ -35,16 +35,15 @@ final class LogCommand {
         -n, --tail string|Show so many lines from the end (default "all")
         -t, --timestamps|Show when each line was written
         """;
-    private static final int HEADER_BYTES = 8;
     private static final int CHUNK_BYTES = 32 << 10;
     private static final String OURS = "com.docker.swarm.";
-    private static final int STDERR = 2;
-    private static final int SYSTEM_ERROR = 3;
 
     private final CommandContext context;
     private final Args args;
     /// The names printed before the lines of each task, by task id. Filled as tasks write.
     private final TreeMap<String, String> titles = new TreeMap<>();
+    /// The names of services and nodes by id. Read again for a node that has joined since.
+    private final TreeMap<String, String> names = new TreeMap<>();
 
     private LogCommand(CommandContext context) {
         this.context = context;
@@ -61,9 +60,10 @@ final class LogCommand {
                 + "stderr=1&stdout=1&tail=" + Request.escaped(context.args.text("tail", "all"))
                 + (context.args.isSet("timestamps") ? "&timestamps=1" : "");
         try (InputStream lines = logCommand.open(name)) {
-            logCommand.copy(lines);
+            logCommand.copy(new BufferedInputStream(lines));
         } catch (IOException broken) {
-            throw CommandException.of("connection to the daemon lost: " + broken.getMessage());
+            throw CommandException.of("connection to the daemon lost: "
+                    + Objects.toString(broken.getMessage(), "the output ends within a line"));
         }
     }
 
@@ -79,44 +79,59 @@ final class LogCommand {
         }
     }
 
-    private void copy(InputStream lines) throws IOException, CommandException {
-        byte[] header = lines.readNBytes(HEADER_BYTES);
-        while (header.length == HEADER_BYTES && header[0] <= SYSTEM_ERROR) {
-            byte[] line = lines.readNBytes(ByteBuffer.wrap(header, 4, 4).getInt());
-            if (header[0] == SYSTEM_ERROR) {
+    private void copy(BufferedInputStream lines) throws IOException, CommandException {
+        while (atFrame(lines)) {
+            LogFrame frame = LogFrame.read(lines).orElseThrow();
+            if (frame.stream() == LogFrame.SYSTEM_ERROR) {
                 throw CommandException.of("error from daemon in stream: "
-                        + new String(line, StandardCharsets.UTF_8).stripTrailing());
+                        + new String(frame.line(), StandardCharsets.UTF_8).stripTrailing());
             }
-            context.environment.write(header[0] == STDERR, args.isSet("raw") ? line : titled(line));
-            header = lines.readNBytes(HEADER_BYTES);
+            context.environment.write(frame.stream() == LogFrame.STDERR,
+                    args.isSet("raw") ? frame.line() : titled(frame.line()));
         }
-        context.environment.write(false, header);
         byte[] rest = new byte[CHUNK_BYTES];
         for (int count = lines.read(rest); count > 0; count = lines.read(rest)) {
             context.environment.write(false, Arrays.copyOf(rest, count));
         }
     }
 
+    /// Whether a frame follows. Waits for no more bytes than it takes to tell.
+    private static boolean atFrame(BufferedInputStream lines) throws IOException {
+        lines.mark(Integer.BYTES);
+        int stream = lines.read();
+        boolean framed = stream >= LogFrame.STDOUT && stream <= LogFrame.SYSTEM_ERROR
+                && lines.read() == 0 && lines.read() == 0 && lines.read() == 0;
+        lines.reset();
+        return framed;
+    }
+
+    /// The message keeps its bytes, whatever their encoding: Latin-1 has a character for each.
     private byte[] titled(byte[] line) throws CommandException {
-        String text = new String(line, StandardCharsets.UTF_8);
+        String text = new String(line, StandardCharsets.ISO_8859_1);
         int details = args.isSet("timestamps") ? text.indexOf(' ') + 1 : 0;
         int message = text.indexOf(' ', details) + 1;
-        String all = text.substring(details, message);
+        String all = new String(line, details, message - details, StandardCharsets.UTF_8);
         String task = all.replaceFirst("(?s).*com\\.docker\\.swarm\\.task\\.id=(\\w+).*", "$1");
         String others = !args.isSet("details") ? "" : Stream.of(all.strip().split(","))
                 .filter(detail -> !detail.startsWith(OURS))
                 .collect(Collectors.joining(",", "", " "));
-        return (text.substring(0, details) + title(task) + "    | " + others
-                + text.substring(message)).getBytes(StandardCharsets.UTF_8);
+        byte[] title = (text.substring(0, details) + title(task) + "    | " + others)
+                .getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(title.length + line.length - message).put(title)
+                .put(line, message, line.length - message).array();
     }
 
     private String title(String id) throws CommandException {
         if (!titles.containsKey(id)) {
             Json.Obj task = context.get("/tasks/", id);
-            TreeMap<String, String> names = TaskCommands.names(context);
+            String node = task.str("NodeID");
+            if (!names.containsKey(node)) {
+                names.put(node, node);
+                names.putAll(TaskCommands.names(context));
+            }
             titles.put(id, TaskCommands.name(task, names) + (args.isSet("no-task-ids") ? ""
                     : "." + (args.isSet("no-trunc") ? id : TaskCommands.shortened(id))) + "@"
-                    + Text.line(names.getOrDefault(task.str("NodeID"), task.str("NodeID"))));
+                    + Text.line(names.get(node)));
         }
         return titles.get(id);
     }

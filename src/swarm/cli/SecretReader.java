@@ -1,7 +1,9 @@
 package swarm.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import swarm.http.Headers;
+import swarm.io.engine.LogFrame;
 import swarm.json.Json;
 
 /// Reads the secrets of Docker's swarm, whose API never returns them. A service on this node gets
@@ -118,18 +121,16 @@ final class SecretReader {
         return output;
     }
 
-    /// Returns the standard output. A frame has 8 bytes before its data: the stream's number in the
-    /// first, the length in the last four. (Engine API, "Attach to a container")
+    /// Returns the standard output.
     private static byte[] unframed(byte[] frames) throws CommandException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        for (int at = 0; at < frames.length; ) {
-            int data = at + Long.BYTES;
-            int length = data > frames.length ? -1 : ByteBuffer.wrap(frames).getInt(at + 4);
-            if (length < 0 || length > frames.length - data) {
-                throw failure("the output of `cat` breaks off");
+        try (InputStream in = new ByteArrayInputStream(frames)) {
+            while (in.available() > 0) {
+                LogFrame.read(in).filter(frame -> frame.stream() == LogFrame.STDOUT)
+                        .ifPresent(frame -> output.writeBytes(frame.line()));
             }
-            output.write(frames, data, frames[at] == 1 ? length : 0);
-            at = data + length;
+        } catch (IOException cut) {
+            throw failure("the output of `cat` breaks off");
         }
         return output.toByteArray();
     }
