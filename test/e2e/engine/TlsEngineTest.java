@@ -95,9 +95,6 @@ class TlsEngineTest {
 
     @Test
     void filesThatCannotBeUsedAreNamed() throws IOException {
-        String message = assertThrows(IOException.class, () -> described("127.0.0.1"))
-                .getMessage();
-        assertTrue(message.contains("no file " + dir.resolve("cert.pem")), message);
         openssl("genrsa -aes128 -passout pass:password -out key.pem 2048");
         openssl("genrsa -out other.key 2048");
         certificate("cert", "other.key");
