@@ -3,6 +3,7 @@ package swarm.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import swarm.io.engine.docker.DockerContext;
 
 /// Runs Docker's client against the daemon, for the commands that only it has.
 ///
@@ -18,10 +19,18 @@ final class DockerClient {
     private DockerClient() {
     }
 
+    /// Returns the daemon's address with its port, for which Docker's client has another default.
+    private static String host(GlobalFlags global) throws CommandException {
+        try {
+            return new DockerContext(System.getenv(), "").address(global.text("host")).text();
+        } catch (IOException malformed) {
+            throw CommandException.of(malformed.getMessage());
+        }
+    }
+
     /// Returns the exit status.
     static int run(GlobalFlags global, List<String> words) throws CommandException {
-        ArrayList<String> command =
-                new ArrayList<>(List.of("docker", "--host", global.text("host")));
+        ArrayList<String> command = new ArrayList<>(List.of("docker", "--host", host(global)));
         for (String word : words) {
             command.add(words.getFirst().equals("stack") ? word.replaceFirst(SUBSTITUTION,
                     "/proc/" + ProcessHandle.current().pid() + "/fd/$1") : word);

@@ -82,7 +82,7 @@ final class HostEnvironment implements Environment {
                     + whyNot(nobody));
         } catch (IOException broken) {
             throw CommandException.of("error during connect: " + broken.getMessage()
-                    + (!global.remote() ? "" : env("DOCKER_TLS_VERIFY").isEmpty()
+                    + (!global.remote() ? "" : endpoint().tls().isEmpty()
                     ? "; if the daemon uses TLS, set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH"
                     : "; if the daemon refuses the certificate, its log says why"));
         }

@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLContext;
+import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.http.HttpServer;
+import swarm.io.engine.docker.CaTrust;
 import swarm.io.engine.docker.DockerTls;
 import swarm.io.wire.Acceptor;
 import swarm.io.wire.PlainSocket;
@@ -20,7 +21,7 @@ import swarm.runtime.Time;
 ///
 /// A node's certificate is refused even if the operator names the swarm's root as the CA: every
 /// worker has one, and the API gives control of the host and the swarm.
-final class ApiPort {
+public final class ApiPort {
     /// Docker's client opens a connection for each of its concurrent requests.
     static final int STRANGERS_MAX = 256;
     /// Timeout of the client's first message.
@@ -29,38 +30,47 @@ final class ApiPort {
     /// alert that tells it why.
     private static final long LINGER_MS = 1_000;
 
-    private final SSLContext tls;
+    private final DockerTls.Server tls;
 
     /// @throws IOException with a one-sentence message if the files cannot be used
-    ApiPort(DockerTls files) throws IOException {
-        tls = files.context();
+    public ApiPort(DockerTls files) throws IOException {
+        tls = files.server();
     }
 
-    void serve(Acceptor.Arrival arrival, HttpServer server) throws IOException {
+    /// Returns which certificate keeps all clients out by its dates; "" if none does.
+    public String wrongDates() {
+        return tls.own().stream().flatMap(own -> CaTrust.wrongDates(own).stream()).findFirst()
+                .map(why -> "the certificate of the API port " + why)
+                .or(() -> tls.trust().wrongDates().map(why -> "the CA of the API port " + why))
+                .orElse("");
+    }
+
+    public void serve(Acceptor.Arrival arrival, HttpServer server) throws IOException {
         PlainSocket plain = arrival.socket();
-        SSLSocket secure = handshake(plain);
+        TlsRecords records = new TlsRecords(plain.getInputStream());
+        SSLSocket secure = handshake(plain, records);
         arrival.trust();
         plain.readUntil(Deadline.NEVER);
         try {
-            server.serve(new TcpStream(plain, secure));
+            server.serve(new TcpStream(plain, secure, records.inputOf(secure),
+                    secure.getOutputStream()));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private SSLSocket handshake(PlainSocket plain) throws IOException {
+    private SSLSocket handshake(PlainSocket plain, TlsRecords records) throws IOException {
         String client = plain.getInetAddress().getHostAddress();
         try {
             plain.setOptions();
-            SSLSocket secure = (SSLSocket) tls.getSocketFactory()
-                    .createSocket(plain, client, plain.getPort(), false);
-            secure.setUseClientMode(false);
+            SSLSocket secure = (SSLSocket) tls.sockets().createSocket(plain, records, false);
             secure.setNeedClientAuth(true);
             plain.handshake(secure, HANDSHAKE_MS);
-            var shown = (X509Certificate) secure.getSession().getPeerCertificates()[0];
+            X509Certificate[] shown = List.of(secure.getSession().getPeerCertificates())
+                    .toArray(X509Certificate[]::new);
             // The JDK does not check the certificate of a session that is resumed.
-            shown.checkValidity();
-            if (NodeSubject.of(shown.getSubjectX500Principal()).isPresent()) {
+            tls.trust().checkClientTrusted(shown, shown[0].getPublicKey().getAlgorithm());
+            if (NodeSubject.of(shown[0].getSubjectX500Principal()).isPresent()) {
                 throw new SSLException("it has the certificate of a node");
             }
             return secure;

@@ -9,12 +9,13 @@ import java.util.HexFormat;
 import java.util.Map;
 import swarm.ca.SigningKey;
 import swarm.http.Endpoint;
+import swarm.io.engine.docker.DockerTls.Verify;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
 /// Finds the engine that the docker command would use:
 /// 1. The engine in `DOCKER_HOST`. With `DOCKER_TLS_VERIFY` it uses TLS and the files
-///    in `DOCKER_CERT_PATH`.
+///    in `DOCKER_CERT_PATH`. With only `DOCKER_TLS` it does not verify the engine.
 /// 2. The engine of the context in `DOCKER_CONTEXT`.
 /// 3. The usual socket.
 ///
@@ -52,28 +53,44 @@ public record DockerContext(Map<String, String> environment, String usualSocket)
 
     /// Returns the endpoint at an address, with TLS if the variables ask for it.
     public Endpoint host(String host) throws IOException {
-        if (variable("DOCKER_TLS_VERIFY").isEmpty() || host.startsWith("unix:")) {
-            return Endpoint.parse(host, PORT);
+        if (!usesTls(host)) {
+            return address(host);
         }
-        String certificates = variable("DOCKER_CERT_PATH");
-        return Endpoint.parse(host, TLS_PORT).withTls(DockerTls.tls(
-                certificates.isEmpty() ? home() : Path.of(certificates)));
+        String named = variable("DOCKER_CERT_PATH");
+        return address(host).withTls(DockerTls.in(named.isEmpty() ? directory() : Path.of(named))
+                .client(variable("DOCKER_TLS_VERIFY").isEmpty() ? Verify.NEVER : Verify.BY_CA));
+    }
+
+    /// Returns the address with its port. Departs: with TLS the default is 2376, where engines
+    /// serve it. Docker's client tries 2375.
+    public Endpoint address(String host) throws IOException {
+        return Endpoint.parse(host, usesTls(host) ? TLS_PORT : PORT);
+    }
+
+    private boolean usesTls(String host) {
+        return !host.startsWith("unix:")
+                && !(variable("DOCKER_TLS") + variable("DOCKER_TLS_VERIFY")).isEmpty();
     }
 
     private Endpoint context(String name) throws IOException {
         String id = HexFormat.of().formatHex(SigningKey.digest("SHA-256",
                 name.getBytes(StandardCharsets.UTF_8)));
         Path contexts = directory().resolve("contexts");
-        String host = read(contexts.resolve("meta").resolve(id).resolve("meta.json"))
-                .obj("Endpoints").obj("docker").str("Host");
+        Json.Obj engine = read(contexts.resolve("meta").resolve(id).resolve("meta.json"))
+                .obj("Endpoints").obj("docker");
+        String host = engine.str("Host");
         if (host.isEmpty()) {
             throw new IOException("the docker context \"" + name + "\" names no engine in "
                     + contexts + "; name one with DOCKER_HOST");
         }
         Path certificates = contexts.resolve("tls").resolve(id).resolve("docker");
-        return Files.isDirectory(certificates)
-                ? Endpoint.parse(host, TLS_PORT).withTls(DockerTls.tls(certificates))
-                : Endpoint.parse(host, PORT);
+        boolean skip = engine.bool("SkipTLSVerify");
+        if (host.startsWith("unix:") || !skip && !Files.isDirectory(certificates)) {
+            return Endpoint.parse(host, PORT);
+        }
+        DockerTls files = DockerTls.in(certificates);
+        Verify verify = Files.notExists(files.ca()) ? Verify.BY_HOST : Verify.BY_CA;
+        return Endpoint.parse(host, TLS_PORT).withTls(files.client(skip ? Verify.NEVER : verify));
     }
 
     /// Returns the object in a file of Docker's client. Empty if there is no file.
@@ -89,11 +106,8 @@ public record DockerContext(Map<String, String> environment, String usualSocket)
 
     private Path directory() {
         String named = variable("DOCKER_CONFIG");
-        return named.isEmpty() ? home() : Path.of(named);
-    }
-
-    private Path home() {
-        return Path.of(environment.getOrDefault("HOME", "/"), ".docker");
+        return named.isEmpty() ? Path.of(environment.getOrDefault("HOME", "/"), ".docker")
+                : Path.of(named);
     }
 
     private String variable(String name) {

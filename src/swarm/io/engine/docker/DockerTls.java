@@ -3,13 +3,13 @@ package swarm.io.engine.docker;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -17,10 +17,13 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import swarm.ca.Der;
 import swarm.ca.MalformedException;
 import swarm.ca.Pem;
@@ -35,31 +38,76 @@ public record DockerTls(Path ca, Path cert, Path key) {
     /// More than any bundle of certificates. It ends the reading of an endless device.
     private static final int FILE_BYTES_MAX = 1 << 20;
 
-    /// Returns a socket factory that uses a client's files in the directory.
-    static SSLSocketFactory tls(Path dir) throws IOException {
-        return new DockerTls(dir.resolve("ca.pem"), dir.resolve("cert.pem"), dir.resolve("key.pem"))
-                .context().getSocketFactory();
+    /// A server's files as they were read. `own` is its chain of certificates.
+    public record Server(SSLSocketFactory sockets, List<X509Certificate> own, CaTrust trust) { }
+
+    /// The servers that a client accepts: those of its CA, those of the host's CAs, or all.
+    enum Verify { BY_CA, BY_HOST, NEVER }
+
+    /// Returns the files of a client in a directory.
+    static DockerTls in(Path dir) {
+        return new DockerTls(dir.resolve("ca.pem"), dir.resolve("cert.pem"),
+                dir.resolve("key.pem"));
     }
 
-    /// Reads the files.
+    /// Reads the files of a server.
     ///
     /// @throws IOException if they cannot be used; the message is one sentence
-    public SSLContext context() throws IOException {
+    public Server server() throws IOException {
         try {
-            X509Certificate[] own = certificates(cert);
-            KeyManager[] identity = Tls.keyManagers(keyOf(own[0].getPublicKey()), own);
-            KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-            roots.load(null, null);
-            for (X509Certificate root : certificates(ca)) {
-                roots.setCertificateEntry("ca" + roots.size(), root);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(roots);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity, trust.getTrustManagers(), null);
-            return context;
+            CaTrust trust = trust();
+            return new Server(sockets(identity(), trust), List.of(certificates(cert)), trust);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IOException("cannot use the TLS files: " + e.getMessage(), e);
+            throw unusable(e);
+        }
+    }
+
+    /// Reads the files of a client, which needs no certificate of its own.
+    SSLSocketFactory client(Verify verify) throws IOException {
+        try {
+            KeyManager[] own =
+                    Files.notExists(cert) || Files.notExists(key) ? new KeyManager[0] : identity();
+            return switch (verify) {
+                case BY_CA -> sockets(own, trust());
+                case BY_HOST -> sockets(own, (TrustManager[]) null);
+                case NEVER -> sockets(own, new Unverified());
+            };
+        } catch (GeneralSecurityException | IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private static IOException unusable(Exception cause) {
+        return new IOException("cannot use the TLS files: " + cause.getMessage(), cause);
+    }
+
+    private CaTrust trust() throws IOException {
+        return new CaTrust(List.of(certificates(ca)));
+    }
+
+    private KeyManager[] identity() throws IOException {
+        X509Certificate[] own = certificates(cert);
+        return Tls.keyManagers(keyOf(own[0].getPublicKey()), own);
+    }
+
+    private static SSLSocketFactory sockets(KeyManager[] own, TrustManager... trust)
+            throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(own, trust, null);
+        return context.getSocketFactory();
+    }
+
+    /// Accepts every peer under every name.
+    private static final class Unverified extends X509ExtendedTrustManager {
+        @Override public void checkClientTrusted(X509Certificate[] c, String type) { }
+        @Override public void checkClientTrusted(X509Certificate[] c, String type, Socket on) { }
+        @Override public void checkClientTrusted(X509Certificate[] c, String type, SSLEngine on) { }
+        @Override public void checkServerTrusted(X509Certificate[] c, String type) { }
+        @Override public void checkServerTrusted(X509Certificate[] c, String type, Socket on) { }
+        @Override public void checkServerTrusted(X509Certificate[] c, String type, SSLEngine on) { }
+
+        @Override public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
         }
     }
 
