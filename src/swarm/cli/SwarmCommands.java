@@ -52,6 +52,7 @@ final class SwarmCommands {
         --tlskey string|Key of that certificate (SWARM_TLSKEY)
         export|Write what the swarm runs, with its secrets, to a sealed file|FILE
         import|Create what an export has in this swarm|FILE
+        --accept-loss|Create also what loses a part of its effect in this swarm
         --no-resolve-image|Let each host run its own build of an image without a registry
         --partial|Leave out what cannot be created, or needs a missing host
         --with-registry-auth|Send your registry logins with the services

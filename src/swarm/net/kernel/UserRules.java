@@ -18,7 +18,7 @@ import swarm.core.routes.RouteTables;
 /// `docker_gwbridge`. Here it has another port, and mostly an address of the tunnel.
 ///
 /// A port counts as handled once any rule names it with `--ctorigdstport`.
-final class UserRules {
+public final class UserRules {
     private static final String CHAIN = "DOCKER-USER";
     /// The first address of `docker_gwbridge` on a new host.
     private static final Subnet GATEWAY_BRIDGE = Subnet.parse("172.18.0.2/32").orElseThrow();
@@ -39,7 +39,7 @@ final class UserRules {
     private final List<String> handled = new ArrayList<>();
 
     /// Reads the output of `iptables-save`.
-    UserRules(String saved) {
+    public UserRules(String saved) {
         saved.lines().dropWhile(line -> !line.equals("*filter"))
                 .takeWhile(line -> !line.equals("COMMIT"))
                 .filter(line -> line.startsWith("-A ") && !line.startsWith("-A SWARM-"))
@@ -79,7 +79,7 @@ final class UserRules {
 
     /// Returns the first rule that leaves some of these ports open, and the remedy; empty if there
     /// is none.
-    String problem(Collection<RouteTables.Port> ports) {
+    public String problem(Collection<RouteTables.Port> ports) {
         for (String rule : misses) {
             List<String> open = ports.stream().filter(port -> isMeant(rule, port)
                             && handled.stream().noneMatch(list -> contains(list, port.number())))
