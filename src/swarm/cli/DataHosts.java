@@ -60,10 +60,6 @@ final class DataHosts {
             warnings.add("no task shows where service " + spec.get().name() + " has its data, so "
                     + "it may start on an empty volume; let it run first, or give it a constraint");
         }
-        spec.get().taskTemplate().dataSources().stream().filter(source -> source.contains(".ID"))
-                .filter(source -> source.contains("{{")).forEach(source -> warnings.add("service "
-                        + spec.get().name() + " will not find its data: the id in " + source
-                        + " changes"));
         return new Json.Arr(slots(id).keySet().stream()
                 .sorted(Comparator.comparing(slot -> !wanted.contains(id + "/" + slot)))
                 .<Json>map(slot -> Json.obj().with("Slot", slot)

@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Network;
 import swarm.core.model.StoredObject;
+import swarm.core.routes.RouteTables;
 import swarm.core.store.View;
 import swarm.json.Json;
+import swarm.net.kernel.UserRules;
 
 /// `swarm export`: writes what a swarm runs to a sealed file, from Docker's swarm or from this one.
 ///
@@ -48,15 +50,16 @@ final class Export {
         String passphrase = BackupCommands.newPassphrase(environment, "export");
         Json.Obj content = Json.obj().with(FORMAT, 1).with("Nodes", nodes(nodes))
                 .with("Networks", export.networks()).with("Services", export.services(nodes))
-                .with("Configs", export.configs()).with("Secrets", export.secrets());
+                .with("Configs", export.configs()).with("Secrets", export.secrets())
+                .with("Settings", MovedSettings.read(context, export.state, export.warnings::add));
         environment.writeBackup(piped ? Environment.STANDARD : file, passphrase,
                 new ByteArrayInputStream(content.text().getBytes(StandardCharsets.UTF_8)));
         Import.refusals(context, content)
                 .forEach(refusal -> export.warnings.add("an import into swarm " + refusal));
         export.warnings.forEach(text -> environment.printError("Warning: " + text + "\n"));
         environment.write(piped, ("Exported " + counts(content) + ".\nNot in the file: registry "
-                + "logins (see `swarm import --with-registry-auth`), the settings of `swarm "
-                + "update`, and containers that are not tasks. Images and volumes stay on their "
+                + "logins (see `swarm import --with-registry-auth`), the specs for `service "
+                + "rollback`, and containers that are not tasks. Images and volumes stay on their "
                 + "hosts.\n").getBytes(StandardCharsets.UTF_8));
     }
 
@@ -116,25 +119,86 @@ final class Export {
     private Json services(List<Json.Obj> nodes) throws CommandException {
         DataHosts data = new DataHosts(nodes, context.list("/tasks"), state);
         List<Json> services = new ArrayList<>();
-        for (Json.Obj service : context.list(ALL_SERVICES)) {
-            Json.Obj spec = service.obj("Spec");
+        List<Json.Obj> all = context.list(ALL_SERVICES);
+        for (Json.Obj service : all) {
+            Json.Obj spec = workingSpec(service);
             if (spec.obj("Labels").find(SecretReader.NAME).isEmpty()) {
                 warnAbout(service, spec, "service " + spec.str("Name"));
                 services.add(Json.obj().with("Spec", named(named(spec, NETWORKS), "Networks"))
-                        .with("DataSlots", data.of(service, warnings)));
+                        .with("DataSlots", data.of(service.with("Spec", spec), warnings)));
             }
+        }
+        if (state.isEmpty()) {
+            warnAboutFirewall(all);
         }
         return new Json.Arr(services);
     }
 
+    /// Returns the spec for all tasks after the import. The tasks that have survived a failed
+    /// update have the previous one.
+    private Json.Obj workingSpec(Json.Obj service) {
+        String update = service.obj("UpdateStatus").str("State");
+        Json.Obj previous = service.obj("PreviousSpec");
+        boolean back = update.equals("paused") && !previous.isEmpty() && isComplete(previous);
+        Json.Obj spec = back ? previous : service.obj("Spec");
+        if (!update.matches("|.*completed")) {
+            warnings.add("the update of service " + spec.str("Name") + " has not ended (" + update
+                    + "), and the file has only the " + (back ? "previous" : "present")
+                    + " spec, with image " + SpecPatch.at(spec, ServiceCommands.IMAGE).asStr()
+                    + "; for another, update the service and export again");
+        }
+        return spec;
+    }
+
+    /// Whether the objects that a spec refers to still exist.
+    private boolean isComplete(Json.Obj spec) {
+        List<String> paths = new ArrayList<>();
+        ServiceLosses.values(spec, NETWORKS + ".Target")
+                .forEach(id -> paths.add("/networks/" + id.asStr()));
+        ServiceLosses.values(spec, "TaskTemplate.ContainerSpec.Secrets.SecretID")
+                .forEach(id -> paths.add("/secrets/" + id.asStr()));
+        ServiceLosses.values(spec, "TaskTemplate.ContainerSpec.Configs.ConfigID")
+                .forEach(id -> paths.add("/configs/" + id.asStr()));
+        return CommandContext.each(paths, context::get).isEmpty();
+    }
+
+    /// Names the rules that close a port only in Docker's swarm. Root can read those of this host.
+    private void warnAboutFirewall(List<Json.Obj> services) throws CommandException {
+        List<RouteTables.Port> ports = services.stream()
+                .flatMap(service -> service.obj("Endpoint").arr("Ports").stream())
+                .filter(Export::isIngress).map(Json::asObj).map(port -> new RouteTables.Port(
+                        port.num("PublishedPort"), port.str("Protocol"), Optional.empty(),
+                        List.of())).toList();
+        if (!ports.isEmpty()) {
+            String rule = new UserRules(context.environment.output(List.of("sh", "-c",
+                    "PATH=$PATH:/usr/sbin:/sbin iptables-save 2>/dev/null"), "").text())
+                    .problem(ports);
+            warnings.add("check `iptables -S DOCKER-USER` on each host: after the move, "
+                    + (rule.isEmpty() ? "rules with --dport and those of ufw-docker do not close a "
+                            + "published port, see swarm-net(7)" : rule));
+        }
+    }
+
+    static boolean isIngress(Json port) {
+        return !port.asObj().str("PublishMode").equals("host");
+    }
+
+    /// Whether a service leaves the number of a published port to the swarm.
+    static boolean hasChosenPort(Json.Obj spec) {
+        return spec.obj("EndpointSpec").arr("Ports").stream()
+                .anyMatch(port -> port.asObj().num("PublishedPort") == 0 && isIngress(port));
+    }
+
     private void warnAbout(Json.Obj service, Json.Obj spec, String name) {
+        ServiceLosses.ofIds(spec).forEach(loss -> warnings.add(name + ": " + loss));
+        ServiceLosses.ofLabels(spec).forEach(loss -> warnings.add(name + ": " + loss
+                + (state.isEmpty() ? "; swarm will obey the label" : "")));
         if (service.find("JobStatus").isPresent()
                 || SpecPatch.at(spec, "TaskTemplate.RestartPolicy.Condition").asStr()
                         .equals("none")) {
             warnings.add(name + " runs once more after the import; remove it first if it must not");
         }
-        if (spec.obj("EndpointSpec").arr("Ports").stream().map(Json::asObj).anyMatch(port ->
-                port.num("PublishedPort") == 0 && !port.str("PublishMode").equals("host"))) {
+        if (hasChosenPort(spec)) {
             warnings.add(name + " has a published port that the swarm chose, and may get another");
         }
     }

@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,7 +15,8 @@ import swarm.json.Json;
 /// The import runs twice, first as a trial that changes nothing (`SwarmCopy`). An object whose name
 /// exists stays as it is, so an import can be repeated after any failure.
 ///
-/// Leaves to others: what changes in the spec of a service (`ImportedService`).
+/// Leaves to others: what changes in the spec of a service (`ImportedService`), the settings
+/// (`MovedSettings`), and the refusals that a copy does not show (`ImportTarget`).
 final class Import {
     /// The status of a refusal, also of one that the client finds.
     static final int INVALID = 400;
@@ -22,7 +24,7 @@ final class Import {
 
     private final CommandContext context;
     private final Json.Obj content;
-    private final boolean intoDocker;
+    private final ImportTarget target;
     /// Whether the steps are printed.
     private final boolean shown;
     /// The reasons why something was not created.
@@ -30,10 +32,10 @@ final class Import {
     /// The ids in this swarm, by kind and name: `network back`, `node host1`.
     private final TreeMap<String, String> ids = new TreeMap<>();
 
-    private Import(CommandContext context, Json.Obj content, boolean intoDocker, boolean shown) {
+    private Import(CommandContext context, Json.Obj content, ImportTarget target, boolean shown) {
         this.context = context;
         this.content = content;
-        this.intoDocker = intoDocker;
+        this.target = target;
         this.shown = shown;
     }
 
@@ -50,41 +52,57 @@ final class Import {
 
     static void run(CommandContext context, Json.Obj content) throws CommandException {
         Optional<View> state = SwarmCopy.read(context);
-        if (!context.args.isSet("partial")) {
-            List<String> problems = new Import(state.map(view -> SwarmCopy.trial(context, view))
-                    .orElseGet(() -> SwarmCopy.trial(context)), content, state.isEmpty(), false)
-                    .all();
-            CommandException.unless(problems.isEmpty() ? "" : String.join("\n", problems)
+        ImportTarget target = ImportTarget.read(context, state);
+        List<String> problems = new Import(state.map(view -> SwarmCopy.trial(context, view))
+                .orElseGet(() -> SwarmCopy.trial(context)), content, target, false).all();
+        if (!problems.isEmpty() && !context.args.isSet("partial")) {
+            throw CommandException.of(String.join("\n", problems)
                     + "\nNothing was imported; --partial imports the rest.");
         }
         CommandException.unless(
-                String.join("\n", new Import(context, content, state.isEmpty(), true).all()));
+                String.join("\n", new Import(context, content, target, true).all()));
     }
 
     /// Returns what an empty swarm of this program would refuse, whichever hosts it has.
     static List<String> refusals(CommandContext context, Json.Obj content) throws CommandException {
         Json services = new Json.Arr(content.arr("Services").stream()
                 .<Json>map(service -> service.asObj().without("DataSlots")).toList());
-        return new Import(SwarmCopy.trial(context, View.empty()),
-                content.without("Nodes").with("Services", services), false, false).all();
+        return new Import(SwarmCopy.trial(context, View.empty()), content.without("Nodes")
+                .without("Settings").with("Services", services), ImportTarget.EMPTY, false).all();
     }
 
     /// Imports everything that it can, and returns the problems.
     private List<String> all() throws CommandException {
         List<Json.Obj> present = context.list(Export.ALL_SERVICES);
         List<String> names = items("service").stream().map(Import::name).toList();
-        nodes(present.stream().map(Import::name).anyMatch(names::contains));
+        boolean repeated = present.stream().map(Import::name).anyMatch(names::contains);
+        settings(repeated);
+        nodes(repeated);
         networks();
         for (String kind : List.of("secret", "config")) {
             for (Json.Obj spec : missing(kind, context.list("/" + kind + "s"))) {
                 attempt(kind, spec, () -> create(kind, withContent(kind, spec)));
             }
         }
-        ImportedService specs = new ImportedService(context, content, ids, this::warn);
-        for (Json.Obj service : missing("service", present)) {
-            attempt("service", service, () -> specs.create(service, intoDocker));
+        ImportedService specs = new ImportedService(context, content, ids, target, !shown);
+        List<Json.Obj> services = missing("service", present);
+        // The swarm must not choose a port that a later service names.
+        services.sort(Comparator.comparing(service -> Export.hasChosenPort(service.obj("Spec"))));
+        for (Json.Obj service : services) {
+            attempt("service", service, () -> specs.create(service));
         }
         return problems;
+    }
+
+    /// A file of version 0.5.0 has no settings.
+    private void settings(boolean repeated) throws CommandException {
+        try {
+            if (content.find("Settings").isPresent()) {
+                MovedSettings.restore(context, target, content.obj("Settings"), repeated);
+            }
+        } catch (CommandException refused) {
+            addProblem("cannot import the settings", refused);
+        }
     }
 
     /// A host that was down is needed only by the services that refer to it. If the import is
@@ -139,19 +157,21 @@ final class Import {
         for (Json.Obj network : missing("network", present)) {
             if (subnets(network).anyMatch(subnet -> used.stream().anyMatch(subnet::overlaps))) {
                 moved.add(network);
-            } else if (attempt("network", network, () -> create("network", network)) == INVALID
-                    && subnets(network).count() == 1) {
+            } else if (createNetwork(network) == INVALID && subnets(network).count() == 1) {
                 problems.removeLast();
                 moved.add(network);
             }
         }
         for (Json.Obj network : moved) {
-            if (attempt("network", network, () -> create("network", network.without("IPAM")))
-                    == CREATED) {
+            if (createNetwork(network.without("IPAM")) == CREATED) {
                 warn("network " + name(network) + " has another subnet, because "
                         + subnets(network).findFirst().orElseThrow() + " is not available here");
             }
         }
+    }
+
+    private int createNetwork(Json.Obj network) throws CommandException {
+        return attempt("network", network, () -> create("network", target.network(network)));
     }
 
     private static Stream<Subnet> subnets(Json.Obj network) {
@@ -190,7 +210,7 @@ final class Import {
         return context.post("/" + kind + "s/create", body);
     }
 
-    /// Returns the status of the request. A daemon that is gone or has no leader ends the import.
+    /// Returns the status of the request.
     private int attempt(String kind, Json.Obj object, Creation creation) throws CommandException {
         String what = kind + " " + name(object);
         try {
@@ -198,17 +218,21 @@ final class Import {
             context.print(shown ? "Created " + what + "\n" : "");
             return CREATED;
         } catch (CommandException refused) {
-            if (refused.answered == 0 || refused.answered == 503) {
-                throw refused;
-            }
-            problems.add("cannot create " + what + ": "
-                    + refused.error.replaceFirst("^rpc error: .*? desc = ", ""));
+            addProblem("cannot create " + what, refused);
             return refused.answered;
         }
     }
 
+    /// A daemon that is gone or has no leader ends the import.
+    private void addProblem(String step, CommandException refused) throws CommandException {
+        if (refused.answered == 0 || refused.answered == 503) {
+            throw refused;
+        }
+        problems.add(step + ": " + refused.error.replaceFirst("^rpc error: .*? desc = ", ""));
+    }
+
     private void warn(String text) {
-        context.environment.printError(shown ? "Warning: " + text + "\n" : "");
+        target.warn().accept(text);
     }
 
     private List<Json.Obj> items(String kind) {

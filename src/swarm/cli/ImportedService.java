@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import swarm.core.model.Constraint;
+import swarm.http.Headers;
 import swarm.json.Json;
 
 /// Creates a service of an export, whose `content` is given. `ids` are those of the new swarm, as
@@ -14,20 +14,21 @@ import swarm.json.Json;
 /// Besides the ids a spec changes only where the next `stack deploy` would otherwise restart its
 /// tasks, and where Docker needs it.
 record ImportedService(CommandContext context, Json.Obj content, SortedMap<String, String> ids,
-        Consumer<String> warn) {
+        ImportTarget target, boolean isTrial) {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
     private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
     private static final String STACK_IMAGE = "com.docker.stack.image";
 
     /// Returns the daemon's answer.
-    Json create(Json.Obj service, boolean intoDocker) throws CommandException {
+    Json create(Json.Obj service) throws CommandException {
         Json.Obj spec = translated(service.obj("Spec"));
+        target.checkService(spec);
         List<Json> slots = new ArrayList<>();
         for (Json slot : service.arr("DataSlots")) {
             slots.add(slot.asObj().with("NodeID", id("node", slot.asObj().str("Hostname"))));
         }
         String image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr();
-        if (intoDocker) {
+        if (target.isDocker()) {
             return send("create", forDocker(constrained(spec, slots), image), image);
         }
         Json.Obj pinned = inStack(spec) ? pinned(spec, image) : spec;
@@ -55,8 +56,13 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
     /// A network that the file lacks is one that each node has by itself.
     private Json network(Json attachment) throws CommandException {
         String name = attachment.asObj().str("Target");
-        return exported("Networks", "Name", name).isEmpty() ? attachment
-                : attachment.asObj().with("Target", id("network", name));
+        if (exported("Networks", "Name", name).isPresent()) {
+            return attachment.asObj().with("Target", id("network", name));
+        }
+        ImportTarget.refuseIf(target.isDocker() && !name.matches("host|bridge")
+                && !ids.containsKey("network " + name), "Docker's services cannot use the nodes' "
+                + "own network " + name + "; create it again with --scope swarm");
+        return attachment;
     }
 
     private Json constraint(Json text) throws CommandException {
@@ -75,7 +81,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
     private Json.Obj pinned(Json.Obj spec, String image) throws CommandException {
         ResolvedImage build = ResolvedImage.ofBuild(context, image);
         if (!build.digest().isEmpty()) {
-            warn.accept("service " + spec.str("Name") + " runs this node's " + image + " on all "
+            warn("service " + spec.str("Name") + " runs this node's " + image + " on all "
                     + "hosts, as after `stack deploy`");
         }
         return build.into(spec);
@@ -89,7 +95,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
             return spec;
         }
         String rule = "node.hostname==" + hosts.getFirst();
-        warn.accept("Docker does not keep tasks with their data, which service " + spec.str("Name")
+        warn("Docker does not keep tasks with their data, which service " + spec.str("Name")
                 + " has on " + String.join(", ", hosts) + (hosts.size() > 1
                 ? "; check where they start" : "; it gets the constraint " + rule
                         + ", which belongs in its stack's file too"));
@@ -103,17 +109,33 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
         Json.Obj full = inStack(spec) && SpecPatch.at(spec, CONTAINER + "Privileges") == Json.NULL
                 ? SpecPatch.put(spec, CONTAINER + "Privileges", Json.obj()) : spec;
         String[] parts = image.split("@", 2);
-        if (parts.length == 1 || hasImage(image) || !hasImage(parts[1])) {
+        if (parts.length == 1) {
             return full;
         }
-        warn.accept("Docker does not send images between nodes; each host of service "
-                + spec.str("Name") + " needs " + parts[0]);
-        return SpecPatch.put(full, ServiceCommands.IMAGE, new Json.Str(parts[0]));
+        String needs = "Docker does not send images between nodes; each host of service "
+                + spec.str("Name") + " needs ";
+        boolean byDigest = finds("/images/", image);
+        boolean byId = finds("/images/", parts[1]);
+        if (byId && !byDigest) {
+            warn(needs + parts[0]);
+            return SpecPatch.put(full, ServiceCommands.IMAGE, new Json.Str(parts[0]));
+        }
+        // The containerd store finds every image both ways. A registry may be slow: ask it once.
+        if (isTrial && byId == byDigest && !finds("/distribution/", image)) {
+            warn(needs + image + ", which no registry has shown; if it is a local build, run "
+                    + "`docker service update --image " + parts[0] + " " + spec.str("Name") + "`");
+        }
+        return full;
     }
 
-    private boolean hasImage(String name) throws CommandException {
+    private void warn(String text) {
+        target.warn().accept(text);
+    }
+
+    private boolean finds(String route, String image) throws CommandException {
         try {
-            return !context.get("/images/" + name + "/json").isEmpty();
+            return !context.call("GET", route + image + "/json", Json.NULL,
+                    route.equals("/images/") ? Headers.NONE : context.login(image)).isEmpty();
         } catch (CommandException refused) {
             if (refused.answered == 0) {
                 throw refused;

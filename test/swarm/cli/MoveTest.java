@@ -27,7 +27,8 @@ import swarm.json.Json;
 class MoveTest {
     private static final String VOLUME = "'Mounts':[{'Type':'volume','Source':'v','Target':'/v'}]";
 
-    private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+    private final Mover mover = new Mover();
+    private final ScriptedEnvironment world = mover.world;
     private final MemorySwarm old = new MemorySwarm("old", "a", "b", "c");
     private final MemorySwarm next = new MemorySwarm("new", "a", "b");
 
@@ -168,6 +169,7 @@ class MoveTest {
     @Test void subnetInUseIsReplacedAndDockerGetsAConstraint() {
         export();
         next.ofDocker().join("c");
+        next.fix("GET /version", "{'ApiVersion':'1.41'}");
         next.call("POST /networks/create",
                 "{'Name':'x','Driver':'overlay','IPAM':{'Config':[{'Subnet':'10.9.0.0/16'}]}}");
         assertEquals(0, importOpened(), err());
@@ -299,21 +301,8 @@ class MoveTest {
         return world.saved.get("f");
     }
 
-    /// Imports without the file, whose key takes a second to derive. Returns the exit status.
     private int importOpened(String... flags) {
-        world.err.setLength(0);
-        world.daemon = Optional.of(next);
-        try {
-            Args args = new Args(CommandSpec.in(SwarmCommands.COMMANDS, "swarm", "import"),
-                    new GlobalFlags(), world);
-            args.parse(Stream.concat(Stream.of(flags), Stream.of("f")).toList());
-            Import.run(new CommandContext(args, world).newest(next),
-                    Export.parse(exported().getBytes(StandardCharsets.UTF_8)).orElseThrow());
-            return 0;
-        } catch (CommandException failed) {
-            world.printError(failed.getMessage());
-            return failed.exit;
-        }
+        return mover.into(next, flags);
     }
 
     private static byte[] sealed(String content) throws IOException {
