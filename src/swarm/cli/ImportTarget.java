@@ -21,6 +21,8 @@ record ImportTarget(int dockerMinor, List<Json.Obj> networks, List<Json.Obj> por
             new ImportTarget(0, List.of(), List.of(), Json.obj(), true, _ -> { });
     /// Docker 26. A later manager needs the configuration network itself.
     private static final int LAST_WITHOUT_CONFIG = 45;
+    /// Stands for a version of another form.
+    private static final int LATER = 100;
 
     /// Reads the target. Each warning is printed once, and so by the trial, before any change.
     static ImportTarget read(CommandContext context, Optional<View> state) throws CommandException {
@@ -28,8 +30,7 @@ record ImportTarget(int dockerMinor, List<Json.Obj> networks, List<Json.Obj> por
         int minor = 0;
         if (state.isEmpty()) {
             String version = context.get("/version").str("ApiVersion");
-            minor = version.matches("1\\.\\d\\d") ? Integer.parseInt(version.substring(2))
-                    : Integer.MAX_VALUE;
+            minor = version.matches("1\\.\\d\\d") ? Integer.parseInt(version.substring(2)) : LATER;
             context.list("/services").forEach(service -> service.obj("Endpoint").arr("Ports")
                     .forEach(its -> ports.add(its.asObj().with("Service", Import.name(service)))));
         }

@@ -25,11 +25,13 @@ final class ServiceLosses {
             new Label(HostSettings.SHM_SIZE, "", "/dev/shm has the engine's default size"),
             new Label(Storage.LABEL, "none|local", "tasks are replaced without regard to data"),
             new Label(DataWait.LABEL, "0s?", "the tasks of a lost node are replaced at once"));
+    /// Docker's API has the member, but its swarm does not store it. (seen with 28.5)
+    private static final int NEVER = Integer.MAX_VALUE;
     /// Below `TaskTemplate`. Source: Docker's Engine API, version history.
     private static final List<Field> FIELDS = List.of(
-            new Field("ContainerSpec.Mounts.BindOptions.CreateMountpoint", 42),
-            new Field("ContainerSpec.Mounts.BindOptions.ReadOnlyNonRecursive", 44),
-            new Field("ContainerSpec.Mounts.BindOptions.ReadOnlyForceRecursive", 44),
+            new Field("ContainerSpec.Mounts.BindOptions.CreateMountpoint", NEVER),
+            new Field("ContainerSpec.Mounts.BindOptions.ReadOnlyNonRecursive", NEVER),
+            new Field("ContainerSpec.Mounts.BindOptions.ReadOnlyForceRecursive", NEVER),
             new Field("ContainerSpec.Healthcheck.StartInterval", 44),
             new Field("ContainerSpec.Privileges.Seccomp", 44),
             new Field("ContainerSpec.Privileges.AppArmor", 44),

@@ -18,7 +18,8 @@ import swarm.json.Json;
 
 /// Moves a service for each value of `golden/api/fields.txt` and for each label of this program.
 /// Each value must have its effect at the target, or the import must name it. In Docker a field has
-/// its effect if Docker stores it, and a label `swarm.*` never has.
+/// its effect if Docker stores it, and a label `swarm.*` never has. On Linux a mount's
+/// `Consistency` has none anywhere.
 public final class FieldWalk {
     static final Path TEST = Path.of(System.getProperty("test.dir", "test"));
     static final Map<String, String> LABELS = new TreeMap<>(Map.of("swarm.data", "shared",
@@ -81,7 +82,8 @@ public final class FieldWalk {
             List<String> kept = leaves("",
                     read(daemon, "/services/" + spec.str("Name")).asObj().obj("Spec")).toList();
             List<String> lost = leaves("", spec).filter(leaf -> !kept.contains(leaf)
-                    || isDocker && leaf.startsWith(".Labels.swarm.")).toList();
+                    || isDocker && leaf.startsWith(".Labels.swarm."))
+                    .filter(leaf -> !leaf.contains(".Consistency=")).toList();
             List<String> named = Pattern.compile("ignores ([\\w.-]+)").matcher(refusal).results()
                     .map(match -> match.group(1)).toList();
             lost.stream().filter(leaf -> named.stream().noneMatch(leaf::contains))

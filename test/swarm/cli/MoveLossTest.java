@@ -36,11 +36,13 @@ class MoveLossTest {
         assertEquals(List.of(), new FieldWalk().faults(new MemorySwarm("new")::answer, false));
     }
 
+    /// `MovedFieldsSoak` shows which fields a real Docker drops.
     @Test void everyFieldAndLabelArrivesInDockerOrIsNamed() throws IOException {
         MemorySwarm docker = docker(new MemorySwarm("new"), "1.52");
         assertEquals(List.of(), new FieldWalk().faults((method, target, body) ->
                 Optional.ofNullable(docker.fixed.get(method + " " + target))
-                        .orElseGet(() -> docker.answer(method, target, body)), true));
+                        .orElseGet(() -> docker.answer(method, target, body.replaceAll(
+                                "CreateMountpoint|ReadOnly\\w+Recursive", "Dropped"))), true));
     }
 
     /// A service cannot ask for a named resource.
