@@ -74,11 +74,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     private void digest(Exchange exchange, ApiRequest request) throws IOException {
         Optional<ApiResponse> found = images().flatMap(images ->
                 images.digest(request, ApiRouter.digestOf(request).orElseThrow()));
-        if (found.isPresent()) {
-            respond(exchange, found.get());
-        } else {
-            gateway.passThrough().handle(exchange);
-        }
+        respond(exchange,
+                found.isPresent() ? found.get() : gateway.ask(exchange.request(), new byte[0]));
     }
 
     private static ApiRequest head(Request asked) throws HttpException {

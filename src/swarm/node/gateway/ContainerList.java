@@ -22,7 +22,8 @@ record ContainerList(EngineGateway engine) {
         Json.Obj filters = Json.parseOrNull(request.value("filters")
                 .getBytes(StandardCharsets.UTF_8)).asObj();
         List<String> tasks = values(filters, TASK);
-        boolean byTask = tasks.equals(List.of("true")) || tasks.equals(List.of("false"));
+        boolean wanted = tasks.contains("true") || tasks.contains("1");
+        boolean byTask = wanted != (tasks.contains("false") || tasks.contains("0"));
         if (engine.docker().isEmpty() || filters.isEmpty()) {
             return engine.ask(original, new byte[0]);
         }
@@ -39,7 +40,7 @@ record ContainerList(EngineGateway engine) {
         List<Json> found = new ArrayList<>();
         for (Json container : Json.parseOrNull(engine.networkIds().translated(all.body()))
                 .asArr()) {
-            if (!byTask || ids.listed(container.asObj()).isTask() == tasks.contains("true")) {
+            if (!byTask || ids.listed(container.asObj()).isTask() == wanted) {
                 found.add(container);
             }
         }

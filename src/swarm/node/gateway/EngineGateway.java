@@ -42,6 +42,7 @@ public final class EngineGateway implements AutoCloseable {
     /// Creating a hundred containers at once keeps an engine busy for this long.
     private static final Timeouts PATIENT = new Timeouts(2_000, 120_000, 30_000);
     private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final String LOGIN = "X-Registry-Auth";
 
     private final Engine engine;
     private final String kind;
@@ -146,8 +147,11 @@ public final class EngineGateway implements AutoCloseable {
         if (api.isEmpty()) {
             return ApiResponse.error(501, unavailable(request));
         }
-        try (ClientResponse call = api.get().send(PATIENT, new Request(request.method(),
-                request.target(), Headers.of("Content-Type", "application/json")), body)) {
+        Headers json = Headers.of("Content-Type", "application/json");
+        Headers headers = !request.headers().has(LOGIN) ? json
+                : json.with(LOGIN, request.headers().value(LOGIN));
+        try (ClientResponse call = api.get().forward(PATIENT,
+                new Request(request.method(), request.target(), headers), body)) {
             return new ApiResponse(call.status(), "application/json",
                     call.body().readAll(ANSWER_BYTES_MAX), "");
         } catch (ConnectException e) {
@@ -213,7 +217,7 @@ public final class EngineGateway implements AutoCloseable {
         if (api.isEmpty() || engine.stopped()) {
             throw new ConnectException("no Docker engine runs");
         }
-        return api.get().send(patience, new Request("GET", target, Headers.NONE), new byte[0]);
+        return api.get().forward(patience, new Request("GET", target, Headers.NONE), new byte[0]);
     }
 
     private void noEngine(Exchange exchange) throws IOException {

@@ -58,6 +58,20 @@ public final class DockerApi {
         return new HttpClient(endpoint, patience, 0).send(request, body);
     }
 
+    /// Sends a request on behalf of a client. A query that the engine refuses is repeated in the
+    /// version to use: the swarm serves older versions than Docker 29.0, which begins at 1.44.
+    public ClientResponse forward(Timeouts patience, Request request, byte[] body)
+            throws IOException {
+        ClientResponse response = send(patience, request, body);
+        String target = request.target().replaceFirst("^/v[0-9.]+/", "/");
+        if (response.status() != 400 || !request.method().equals("GET")
+                || target.equals(request.target())) {
+            return response;
+        }
+        response.close();
+        return send(patience, "GET", target, request.headers(), body);
+    }
+
     /// Sends a request in the API version to use.
     ClientResponse send(Timeouts patience, String method, String target, Headers headers,
             byte[] body) throws IOException {
@@ -118,7 +132,8 @@ public final class DockerApi {
         }
     }
 
-    private EngineResponse get(String target) throws IOException {
+    /// Sends a query as it is. Without a version the engine answers in its newest.
+    EngineResponse get(String target) throws IOException {
         return EngineResponse.by(
                 send(QUESTION, new Request("GET", target, Headers.NONE), new byte[0]));
     }

@@ -130,6 +130,13 @@ public final class DockerNetworks implements AutoCloseable {
             return refused(network, "this node has no configuration network " + source
                     + "; create it there with `docker network create --config-only`");
         }
+        if (!source.isEmpty() && config.obj("IPAM").arr("Config").isEmpty()) {
+            EngineResponse probe = probe(config, network.driverState().name());
+            if (probe.status() != 200) {
+                return refused(network, probe.message());
+            }
+            config = config.with("IPAM", probe.object("Id").obj("IPAM"));
+        }
         Json.Obj options = config.obj("Options");
         for (Map.Entry<String, String> option : network.driverState().options().entrySet()) {
             options = options.with(option.getKey(), option.getValue());
@@ -140,6 +147,23 @@ public final class DockerNetworks implements AutoCloseable {
                 .with("IPAM", config.find("IPAM").orElse(Json.NULL)));
         return made.status() == 201 || isCopy(find(network.name()), network) ? Optional.empty()
                 : refused(network, made.message());
+    }
+
+    /// Returns the inspection of a temporary network made from a configuration network, or the
+    /// refusal. Docker 29 shows only ranges that are allocated, and so none of a configuration.
+    /// (moby daemon/network.go, `buildIPAMResources`)
+    private EngineResponse probe(Json.Obj config, String driver) throws IOException {
+        String name = "swarm-probe-" + config.str("Id");
+        // A daemon that was killed may have left one.
+        delete(name);
+        try {
+            EngineResponse made = api.post(CALL, "/networks/create", Json.obj().with("Name", name)
+                    .with("Driver", driver)
+                    .with("ConfigFrom", Json.obj().with("Network", config.str("Name"))));
+            return made.status() == 201 ? api.ask("/networks/" + name) : made;
+        } finally {
+            delete(name);
+        }
     }
 
     /// Returns the engine's network of this name; an empty object if there is none.

@@ -12,12 +12,13 @@ public record EngineBridge(String device, boolean nftables) {
     private static final String OPTION = "com.docker.network.bridge.";
 
     /// Returns the bridge; empty if the engine has none, or leaves the firewall to the operator. An
-    /// engine with `--iptables=false` shows that only by not masquerading.
+    /// engine with `--iptables=false` shows that only by not masquerading. `FirewallBackend` exists
+    /// since version 1.49 of the API.
     public static Optional<EngineBridge> of(DockerApi api) throws IOException {
         Json.Obj options = api.ask("/networks/bridge").found().asObj().obj("Options");
         return !options.str(OPTION + "enable_ip_masquerade").equals("true") ? Optional.empty()
                 : Optional.of(new EngineBridge(options.str(OPTION + "name"),
-                        api.ask("/info").found().asObj().obj("FirewallBackend").str("Driver")
+                        api.get("/info").found().asObj().obj("FirewallBackend").str("Driver")
                                 .startsWith("nftables")));
     }
 }
