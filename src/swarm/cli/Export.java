@@ -33,6 +33,7 @@ final class Export {
     private final CommandContext context;
     /// Empty for Docker's swarm.
     private final Optional<View> state;
+    private final SupersededFiles superseded;
     private final List<String> warnings = new ArrayList<>();
     /// The names of networks by their ids.
     private final TreeMap<String, String> networkNames = new TreeMap<>();
@@ -40,6 +41,7 @@ final class Export {
     private Export(CommandContext context, Optional<View> state) {
         this.context = context;
         this.state = state;
+        this.superseded = new SupersededFiles(state);
     }
 
     static void run(CommandContext context, String file) throws CommandException {
@@ -121,7 +123,7 @@ final class Export {
         List<Json> services = new ArrayList<>();
         List<Json.Obj> all = context.list(ALL_SERVICES);
         for (Json.Obj service : all) {
-            Json.Obj spec = workingSpec(service);
+            Json.Obj spec = superseded.renamed(workingSpec(service), warnings);
             if (spec.obj("Labels").find(SecretReader.NAME).isEmpty()) {
                 warnAbout(service, spec, "service " + spec.str("Name"));
                 services.add(Json.obj().with("Spec", named(named(spec, NETWORKS), "Networks"))
@@ -218,8 +220,8 @@ final class Export {
     }
 
     private Json configs() throws CommandException {
-        return new Json.Arr(context.list("/configs").stream()
-                .<Json>map(config -> config.obj("Spec")).toList());
+        return superseded.after(context.list("/configs").stream().map(config -> config.obj("Spec")),
+                StoredObject.Kind.CONFIG);
     }
 
     /// A plugin's secret has no content in the swarm. Docker's tasks get a template only expanded.
@@ -231,7 +233,8 @@ final class Export {
                 : new SecretReader(context).read(plain);
         state.ifPresent(view -> view.dependencies(StoredObject.Kind.SECRET)
                 .forEach(secret -> contents.put(secret.id(), secret.spec().data())));
-        return new Json.Arr(secrets.stream().map(secret -> specOf(secret, contents)).toList());
+        return superseded.after(secrets.stream().map(secret -> specOf(secret, contents)),
+                StoredObject.Kind.SECRET);
     }
 
     /// Returns a secret's spec, with its content if that is known.

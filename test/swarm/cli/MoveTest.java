@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.StoredObject;
+import swarm.core.store.View;
 import swarm.io.disk.Backup;
 import swarm.json.Json;
 
@@ -67,6 +68,20 @@ class MoveTest {
                 .dependencies(StoredObject.Kind.SECRET).getFirst().spec().data()));
         assertEquals("10.9.0.0/24", next.leader.view.networks().getFirst().subnet().toString());
         assertEquals(List.of("db.1 c", "web.1 b"), places(next));
+    }
+
+    @Test void serviceKeepsTheOldContentOfARotatedSecret() {
+        old.call("POST /secrets/key/update?version="
+                + old.call("GET /secrets/key", "").asObj().obj("Version").num("Index"),
+                "{'Name':'key','Data':'AAAA','Labels':{'swarm.rotate':'true'}}");
+        export();
+        next.join("c");
+        assertEquals(0, importOpened(), err());
+        View view = next.leader.view;
+        assertEquals("[0, -1, 10]", Arrays.toString(view.dependency(view.serviceNamed("web")
+                .orElseThrow().spec().taskTemplate().container().secrets().getFirst().id())
+                .orElseThrow().spec().data()));
+        assertEquals(2, view.dependencies(StoredObject.Kind.SECRET).size());
     }
 
     @Test void slotsKeepTheirNumbersAndHosts() {
