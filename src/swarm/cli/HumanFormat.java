@@ -5,7 +5,6 @@ import java.math.MathContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import swarm.json.Json;
@@ -22,7 +21,11 @@ final class HumanFormat {
 
     /// Expands a template for a row of a list. Every field must exist.
     static String row(String template, Json.Obj row) throws CommandException {
-        return expanded(template, row, List.of(), new TreeMap<>());
+        try {
+            return Template.expand(template, row);
+        } catch (Template.TemplateException templateException) {
+            throw CommandException.of(templateException.getMessage());
+        }
     }
 
     /// Expands a template for an object. The template may call `nano`
@@ -32,13 +35,8 @@ final class HumanFormat {
         functions.put("nano", value -> new Json.Str(plain(BigDecimal.valueOf(value.asNum(), 9))));
         functions.put("size", value -> new Json.Str(size(BigDecimal.valueOf(value.asNum()), 0)));
         functions.put("ago", value -> new Json.Str(ago(now, value.asStr())));
-        return expanded(template, object, OPTIONAL, functions);
-    }
-
-    private static String expanded(String template, Json.Obj data, List<String> optional,
-            SortedMap<String, UnaryOperator<Json>> functions) throws CommandException {
         try {
-            return Template.expand(template, data, optional, functions);
+            return Template.expand(template, object, OPTIONAL, functions);
         } catch (Template.TemplateException templateException) {
             throw CommandException.of(templateException.getMessage());
         }
