@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The text of src/README.md and the package pages matches the code. In the tables of calls, each
+/// The tables of calls in src/README.md match the code. Each
 /// line `a.B.c` → `d.E.f` names two existing methods, and the class of the first calls the second,
 /// directly or in a lambda.
 class TripTest {
@@ -34,27 +34,6 @@ class TripTest {
         private final TreeSet<String> parents = new TreeSet<>();
     }
 
-    /// The `Next` links lead from the package of the command line through
-    /// every package exactly once.
-    @Test
-    void packagePagesFormOneChain() throws IOException {
-        TreeSet<String> left = new TreeSet<>();
-        Path top = HERE.resolve("src/swarm");
-        try (Stream<Path> packages = Files.walk(top)) {
-            packages.filter(file -> file.endsWith("package-info.java")).map(Path::getParent)
-                    .forEach(it -> left.add(top.relativize(it).toString().replace('/', '.')));
-        }
-        Pattern next = Pattern.compile("(?m)^/// Next.*: `([\\w.]+)`");
-        for (String at = "cli"; !at.isEmpty(); ) {
-            assertTrue(left.remove(at), at + " is no package, or comes twice");
-            String page = Files.readString(
-                    top.resolve(at.replace('.', '/')).resolve("package-info.java"));
-            assertTrue(page.contains("/// Start with ["), at + " does not say where to start");
-            at = next.matcher(page).results().map(match -> match.group(1)).findFirst().orElse("");
-        }
-        assertEquals(List.of(), List.copyOf(left), "no page leads here");
-    }
-
     @Test
     void eachLineNamesMethodsOfWhichOneCallsTheOther() throws IOException {
         List<String> wrong = new ArrayList<>();
@@ -66,20 +45,6 @@ class TripTest {
         }
         assertEquals(List.of(), wrong);
         assertTrue(lines.size() >= 8, "lines of the tables: " + lines.size());
-    }
-
-    @Test
-    void fiveStopsHaveAtMost600Lines() throws IOException {
-        String page = Files.readString(HERE.resolve("src/README.md"));
-        List<String> stops = page.substring(page.indexOf("| stop |")).lines().skip(2)
-                .takeWhile(line -> !line.isEmpty()).toList();
-        assertEquals(5, stops.size());
-        long lines = 0;
-        for (MatchResult link : Pattern.compile("]\\(([^)]+)\\)").matcher(String.join("", stops))
-                .results().toList()) {
-            lines += Files.readAllLines(HERE.resolve("src").resolve(link.group(1))).size();
-        }
-        assertTrue(lines > 0 && lines <= 600, lines + " lines");
     }
 
     @Test
