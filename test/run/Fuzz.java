@@ -1,7 +1,9 @@
 package run;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /// The tests with random inputs. As a part of the test suite each draws the same ten thousand
 /// inputs every time; by hand it draws any number from any seed: `make fuzz SEED=1 N=1000000`.
@@ -27,17 +29,34 @@ public final class Fuzz {
         return new Random(test + Long.getLong("fuzz.seed", 0L));
     }
 
-    /// Returns a copy of the bytes with one error: some bytes are replaced, removed or inserted.
-    public static byte[] damaged(byte[] whole, Random random) {
-        int from = random.nextInt(whole.length);
-        int to = random.nextInt(from, Math.min(whole.length, from + 8));
-        byte[] middle = new byte[random.nextInt(3) == 0 ? 0 : random.nextInt(4)];
-        random.nextBytes(middle);
-        byte[] damaged = new byte[from + middle.length + whole.length - to];
-        System.arraycopy(whole, 0, damaged, 0, from);
-        System.arraycopy(middle, 0, damaged, from, middle.length);
-        System.arraycopy(whole, to, damaged, from + middle.length, whole.length - to);
-        return damaged;
+    /// Returns a copy of the bytes with one error: a bit is flipped, the end is cut off, or some
+    /// bytes are changed, removed, repeated or inserted.
+    public static byte[] damaged(byte[] from, RandomGenerator random) {
+        byte[] bytes = from.clone();
+        int at = random.nextInt(bytes.length);
+        int count = random.nextInt(1, 9);
+        switch (random.nextInt(6)) {
+            case 0 -> bytes[at] ^= (byte) (1 << random.nextInt(8));
+            case 1 -> bytes[at] = (byte) random.nextInt();
+            case 2 -> bytes = splice(bytes, at, new byte[0], Math.min(bytes.length, at + count));
+            case 3 -> bytes = splice(bytes, at, Arrays.copyOfRange(bytes, at,
+                    Math.min(bytes.length, at + count)), at);
+            case 4 -> {
+                byte[] noise = new byte[count];
+                random.nextBytes(noise);
+                bytes = splice(bytes, at, noise,
+                        random.nextBoolean() ? at : Math.min(bytes.length, at + random.nextInt(8)));
+            }
+            default -> bytes = Arrays.copyOf(bytes, at);
+        }
+        return bytes;
+    }
+
+    private static byte[] splice(byte[] bytes, int at, byte[] middle, int resume) {
+        byte[] result = Arrays.copyOf(bytes, at + middle.length + bytes.length - resume);
+        System.arraycopy(middle, 0, result, at, middle.length);
+        System.arraycopy(bytes, resume, result, at + middle.length, bytes.length - resume);
+        return result;
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
+import run.Fuzz;
 
 /// Reads certificates of Docker, of this program, and invalid ones.
 final class CertificateTest {
@@ -191,7 +192,7 @@ final class CertificateTest {
         SplittableRandom random = new SplittableRandom(20);
         int read = 0;
         for (int i = 0; i < 30_000; i++) {
-            byte[] damaged = ByteMutation.once(node, random);
+            byte[] damaged = Fuzz.damaged(node, random);
             Certificate certificate;
             try {
                 certificate = Certificate.listFromPem(

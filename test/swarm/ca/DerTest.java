@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import run.Fuzz;
 
 /// Encodes DER from its notation, and extracts elements. `RootCaTest` compares whole
 /// certificates with golden files.
@@ -63,7 +64,7 @@ final class DerTest {
         SplittableRandom random = new SplittableRandom(1);
         int accepted = 0;
         for (int i = 0; i < 100_000; i++) {
-            byte[] bytes = ByteMutation.once(seed, random);
+            byte[] bytes = Fuzz.damaged(seed, random);
             try {
                 assertTrue(Der.part(Der.part(bytes, 0), random.nextInt(9)).length <= bytes.length);
                 accepted++;

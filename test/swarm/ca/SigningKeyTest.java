@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import run.Fuzz;
 
 /// Keys and signatures.
 final class SigningKeyTest {
@@ -87,7 +88,7 @@ final class SigningKeyTest {
         SplittableRandom random = new SplittableRandom(3);
         int refused = 0;
         for (int i = 0; i < 50_000; i++) {
-            byte[] damaged = ByteMutation.once(good, random);
+            byte[] damaged = Fuzz.damaged(good, random);
             try {
                 SigningKey.fromPem(new String(damaged, StandardCharsets.ISO_8859_1));
             } catch (MalformedException e) {

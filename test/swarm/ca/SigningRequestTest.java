@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import run.Fuzz;
 
 /// Requests for certificates.
 final class SigningRequestTest {
@@ -52,7 +53,7 @@ final class SigningRequestTest {
         byte[] good = Pem.decode(Pem.REQUEST, GoldenFiles.text("openssl.csr"));
         SplittableRandom random = new SplittableRandom(4);
         for (int i = 0; i < 6_000; i++) {
-            byte[] damaged = ByteMutation.once(good, random);
+            byte[] damaged = Fuzz.damaged(good, random);
             if (!Arrays.equals(good, damaged)) {
                 String pem = Pem.encode(Pem.REQUEST, damaged);
                 assertThrows(MalformedException.class, () -> SigningRequest.fromPem(pem),
