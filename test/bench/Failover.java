@@ -59,7 +59,7 @@ final class Failover {
                 }
             }
         }
-        WorkerLoss.measure(figures, size.of(3, 1));
+        WorkerLoss.measure(figures, size);
         return title + "\n" + figures.table();
     }
 

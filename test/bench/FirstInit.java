@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import run.ProcessorTime;
 
 /// The first `docker swarm init` of an installed daemon that has just been started, compared with
 /// the same command to an engine that has Docker's own swarm.
@@ -42,8 +43,7 @@ final class FirstInit {
             Lab.await("the daemon answers", () -> lab.docker("version").status() == 0);
             double ms = Variant.timed("", () -> lab.docker("swarm", "init", "--advertise-addr",
                     "127.0.0.1").ok()).run().take();
-            processor.add(Idle.ticks(Path.of("/proc", "" + lab.backgroundPid()), 14)
-                    / Idle.TICKS_PER_SECOND);
+            processor.add(ProcessorTime.ownMs(Path.of("/proc", "" + lab.backgroundPid())) / 1e3);
             return ms;
         }
     }

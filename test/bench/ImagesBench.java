@@ -23,8 +23,10 @@ final class ImagesBench {
 
     private final TestCluster cluster;
     private final int hosts;
+    private final Duration patience;
 
-    private ImagesBench(TestCluster cluster, int hosts) {
+    private ImagesBench(TestCluster cluster, int hosts, RunSize size) {
+        this.patience = size.patience(PATIENCE);
         this.cluster = cluster;
         this.hosts = hosts;
     }
@@ -38,7 +40,7 @@ final class ImagesBench {
                 cluster.node(host).stop();
                 cluster.start(host, AS_INSTALLED);
             }
-            ImagesBench bench = new ImagesBench(cluster, others + 1);
+            ImagesBench bench = new ImagesBench(cluster, others + 1, size);
             return new Comparison("an image of " + mb + " MB from one host to " + others
                     + " others", "ms", size.of(3, 1)).run(List.of(
                             new Variant("docker save | docker load", bench::byHand),
@@ -61,7 +63,7 @@ final class ImagesBench {
         double ms = Variant.timed("", () -> {
             cluster.node(0).docker("service", "create", "-d", "--name", "everywhere", "--mode",
                     "global", "--stop-signal", "KILL", IMAGE, "sleep", "1d").ok();
-            Lab.await("all tasks run", PATIENCE, () -> cluster.runningTasks(0).size() == hosts);
+            Lab.await("all tasks run", patience, () -> cluster.runningTasks(0).size() == hosts);
         }).run().take();
         cluster.node(0).docker("service", "rm", "everywhere").ok();
         removeCopies();
@@ -72,7 +74,7 @@ final class ImagesBench {
     private void removeCopies() throws IOException {
         for (int host = 1; host < hosts; host++) {
             TestEngine engine = cluster.engine(host);
-            Lab.await("all containers are gone", PATIENCE,
+            Lab.await("all containers are gone", patience,
                     () -> engine.docker("ps", "-aq").ok().text().isEmpty());
             engine.docker("rmi", IMAGE).ok();
         }

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import swarm.core.manager.LargeSite;
+import swarm.core.manager.StepMeter;
 
 /// The processor time of a leader's steps in the life of a large site, in memory and without a
 /// disk ([LargeSite]). A leader sends no heartbeat during a step, so no step may be long. The cost
@@ -28,7 +29,7 @@ final class LeaderBench {
                 small.measure(() -> small.deploy(100));
                 changes(text, small, site);
             }
-            LargeSite.Cost cost = site.measure(event);
+            StepMeter.Cost cost = site.measure(event);
             text.append(String.format(Locale.ROOT, "  %-28s %10.0f %14.1f%n", name, cost.ns() / 1e6,
                     cost.longestNs() / 1e6));
         });

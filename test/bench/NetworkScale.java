@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import run.ProcessorTime;
 import sim.TestObjects;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
@@ -127,8 +128,8 @@ final class NetworkScale {
     record Usage(double wall, double own, double programs) {
         static Usage now() throws IOException {
             Path self = Path.of("/proc/self");
-            return new Usage(System.nanoTime() / 1e6, Idle.ticks(self, 14) * 10.0,
-                    Idle.ticks(self, 16) * 10.0);
+            return new Usage(System.nanoTime() / 1e6, ProcessorTime.ownMs(self),
+                    ProcessorTime.childrenMs(self));
         }
 
         String row(String name, int times, double heapBefore) throws IOException {

@@ -1,7 +1,6 @@
 package bench;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,17 +11,15 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.Route;
+import swarm.core.api.MemoryApi;
+import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
-import swarm.core.model.Cluster;
-import swarm.core.model.ClusterSpec;
-import swarm.core.model.Epoch;
+import swarm.core.manager.SingleManager;
+import swarm.core.manager.StepMeter;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -35,12 +32,6 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
-import swarm.core.raft.Configuration;
-import swarm.core.raft.HardState;
-import swarm.core.raft.MemberId;
-import swarm.core.raft.RaftOutput;
-import swarm.core.raft.RecoveredState;
-import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Moment;
@@ -62,27 +53,19 @@ import swarm.json.RecordCodec;
 /// [LeaderBench] follows with many small services.
 final class PlacementBench {
     private static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
-    private static final MemberId MEMBER = new MemberId(1);
     private static final ServiceId SERVICE = new ServiceId("service");
     /// After one step for this number of tasks a new leader waits for its agents.
     private static final int TASKS_PER_STEP = 50;
     private static final int START_GOAL_MS = 20;
 
     private final Manager manager;
+    private final StepMeter meter = new StepMeter();
     /// The manager's clock, in ms; it jumps from deadline to deadline.
     private long now = 1;
-    /// The processor time of the longest step and of all steps, in ns.
-    private long longestStep;
-    private long allSteps;
-    private int steps;
     private int placed;
 
     private PlacementBench(View nodes) {
-        Configuration alone = new Configuration(List.of(MEMBER), List.of());
-        manager = new Manager(new Manager.Self(new NodeId("node0"), MEMBER),
-                new RecoveredState(new HardState(1, Optional.empty()),
-                        new SnapshotMeta(nodes.index(), 1, alone.encode()), List.of()),
-                nodes, new SplittableRandom(1), now);
+        manager = SingleManager.from(nodes, now);
         while (!manager.isLeading()) {
             tick();
         }
@@ -105,7 +88,7 @@ final class PlacementBench {
     /// The numbers of tasks, nodes and networks, and the goal for the time, in ms.
     private record Swarm(int tasks, int nodes, int networks, int goalMs) {
         String measure(RunSize size) {
-            View empty = withNetworks(PlacementBench.with(View.empty(), cluster()), networks);
+            View empty = withNetworks(SingleManager.firstView(), networks);
             PlacementBench maker = new PlacementBench(empty);
             maker.create(tasks);
             while (maker.manager.committed().tasks().size() < tasks) {
@@ -128,7 +111,7 @@ final class PlacementBench {
                     }, allPlaced)
                     + row("leader", START_GOAL_MS, size,
                             () -> new PlacementBench(placed),
-                            bench -> bench.steps > 10 + tasks / TASKS_PER_STEP);
+                            bench -> bench.meter.cost().steps() > 10 + tasks / TASKS_PER_STEP);
         }
 
         private String row(String from, int goal, RunSize size,
@@ -144,8 +127,8 @@ final class PlacementBench {
                 }
                 if (round >= 0) {
                     passed.add((System.nanoTime() - begun) / 1e6);
-                    processor.add(placementBench.allSteps / 1e6);
-                    longest.add(placementBench.longestStep / 1e6);
+                    processor.add(placementBench.meter.cost().ns() / 1e6);
+                    longest.add(placementBench.meter.cost().longestNs() / 1e6);
                 }
             }
             return String.format(Locale.ROOT, "  %8d %8d %8d %-8s %10d %10.1f %10.1f %14.1f%n",
@@ -166,24 +149,12 @@ final class PlacementBench {
         step(new ManagerInput.Tick());
     }
 
-    /// Runs one step. Writes count as durable at once.
     private void step(ManagerInput input) {
-        long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        List<ManagerOutput> outputs = manager.step(now, WALL, input);
-        long took = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun;
-        longestStep = Math.max(longestStep, took);
-        allSteps += took;
-        steps++;
-        boolean written = false;
-        for (ManagerOutput output : outputs) {
-            written |= output instanceof ManagerOutput.FromRaft(RaftOutput.Write _);
+        meter.step(manager, now, input, output -> {
             if (output instanceof ManagerOutput.Applied(Store.Applied applied)) {
                 count(applied);
             }
-        }
-        if (written) {
-            step(manager.persisted());
-        }
+        });
     }
 
     private void count(Store.Applied applied) {
@@ -204,20 +175,11 @@ final class PlacementBench {
         for (int i = 0; i < count; i++) {
             String spec = "{\"Name\":\"net" + i + "\",\"Driver\":\"overlay\",\"IPAM\":{\"Config\":"
                     + "[{\"Subnet\":\"10." + (100 + 2 * i) + ".0.0/15\"}]}}";
-            Route.Write write = (Route.Write) ApiRouter.route(ApiRequest.of("POST",
-                    "/networks/create", new TreeMap<>())
-                    .with(spec.getBytes(StandardCharsets.UTF_8)));
-            view = with(view, ((WriteResult.Propose) write.operation().decide(view,
+            WriteOperation write = MemoryApi.operation("POST", "/networks/create", spec);
+            view = with(view, ((WriteResult.Propose) write.decide(view,
                     new Moment(0, WALL, new SplittableRandom(i)))).changes());
         }
         return view;
-    }
-
-    private static List<Change> cluster() {
-        return List.of(new Change.Create(new Cluster("c", Version.NONE, WALL, WALL,
-                ClusterSpec.initial(), TlsInfo.NONE, false, List.of(), 24, 4789,
-                new Cluster.JoinTokens("w", "m"), Cluster.Signer.of("key"), "",
-                new Epoch(1, "l", "n", WALL), false)));
     }
 
     private static List<Change> nodes(int count) {

@@ -23,8 +23,10 @@ final class ReplicasBench {
     private final Lab lab;
     private final Containers containers;
     private final int replicas;
+    private final Duration patience;
 
-    private ReplicasBench(Lab lab, Containers containers, int replicas) {
+    private ReplicasBench(Lab lab, Containers containers, int replicas, RunSize size) {
+        this.patience = size.patience(PATIENCE);
         this.lab = lab;
         this.containers = containers;
         this.replicas = replicas;
@@ -35,7 +37,8 @@ final class ReplicasBench {
         try (Containers containers = new Containers(engine);
                 Lab lab = Lab.ofContainers(engine).start()) {
             lab.init();
-            return new ReplicasBench(lab, containers, size.of(100, 4)).compare(size.of(5, 1));
+            return new ReplicasBench(lab, containers, size.of(100, 4), size)
+                    .compare(size.of(5, 1));
         }
     }
 
@@ -82,7 +85,7 @@ final class ReplicasBench {
         lab.docker("service", "create", "-d", "--name", name, "--replicas", "" + count,
                 "--stop-signal", "KILL", "--container-label", Containers.LABEL, "busybox:lab",
                 "sleep", "1d").ok();
-        Lab.await("all run", PATIENCE, () -> {
+        Lab.await("all run", patience, () -> {
             Lab.pause(POLL);
             return containers.running().size() == count;
         });
@@ -90,6 +93,6 @@ final class ReplicasBench {
 
     private void remove(String name) throws IOException {
         lab.docker("service", "rm", name).ok();
-        Lab.await("all are gone", PATIENCE, () -> containers.all().isEmpty());
+        Lab.await("all are gone", patience, () -> containers.all().isEmpty());
     }
 }

@@ -3,23 +3,18 @@ package bench;
 import e2e.ApiClient;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import sim.SiteStack;
 import swarm.json.Json;
 
 /// A site of many small services, as a client of Docker's API deploys it.
 ///
-/// A stack has ten services, a network and a secret. A service has 3 replicas, 15 variables and 6
-/// labels. Every fifth service is also on a network that all stacks share, every twentieth has a
-/// volume, and every fiftieth publishes a port.
+/// Each stack is a [SiteStack]. Every twentieth service has a volume, and every fiftieth a port.
 record Site(Client client) {
-    static final int STACK = 10;
-    static final int REPLICAS = 3;
-    private static final int SHARED_EVERY = 5;
+    static final int STACK = SiteStack.SERVICES;
+    static final int REPLICAS = SiteStack.REPLICAS;
     private static final int VOLUME_EVERY = 20;
     private static final int PORT_EVERY = 50;
     private static final int FIRST_PORT = 10_000;
-    private static final String SHARED = "shared";
 
     /// Sends a request, and returns the response if it is no error.
     interface Client {
@@ -44,19 +39,14 @@ record Site(Client client) {
     }
 
     void createSharedNetwork() throws IOException {
-        client.ask("POST", "/networks/create", """
-                {"Name":"%s","Driver":"overlay","IPAM":{"Config":[{"Subnet":"10.200.0.0/16"}]}}"""
-                .formatted(SHARED));
+        client.ask("POST", "/networks/create", SiteStack.sharedNetwork().text());
     }
 
     /// Creates a stack, and returns the duration of its last service's creation in ms.
     double deploy(int stack) throws IOException {
-        String labels = "{\"com.docker.stack.namespace\":\"" + stack(stack) + "\"}";
-        client.ask("POST", "/networks/create", """
-                {"Name":"%s_default","Driver":"overlay","Labels":%s}"""
-                .formatted(stack(stack), labels));
-        String secret = client.ask("POST", "/secrets/create", """
-                {"Name":"%s_key","Data":"c2VjcmV0","Labels":%s}""".formatted(stack(stack), labels))
+        SiteStack specs = new SiteStack(stack(stack));
+        client.ask("POST", "/networks/create", specs.network().text());
+        String secret = client.ask("POST", "/secrets/create", specs.secret().text())
                 .json().asObj().str("ID");
         long begun = 0;
         for (int service = stack * STACK; service < (stack + 1) * STACK; service++) {
@@ -74,38 +64,27 @@ record Site(Client client) {
 
     /// Returns the id of a stack's secret.
     String secret(int stack) throws IOException {
-        return read("/secrets/" + stack(stack) + "_key").str("ID");
+        return read("/secrets/" + stack(stack)).str("ID");
     }
 
     private static String spec(String name, int service, String secret) {
-        String stack = stack(service / STACK);
-        String variables = IntStream.range(0, 15).mapToObj(i -> "\"SETTING_" + i + "=value-" + i
-                + "-of-" + name + "\"").collect(Collectors.joining(","));
-        String labels = IntStream.range(0, 5).mapToObj(i -> ",\"com.example.label" + i + "\":\""
-                + name + "\"").collect(Collectors.joining());
-        return """
-                {"Name":"%1$s","Labels":{"com.docker.stack.namespace":"%2$s"%3$s},
-                "TaskTemplate":{"ContainerSpec":{"Image":"busybox:lab","Args":["run"],"Env":[%4$s],
-                "Labels":{"com.docker.stack.namespace":"%2$s"},"Mounts":[%5$s],
-                "Secrets":[{"SecretID":"%6$s","SecretName":"%2$s_key",
-                "File":{"Name":"key","UID":"0","GID":"0","Mode":292}}]},
-                "RestartPolicy":{"Condition":"any","Delay":1000000},
-                "Networks":[{"Target":"%2$s_default","Aliases":["app%7$s"]}%8$s]},
-                "Mode":{"Replicated":{"Replicas":%9$s}},"EndpointSpec":{"Ports":[%10$s]}}"""
-                .formatted(name, stack, labels, variables, !hasVolume(service) ? ""
-                        : "{\"Type\":\"volume\",\"Source\":\"" + name + "\",\"Target\":\"/data\"}",
-                        secret, service % STACK,
-                        service % SHARED_EVERY != 0 ? "" : ",{\"Target\":\"" + SHARED + "\"}",
-                        REPLICAS, service % PORT_EVERY != 7 ? "" : "{\"TargetPort\":80,"
-                        + "\"PublishedPort\":" + (FIRST_PORT + service / PORT_EVERY) + "}");
+        SiteStack stack = new SiteStack(stack(service / STACK));
+        Json.Obj spec = stack.withSecret(stack.service(name, service, "busybox:lab"), secret);
+        if (hasVolume(service)) {
+            spec = SiteStack.withVolume(spec);
+        }
+        if (service % PORT_EVERY == 7) {
+            spec = SiteStack.withPort(spec, FIRST_PORT + service / PORT_EVERY);
+        }
+        return spec.text();
     }
 
     void remove(int stack) throws IOException {
         for (int service = stack * STACK; service < (stack + 1) * STACK; service++) {
             removeService(name(service));
         }
-        client.ask("DELETE", "/secrets/" + stack(stack) + "_key", "");
-        client.ask("DELETE", "/networks/" + stack(stack) + "_default", "");
+        client.ask("DELETE", "/secrets/" + stack(stack), "");
+        client.ask("DELETE", "/networks/" + stack(stack), "");
     }
 
     void removeService(String name) throws IOException {

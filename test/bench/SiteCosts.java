@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import run.ProcessorTime;
 
 /// The processor time that one change of a [Site] costs, until its tasks run: on the leader, and on
 /// all simulated nodes together. The time that they use while nothing happens is subtracted.

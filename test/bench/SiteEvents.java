@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import run.ProcessorTime;
 import swarm.json.Json;
 
 /// Three real managers, and simulated nodes on which the tasks of a [Site] run, go through the
@@ -237,8 +238,8 @@ final class SiteEvents {
                         service.obj("ServiceStatus").num("RunningTasks")).sum() == count);
     }
 
-    private static void await(String what, Lab.Condition condition) throws IOException {
-        Lab.await(what, PATIENCE, () -> {
+    private void await(String what, Lab.Condition condition) throws IOException {
+        Lab.await(what, size.patience(PATIENCE), () -> {
             boolean holds = condition.holds();
             Lab.pause(holds ? Duration.ZERO : POLL);
             return holds;

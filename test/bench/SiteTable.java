@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import run.ProcessorTime;
 import swarm.http.Request;
 
 /// One manager beside Docker's own swarm, each with the same [Site]. The nodes are drained, so the

@@ -26,27 +26,29 @@ final class WorkerLoss {
 
     private final Figures figures;
     private final int tries;
+    private final Duration patience;
     private final TestNetwork net;
     /// The address of the manager's API.
     private final String manager;
     private final String lostNode;
 
-    private WorkerLoss(Figures figures, int tries, TestNetwork net, String manager,
+    private WorkerLoss(Figures figures, RunSize size, TestNetwork net, String manager,
             String lostNode) {
         this.figures = figures;
-        this.tries = tries;
+        this.tries = size.of(3, 1);
+        this.patience = size.patience(PATIENCE);
         this.net = net;
         this.manager = manager;
         this.lostNode = lostNode;
     }
 
-    static void measure(Figures figures, int tries) throws IOException {
+    static void measure(Figures figures, RunSize size) throws IOException {
         try (TestCluster ours = TestCluster.onEngines(1, HOSTS - 1)) {
-            new WorkerLoss(figures, tries, ours.net(), ours.node(0).host(), ours.id(LOST))
+            new WorkerLoss(figures, size, ours.net(), ours.node(0).host(), ours.id(LOST))
                     .measure("swarm");
         }
         try (DockerSwarm docker = DockerSwarm.of(HOSTS - 1)) {
-            WorkerLoss loss = new WorkerLoss(figures, tries, docker.net(), docker.host(0),
+            WorkerLoss loss = new WorkerLoss(figures, size, docker.net(), docker.host(0),
                     docker(docker.host(LOST), "info", "--format", "{{.Swarm.NodeID}}"));
             loss.measure("Docker's defaults");
             docker(docker.host(0), "swarm", "update", "--dispatcher-heartbeat", "1s");
@@ -65,7 +67,7 @@ final class WorkerLoss {
                 awaitTaskOnWorker(api, create);
                 long begun = System.nanoTime();
                 net.isolate(LOST);
-                Lab.await("all tasks run elsewhere", PATIENCE, () -> running(api).stream()
+                Lab.await("all tasks run elsewhere", patience, () -> running(api).stream()
                         .filter(node -> !node.equals(lostNode)).count() == HOSTS);
                 figures.took("worker cut off, on engines: " + variant, begun);
                 net.heal(LOST);
@@ -76,12 +78,12 @@ final class WorkerLoss {
 
     /// Creates the service until the worker gets a task. One that was lost may get none for a time.
     private void awaitTaskOnWorker(Containers api, List<String> create) throws IOException {
-        Lab.await("the worker has a task", PATIENCE, () -> {
-            Lab.await("the worker is ready, without tasks", PATIENCE, () -> running(api).isEmpty()
+        Lab.await("the worker has a task", patience, () -> {
+            Lab.await("the worker is ready, without tasks", patience, () -> running(api).isEmpty()
                     && api.read("/nodes/" + lostNode).asObj().obj("Status").str("State")
                     .equals("ready"));
             docker(manager, create.toArray(String[]::new));
-            Lab.await("all tasks run", PATIENCE, () -> running(api).size() == HOSTS);
+            Lab.await("all tasks run", patience, () -> running(api).size() == HOSTS);
             boolean spread = running(api).contains(lostNode);
             if (!spread) {
                 docker(manager, "service", "rm", "web");

@@ -1,6 +1,5 @@
 package sim;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -18,14 +17,13 @@ final class Site {
     /// Prefix of the services whose tasks fit on no node.
     static final String WAITING_PREFIX = "waiting";
 
-    private static final int STACK_SERVICES = 10;
+    private static final int STACK_SERVICES = SiteStack.SERVICES;
     /// The waiting services without data alone are more than a step may read.
     private static final int STACKS = CostOracle.STEP_READS_MAX / (STACK_SERVICES - 1) + 12;
     private static final int RUNNING_STACKS = 2;
     private static final int DEPLOYED_AT_ONCE = 10;
     private static final long THINK_US = 2_000_000;
     private static final String API = "/v1.41/";
-    private static final String SHARED = "backbone";
 
     private final ClusterWorld world;
     private final RandomGenerator random;
@@ -44,13 +42,11 @@ final class Site {
 
     /// Begins to deploy all stacks.
     void start() {
-        Json.Obj subnet = Json.obj().with("Subnet", "10.200.0.0/16");
-        create("networks", network(SHARED).with("IPAM", Json.obj().with("Config", list(subnet))),
-                _ -> {
-                    for (int i = 0; i < DEPLOYED_AT_ONCE; i++) {
-                        deployNext();
-                    }
-                });
+        create("networks", SiteStack.sharedNetwork(), _ -> {
+            for (int i = 0; i < DEPLOYED_AT_ONCE; i++) {
+                deployNext();
+            }
+        });
         actLater();
     }
 
@@ -62,8 +58,8 @@ final class Site {
 
     private void deploy(int stack, Runnable done) {
         busy++;
-        Json.Obj secret = ofStack(stack, Json.obj().with("Name", name(stack)).with("Data", "a2V5"));
-        create("networks", ofStack(stack, network(name(stack))), _ -> create("secrets", secret,
+        SiteStack specs = new SiteStack(name(stack));
+        create("networks", specs.network(), _ -> create("secrets", specs.secret(),
                 _ -> askAManager("GET", API + "secrets/" + name(stack), "",
                         found -> deploy(stack, 0, Users.json(found).str("ID"), done))));
     }
@@ -103,40 +99,20 @@ final class Site {
         return (stack < RUNNING_STACKS ? "running" : WAITING_PREFIX) + stack;
     }
 
-    private static Json.Obj ofStack(int stack, Json.Obj spec) {
-        return spec.with("Labels", Json.obj().with("com.docker.stack.namespace", name(stack)));
-    }
-
-    private static Json.Obj network(String name) {
-        return Json.obj().with("Name", name).with("Driver", "overlay").with("CheckDuplicate", true);
-    }
-
     private static Json.Obj service(int stack, int service, String secretId) {
         String name = name(stack) + "_" + service;
         Json.Obj spec = Users.spec(name, Users.replicas(service == 0 ? 3 : 1), "run", "any")
                 .with("UpdateConfig", Users.updateConfig(1, "continue", false));
-        spec = Users.withContainer(spec, "Secrets", list(Json.obj().with("SecretID", secretId)
-                .with("SecretName", name(stack))
-                .with("File", Json.obj().with("Name", "key").with("UID", "0").with("GID", "0"))));
+        SiteStack specs = new SiteStack(name(stack));
+        spec = specs.withSecret(specs.member(spec, service, List.of()), secretId);
         if (service == 1) {
-            spec = Users.withContainer(spec, "Mounts", list(Json.obj().with("Type", "volume")
-                    .with("Source", name).with("Target", "/data")));
+            spec = SiteStack.withVolume(spec);
         } else if (service == 2) {
-            spec = spec.with("EndpointSpec",
-                    Json.obj().with("Ports", list(Json.obj().with("TargetPort", 80L))));
+            spec = SiteStack.withPort(spec, 0);
         }
-        List<Json> networks = new ArrayList<>(List.of(Json.obj().with("Target", name(stack))));
-        if (service % 5 == 0) {
-            networks.add(Json.obj().with("Target", SHARED));
-        }
-        return ofStack(stack, spec).with("TaskTemplate", spec.obj("TaskTemplate")
-                .with("Networks", new Json.Arr(networks))
+        return spec.with("TaskTemplate", spec.obj("TaskTemplate")
                 .with("Placement", Json.obj().with("Constraints", Json.arr(
                         stack < RUNNING_STACKS ? List.of() : List.of("node.labels.rack==none")))));
-    }
-
-    private static Json list(Json only) {
-        return new Json.Arr(List.of(only));
     }
 
     // The user.

@@ -2,7 +2,6 @@ package swarm.cli;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +9,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.DryRun;
+import swarm.core.api.MemoryApi;
+import swarm.core.api.QuorumStatus;
 import swarm.core.api.Route;
-import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
@@ -100,27 +97,19 @@ final class MemorySwarm implements Api {
     }
 
     ApiResponse answer(String method, String target, String text) {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        return switch (ApiRouter.route(ApiRequest.of(method, target, new TreeMap<>()).with(body))) {
-            case Route.Backup _ -> {
-                ByteArrayOutputStream lines = new ByteArrayOutputStream();
-                Snapshot.write(leader.view).forEach(lines::writeBytes);
-                yield new ApiResponse(200, "", lines.toByteArray(), "");
-            }
-            case Route.Write write -> perform(write.operation()
-                    .decide(leader.view, new Moment(leader.now, leader.wallClock(), random)));
-            case Route _ -> new DryRun(leader.view, random).answer(method, target, body);
-        };
-    }
-
-    private ApiResponse perform(WriteResult result) {
-        return switch (result) {
-            case WriteResult.Refuse(ApiResponse answer) -> answer;
-            case WriteResult.Propose(List<Change> changes, ApiResponse answer) -> {
-                leader.write(changes.toArray(Change[]::new));
-                leader.runAgents();
-                yield answer;
-            }
-        };
+        Route route = MemoryApi.route(method, target, "", text);
+        if (route instanceof Route.Backup) {
+            ByteArrayOutputStream lines = new ByteArrayOutputStream();
+            Snapshot.write(leader.view).forEach(lines::writeBytes);
+            return new ApiResponse(200, "", lines.toByteArray(), "");
+        }
+        ApiResponse answer = new MemoryApi(leader.view,
+                new QuorumStatus(id(""), Optional.empty(), new TreeMap<>(), "", Instant.EPOCH),
+                new Moment(leader.now, leader.wallClock(), random), changes -> {
+                    leader.write(changes);
+                    leader.runAgents();
+                }).ask(route);
+        return answer.status() == MemoryApi.OF_NODE ? ApiResponse.error(404, "page not found")
+                : answer;
     }
 }

@@ -1,6 +1,5 @@
 package swarm.core.api;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -139,36 +138,15 @@ final class TestSwarm {
     /// Returns the response to a request. If the node itself would answer, the response
     /// is the text of the route.
     ApiResponse ask(String method, String target, String auth, String body) {
-        TreeMap<String, String> headers = new TreeMap<>();
-        headers.put("content-type", "application/json");
-        headers.put("x-registry-auth", auth);
-        ApiRequest request = ApiRequest.of(method, target, headers)
-                .with(body.getBytes(StandardCharsets.UTF_8));
-        return switch (ApiRouter.route(request, ApiRouter.MAX_VERSION)) {
-            case Route.Refused(ApiResponse answer) -> answer;
-            case Route.Read(Query query) -> query.answer(view, quorum());
-            case Route.Stale(Query query) -> query.answer(view, quorum())
-                    .marked(quorum().staleness());
-            case Route.Write(WriteOperation operation) -> write(operation);
-            case Route.Lifecycle(Route.MembershipCommand command) ->
-                ApiResponse.text(100, command.toString());
-            case Route.Backup(Route.Read index) -> index.query().answer(view, quorum());
-            case Route.Logs(Route.LogTarget logs) -> ApiResponse.text(100, logs.toString());
-            case Route.Events _ -> ApiResponse.text(100, "Events");
-            case Route.Local(Route.LocalEndpoint endpoint) ->
-                ApiResponse.text(100, endpoint.toString());
-            case Route.PassThrough _ -> ApiResponse.text(100, "PassThrough");
-        };
+        return api().ask(MemoryApi.route(method, target, auth, body));
     }
 
     ApiResponse write(WriteOperation operation) {
-        return switch (operation.decide(view, new Moment(0, now, random))) {
-            case WriteResult.Refuse(ApiResponse answer) -> answer;
-            case WriteResult.Propose(List<Change> changes, ApiResponse answer) -> {
-                apply(changes.toArray(Change[]::new));
-                yield answer;
-            }
-        };
+        return api().write(operation);
+    }
+
+    private MemoryApi api() {
+        return new MemoryApi(view, quorum(), new Moment(0, now, random), this::apply);
     }
 
     /// Finds `secret:name` or `config:name`.

@@ -1,7 +1,5 @@
 package swarm.core.manager;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -12,16 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import swarm.core.api.ApiRequest;
+import sim.SiteStack;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.Route;
+import swarm.core.api.MemoryApi;
 import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
@@ -34,11 +29,6 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.raft.Configuration;
-import swarm.core.raft.HardState;
-import swarm.core.raft.RaftOutput;
-import swarm.core.raft.RecoveredState;
-import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Store;
@@ -46,24 +36,12 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// A site in memory: a single manager without a disk, services in stacks of ten with a network
-/// each, and nodes whose agents obey at once. It measures the manager's steps, in processor time
-/// and in allocated bytes, which are nearly the same on every machine. A tick takes a millisecond.
+/// each, and nodes whose agents obey at once. A tick takes a millisecond.
 public final class LargeSite {
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant BEGIN = SingleManager.BEGIN;
     private static final int CLIENTS = 20;
     private static final int REPORTS_MAX = 100;
     private static final long PATIENCE_MS = 600_000;
-
-    /// The cost of some steps: that of all, and of the most expensive one.
-    public record Cost(long ns, long bytes, long longestNs, long mostBytes) {
-        static final Cost NONE = new Cost(0, 0, 0, 0);
-
-        Cost plus(long stepNs, long stepBytes) {
-            return new Cost(ns + stepNs, bytes + stepBytes, Math.max(longestNs, stepNs),
-                    Math.max(mostBytes, stepBytes));
-        }
-    }
 
     private final List<Agent> agents = new ArrayList<>();
     private final TreeMap<NodeId, Agent> byNode = new TreeMap<>();
@@ -75,7 +53,7 @@ public final class LargeSite {
     private long answers;
     /// When the last entry was applied.
     private long changedAt;
-    private Cost cost = Cost.NONE;
+    private StepMeter meter = new StepMeter();
     private int services;
 
     /// A node's agent. It has at most one batch of statuses under way.
@@ -141,7 +119,7 @@ public final class LargeSite {
     }
 
     public LargeSite(int nodes) {
-        View view = Store.apply(View.empty(), 1, SingleManager.firstCommand(1_000_000)).view();
+        View view = SingleManager.firstView();
         Node first = view.nodes().getFirst();
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
@@ -153,8 +131,7 @@ public final class LargeSite {
             byNode.put(node.id(), agents.getLast());
         }
         lead(Store.apply(view, 2, new Command(BEGIN, List.of(Transaction.of(changes)))).view());
-        post("/networks/create", "{'Name':'shared','Driver':'overlay',"
-                + "'IPAM':{'Config':[{'Subnet':'10.200.0.0/16'}]}}");
+        post("/networks/create", SiteStack.sharedNetwork().text());
         settle();
     }
 
@@ -163,11 +140,11 @@ public final class LargeSite {
     }
 
     /// Returns the cost of the steps in an event and in all that follows from it.
-    public Cost measure(Runnable event) {
-        cost = Cost.NONE;
+    public StepMeter.Cost measure(Runnable event) {
+        meter = new StepMeter();
         event.run();
         settle();
-        return cost;
+        return meter.cost();
     }
 
     /// Replaces the leader by one that begins with the same state.
@@ -177,11 +154,7 @@ public final class LargeSite {
 
     private void lead(View view) {
         inbox.clear();
-        manager = new Manager(new Manager.Self(SingleManager.NODE, SingleManager.MEMBER),
-                new RecoveredState(new HardState(1, Optional.empty()), new SnapshotMeta(
-                        view.index(), 1, new Configuration(List.of(SingleManager.MEMBER),
-                                List.of()).encode()), List.of()),
-                view, new SplittableRandom(view.index()), now);
+        manager = SingleManager.from(view, now);
         until(manager::isLeading);
         agents.forEach(Agent::register);
         changedAt = now;
@@ -190,20 +163,19 @@ public final class LargeSite {
     /// Creates services with three replicas. Every fifth is also on the shared network.
     public void deploy(int count) {
         for (int i = 0; i < count; i++, services++) {
-            if (services % 10 == 0) {
-                post("/networks/create", "{'Name':'net" + services / 10 + "','Driver':'overlay'}");
+            if (services % SiteStack.SERVICES == 0) {
+                post("/networks/create", stack(services).network().text());
             }
             post("/services/create", spec(services, "first"));
         }
     }
 
     private static String spec(int number, String image) {
-        String variables = IntStream.range(0, 15).mapToObj(i -> "'VARIABLE_" + i + "=value'")
-                .collect(Collectors.joining(","));
-        return "{'Name':'s" + number + "','Mode':{'Replicated':{'Replicas':3}},'TaskTemplate':{"
-                + "'ContainerSpec':{'Image':'" + image + "','Env':[" + variables + "]},"
-                + "'RestartPolicy':{'Delay':0},'Networks':[{'Target':'net" + number / 10 + "'}"
-                + (number % 5 == 0 ? ",{'Target':'shared'}" : "") + "]}}";
+        return stack(number).service("s" + number, number, image).text();
+    }
+
+    private static SiteStack stack(int service) {
+        return new SiteStack("stack" + service / SiteStack.SERVICES);
     }
 
     /// Creates a service from its JSON, in which single quotes stand for double ones.
@@ -272,8 +244,7 @@ public final class LargeSite {
     }
 
     private void ask(String method, String target, String body) {
-        write(((Route.Write) ApiRouter.route(ApiRequest.of(method, target, new TreeMap<>())
-                .with(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8)))).operation());
+        write(MemoryApi.operation(method, target, body.replace('\'', '"')));
     }
 
     private void write(WriteOperation operation) {
@@ -318,15 +289,8 @@ public final class LargeSite {
     }
 
     private void step(ManagerInput input) {
-        long ns = THREADS.getCurrentThreadCpuTime();
-        long bytes = THREADS.getCurrentThreadAllocatedBytes();
-        List<ManagerOutput> outputs = manager.step(now, BEGIN.plusMillis(now), input);
-        cost = cost.plus(THREADS.getCurrentThreadCpuTime() - ns,
-                THREADS.getCurrentThreadAllocatedBytes() - bytes);
-        boolean written = false;
-        for (ManagerOutput output : outputs) {
+        meter.step(manager, now, input, output -> {
             switch (output) {
-                case ManagerOutput.FromRaft(RaftOutput.Write _) -> written = true;
                 case ManagerOutput.Applied _ -> changedAt = now;
                 case ManagerOutput.SendToAgent(AgentId to, AgentMessage.ToAgent message) ->
                     byNode.get(to.node()).receive(message);
@@ -339,10 +303,7 @@ public final class LargeSite {
                     throw new AssertionError(refused);
                 case ManagerOutput _ -> { }
             }
-        }
-        if (written) {
-            step(manager.persisted());
-        }
+        });
     }
 
     /// Returns what happens to a site in its life, by name, in order.

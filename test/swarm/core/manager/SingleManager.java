@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import swarm.core.api.WriteOperation;
 import swarm.core.dispatcher.AgentId;
@@ -17,6 +18,7 @@ import swarm.core.model.Placement;
 import swarm.core.model.Resources;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
+import swarm.core.raft.Configuration;
 import swarm.core.raft.Entry;
 import swarm.core.raft.HardState;
 import swarm.core.raft.MemberId;
@@ -25,17 +27,18 @@ import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
+import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// The only manager of a swarm, with a log in memory and a clock that the test moves. Each step is
 /// performed as `Round` does it, except that a test may delay the sync.
-final class SingleManager {
+public final class SingleManager {
     static final NodeId NODE = new NodeId("0000000000000000000000001");
     static final AgentId AGENT = new AgentId(NODE, "boot");
     static final MemberId MEMBER = new MemberId(7);
     private static final int TURNS_MAX = 1_000;
-    private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     final List<Entry> log = new ArrayList<>();
     final List<ManagerOutput> visible = new ArrayList<>();
@@ -65,6 +68,20 @@ final class SingleManager {
         manager = new Manager(new Manager.Self(NODE, MEMBER),
                 new RecoveredState(hardState, SnapshotMeta.NONE, log), View.empty(), new Random(6),
                 now);
+    }
+
+    /// Returns a manager that begins with a view as its snapshot, for a [StepMeter].
+    public static Manager from(View view, long now) {
+        SnapshotMeta snapshot = new SnapshotMeta(view.index(), 1,
+                new Configuration(List.of(MEMBER), List.of()).encode());
+        return new Manager(new Manager.Self(NODE, MEMBER),
+                new RecoveredState(new HardState(1, Optional.empty()), snapshot, List.of()), view,
+                new SplittableRandom(view.index()), now);
+    }
+
+    /// Returns the state of a new swarm.
+    public static View firstView() {
+        return Store.apply(View.empty(), 1, firstCommand(1_000_000)).view();
     }
 
     /// Passes one input, then ticks until nothing is due.
