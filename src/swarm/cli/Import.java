@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.core.model.Dependency;
 import swarm.core.model.Subnet;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -82,6 +83,10 @@ final class Import {
         for (String kind : List.of("secret", "config")) {
             for (Json.Obj spec : missing(kind, context.list("/" + kind + "s"))) {
                 attempt(kind, spec, () -> create(kind, withContent(kind, spec)));
+                if (target.isDocker() && spec.obj("Labels").find(Dependency.ROTATE).isPresent()) {
+                    warn("Docker ignores " + Dependency.ROTATE + ", and refuses new content for "
+                            + kind + " " + name(spec));
+                }
             }
         }
         ImportedService specs = new ImportedService(context, content, ids, target, !shown);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.ClusterSpec;
+import swarm.core.model.Dependency;
 import swarm.core.model.ServiceSpec;
 import swarm.json.Internal;
 import swarm.json.Json;
@@ -59,6 +60,7 @@ class MoveLossTest {
                         .forEach(match -> labels.add(match.group(1)));
             }
         }
+        assertTrue(labels.remove(Dependency.ROTATE), "a label of secrets and configs");
         assertEquals(labels, FieldWalk.LABELS.keySet());
     }
 

@@ -29,9 +29,11 @@ public final class Rebalancer implements ControlLoop {
     /// How long a new task may wait for its node. After an election no node is ready at first.
     private static final long SCHEDULE_MS = 10_000;
 
+    /// Replaced after each rebalance.
     private TaskTimers timers = new TaskTimers();
     /// The name of the service whose turn it is; "" if there is no step.
     private String turn = "";
+    /// Whether the steps have to be checked, and whether all are to be dropped.
     private boolean changed = true;
     private boolean failed;
 
