@@ -60,6 +60,10 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The certificate for remote clients, or their CA, is not valid now.
         API_PORT("Renew it, and restart the daemon there."),
 
+        /// The kernel has killed a process of the task. The cause is Docker's error, which does not
+        /// say so. `%2$s` is its service.
+        OUT_OF_MEMORY("Raise its limit with `swarm service update --limit-memory SIZE %2$s`, or "
+                + "free memory on its node."),
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
