@@ -75,8 +75,9 @@ final class TemplateFunctions {
             case "split" -> {
                 String text = shown(first);
                 String separator = shown(of.getLast());
-                // A search may compare the whole separator at each place.
-                budget.spend((long) text.length() * separator.length() / TemplateBudget.STEP);
+                // A search may compare the whole separator at each place of the text, and of the
+                // separator itself. A comparison costs about a quarter of a character.
+                budget.spend((long) (text.length() + separator.length()) * separator.length() / 4);
                 for (int at = 0; at >= 0 && at < text.length(); ) {
                     budget.spend(TemplateBudget.STEP);
                     at = text.indexOf(separator, at + 1);

@@ -114,7 +114,7 @@ class TemplateTest {
         String large = "{{$s := printf `%999s` `x`}}"
                 + "{{$s = print $s $s $s $s $s $s $s}}".repeat(2);
         for (String action : List.of("{{$l := split $s ``}}{{len (print $l $l $l $l)}}",
-                "{{len (split (print $s $s) (print $s `y`))}}",
+                "{{len (split (print $s $s) (print $s `y`))}}", "{{split `` $s}}",
                 "{{len (join (split $s ``) $s)}}", "{{len (join $s" + " 1".repeat(999) + ")}}",
                 "{{$s" + " | json".repeat(40) + " | len}}",
                 "{{len (printf `" + "%999d".repeat(9_000) + "`" + " 1".repeat(9_000) + ")}}")) {
