@@ -18,8 +18,13 @@ final class ServiceCommands {
         """ + LogCommand.FLAGS + """
         ls|List the services|
         """ + ResourceCommands.LIST_FLAGS + ResourceCommands.STALE + """
+        move|Run a slot with local data on a node; copies nothing|SERVICE.SLOT NODE
+        """ + DETACH + """
         ps|List the tasks of services|SERVICE [SERVICE...]
         """ + TaskCommands.FLAGS + """
+        rebalance|Move the fewest tasks that spread services evenly|[SERVICE...]
+        --dry-run|Only show the moves
+        """ + DETACH + """
         rm|Remove services|SERVICE [SERVICE...]
         rollback|Go back to what a service was before its last update|SERVICE
         -q, --quiet|Show no progress
@@ -44,7 +49,9 @@ final class ServiceCommands {
             case "inspect" -> KIND.inspect(context, "?insertDefaults=true");
             case "logs" -> LogCommand.run(context);
             case "ls" -> list(context);
+            case "move" -> SlotCommands.move(context);
             case "ps" -> TaskCommands.list(context, "service");
+            case "rebalance" -> new RebalanceCommand(context).run();
             case "rollback" -> rollBack(context, args.first());
             case "scale" -> scale(context, args);
             default -> KIND.remove(context, "");

@@ -136,6 +136,7 @@ final class StatusProblems {
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
         boolean paused = update.str("State").endsWith("paused");
+        problems.addAll(ReportedProblems.typed(count));
         boolean waits = checkData(name, tasks);
         Optional<Json.Obj> last = failed.stream().max(BY_TIME);
         String running = !lacks ? "" : count.num("RunningTasks") + " of "
@@ -192,7 +193,7 @@ final class StatusProblems {
                 && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
-                && (task.str("DesiredState").equals("running")
+                && (task.str("DesiredState").matches("ready|running")
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }
 
