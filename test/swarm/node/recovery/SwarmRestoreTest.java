@@ -13,12 +13,16 @@ import org.junit.jupiter.api.Test;
 import sim.SimDisk;
 import swarm.ca.SeededRandom;
 import swarm.core.api.Route;
+import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.manager.LastKnownView;
 import swarm.core.model.Cluster;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.raft.SnapshotMeta;
+import swarm.core.store.Command;
+import swarm.core.store.Store;
+import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
@@ -105,5 +109,19 @@ class SwarmRestoreTest {
                 assertFalse(done, "what was done is durable");
             }
         }
+    }
+
+    @Test void machineThatWasANodeKeepsItsDescription() throws IOException {
+        SimDisk log = new SimDisk(5);
+        NodeId self = restore(founded(), NOW, log, new SimDisk(6)).node();
+        View first = restored(log);
+        Node described =
+                first.node(self).orElseThrow().withDescription(DispatcherFixture.DESCRIPTION);
+        View backup = Store.apply(first, first.index() + 1,
+                new Command(NOW, List.of(Transaction.update(described)))).view();
+        SimDisk again = new SimDisk(7);
+        assertEquals(self, restore(backup, NOW, again, new SimDisk(6)).node());
+        assertEquals(described.description(),
+                restored(again).node(self).orElseThrow().description());
     }
 }
