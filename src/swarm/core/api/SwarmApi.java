@@ -34,6 +34,9 @@ final class SwarmApi {
                     ApiResponse.json(200, Json.Num.of(view.index()))));
             case "GET swarm/raft" -> new Route.Local(Route.LocalEndpoint.RAFT_STATUS);
             case "GET swarm/raft/log" -> new Route.Local(Route.LocalEndpoint.RAFT_LOG);
+            case "GET swarm/rebalance" -> RebalanceApi.progress();
+            case "GET swarm/rebalance/plan" -> RebalanceApi.plan(request);
+            case "POST swarm/rebalance" -> RebalanceApi.start(request);
             case "POST swarm/restore" -> restore(request);
             case "POST swarm/init" -> init(request);
             case "POST swarm/join" -> RequestBody.read(request, Route.Join.class, join ->
@@ -103,8 +106,8 @@ final class SwarmApi {
                 token(request.flag("rotateWorkerToken"), old.worker(), moment.random()),
                 token(request.flag("rotateManagerToken"), old.manager(), moment.random()));
         String unlockKey = request.flag("rotateManagerUnlockKey") ? "" : cluster.unlockKey();
-        Cluster wanted = cluster.withSpec(spec).withJoinTokens(tokens).withUnlockKey(
-                UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
+        Cluster wanted = cluster.withSpec(spec.after(cluster.spec())).withJoinTokens(tokens)
+                .withUnlockKey(UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
                         moment.random()));
         boolean rotates = spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
         return new WriteResult.Propose(List.of(new Change.Update(

@@ -11,10 +11,13 @@ import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.RootRotation;
 import swarm.core.model.Node;
 import swarm.core.orchestrator.ConstraintEnforcer;
+import swarm.core.orchestrator.DependencyReaper;
 import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
+import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.SlotReaper;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
 import swarm.core.raft.Configuration;
@@ -83,7 +86,8 @@ final class Leadership {
         Restarter restarter = new Restarter();
         this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), new Scheduler(), new TaskReaper(), new RootRotation()),
+                new Updater(restarter), new Rebalancer(), new Scheduler(), new TaskReaper(),
+                new SlotReaper(), new DependencyReaper(), new RootRotation()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
         releases.onLeading();
@@ -178,8 +182,10 @@ final class Leadership {
     }
 
     private void ask(Moment moment) {
+        Moment common = new Moment(moment.nowMs(), moment.wallClock(), moment.random(),
+                releases.common(latestView));
         List<Transaction> wanted = loops.decide(loop ->
-                releases.readable(latestView, loop.decide(latestView, moment)));
+                releases.readable(latestView, loop.decide(latestView, common)));
         if (wanted.isEmpty()) {
             unasked = false;
         } else {
