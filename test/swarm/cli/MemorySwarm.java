@@ -16,6 +16,7 @@ import swarm.core.api.Route;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
+import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
 import swarm.core.orchestrator.TaskReaper;
@@ -32,8 +33,8 @@ import swarm.json.Json;
 final class MemorySwarm implements Api {
     final LeaderFixture leader = new LeaderFixture(() -> {
         Restarter restarter = new Restarter();
-        return List.of(new ReplicatedLoop(restarter), new Updater(restarter), new Scheduler(),
-                new TaskReaper());
+        return List.of(new ReplicatedLoop(restarter), new Updater(restarter), new Rebalancer(),
+                new Scheduler(), new TaskReaper());
     });
     /// Answers that replace the swarm's, by `METHOD path`.
     final TreeMap<String, ApiResponse> fixed = new TreeMap<>();

@@ -1,21 +1,17 @@
 package swarm.core.orchestrator;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
-import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.DryRun;
-import swarm.core.api.Route;
-import swarm.core.api.WriteOperation;
-import swarm.core.api.WriteResult;
+import swarm.core.api.MemoryApi;
+import swarm.core.api.QuorumStatus;
+import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
-import swarm.core.store.Change;
 
 /// Leaders with all control loops, in the order in which a leader runs them.
 final class LeaderFixtures {
@@ -33,18 +29,10 @@ final class LeaderFixtures {
 
     /// Answers a request of a client. The body has single quotes.
     static ApiResponse ask(LeaderFixture leader, String method, String target, String body) {
-        byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-        if (!(ApiRouter.route(ApiRequest.of(method, target, new TreeMap<>()).with(bytes))
-                instanceof Route.Write(WriteOperation operation))) {
-            return new DryRun(leader.view, leader.moment().random()).answer(method, target, bytes);
-        }
-        return switch (operation.decide(leader.view, leader.moment())) {
-            case WriteResult.Refuse(ApiResponse answer) -> answer;
-            case WriteResult.Propose(List<Change> changes, ApiResponse answer) -> {
-                leader.write(changes.toArray(Change[]::new));
-                yield answer;
-            }
-        };
+        QuorumStatus quorum = new QuorumStatus(new NodeId(""), Optional.empty(), new TreeMap<>(),
+                "", leader.wallClock());
+        return new MemoryApi(leader.view, quorum, leader.moment(), leader::write)
+                .ask(MemoryApi.route(method, target, "", body.replace('\'', '"')));
     }
 
     /// Groups tasks by slot, oldest first.
