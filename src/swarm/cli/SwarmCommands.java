@@ -20,6 +20,8 @@ final class SwarmCommands {
         |=Spec.Dispatcher.HeartbeatPeriod
         --max-snapshots uint|Accepted for compatibility: one snapshot is kept\
         |=Spec.Raft.KeepOldSnapshots
+        --pin-volumes|Keep each slot with a named local volume on its node\
+        |=Spec.Orchestration.PinVolumes
         --snapshot-interval uint|Log entries between snapshots (default 10000)\
         |=Spec.Raft.SnapshotInterval
         --task-history-limit int|How many old tasks of a slot to keep (default 5)\
@@ -52,6 +54,7 @@ final class SwarmCommands {
         --tlskey string|Key of that certificate (SWARM_TLSKEY)
         export|Write what the swarm runs, with its secrets, to a sealed file|FILE
         import|Create what an export has in this swarm|FILE
+        --accept-loss|Create also what loses a part of its effect in this swarm
         --no-resolve-image|Let each host run its own build of an image without a registry
         --partial|Leave out what cannot be created, or needs a missing host
         --with-registry-auth|Send your registry logins with the services

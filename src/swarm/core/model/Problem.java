@@ -30,6 +30,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
         /// The subject runs a release that is too old for this one.
         OUTDATED,
+        /// The node's clock differs from those of the others.
+        CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
+                + "`timedatectl set-ntp true`."),
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
                 + "`swarm node rm %1$s`."),
@@ -54,6 +57,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         FILES,
         /// The tunnel does not reach other nodes.
         TUNNEL,
+        /// The certificate for remote clients, or their CA, is not valid now.
+        API_PORT("Renew it, and restart the daemon there."),
 
         /// The kernel has killed a process of the task. The cause is Docker's error, which does not
         /// say so. `%2$s` is its service.
@@ -63,15 +68,17 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
         INTERRUPTED,
-        /// The task waits for the node with its data.
+        /// The task waits for the node with its data. `%2$s` is its slot.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
-                + "`swarm node update --availability drain %1$s`."),
+                + "`swarm service move %2$s NODE`."),
         /// The task waits for a lost node whose task may still write to shared data.
         DATA_IN_USE("Make %1$s available. If it is switched off, run "
                 + "`swarm node update --availability drain %1$s`."),
-        /// The task has moved without its data. `%2$s` is its service.
-        DATA_LEFT("To return to it, run `swarm service update --constraint-add "
-                + "node.hostname==%1$s %2$s`. To stay, run `swarm service update --force %2$s`."),
+        /// The task has moved without its data. `%2$s` is its slot.
+        DATA_LEFT("To return to it, run `swarm service move %2$s %1$s`. To stay, name the "
+                + "present node instead."),
+        /// The service has a secret or config that was rotated since.
+        OLD_CONTENT,
 
         /// The kinds that `swarm status` finds by itself.
         MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "
@@ -138,7 +145,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
-        return is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
+        return is(Kind.OLD_CONTENT) || is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
     }
 
     /// Returns a copy with another subject.

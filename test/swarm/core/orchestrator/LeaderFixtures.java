@@ -2,7 +2,13 @@ package swarm.core.orchestrator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.MemoryApi;
+import swarm.core.api.QuorumStatus;
+import swarm.core.model.NodeId;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
@@ -16,15 +22,23 @@ final class LeaderFixtures {
             Restarter restarter = new Restarter();
             return List.of(new ConstraintEnforcer(), new ReplicatedLoop(restarter),
                     new GlobalLoop(restarter),
-                    new JobLoop(restarter), new Updater(restarter), new Scheduler(),
-                    new TaskReaper());
+                    new JobLoop(restarter), new Updater(restarter), new Rebalancer(),
+                    new Scheduler(), new TaskReaper(), new SlotReaper(), new DependencyReaper());
         });
+    }
+
+    /// Answers a request of a client. The body has single quotes.
+    static ApiResponse ask(LeaderFixture leader, String method, String target, String body) {
+        QuorumStatus quorum = new QuorumStatus(new NodeId(""), Optional.empty(), new TreeMap<>(),
+                "", leader.wallClock());
+        return new MemoryApi(leader.view, quorum, leader.moment(), leader::write)
+                .ask(MemoryApi.route(method, target, "", body.replace('\'', '"')));
     }
 
     /// Groups tasks by slot, oldest first.
     static TreeMap<Slot, List<Task>> bySlot(List<Task> tasks) {
         TreeMap<Slot, List<Task>> slots = new TreeMap<>();
-        tasks.stream().sorted(SlotOrder.BY_AGE).forEach(task ->
+        tasks.stream().sorted(Task.BY_AGE).forEach(task ->
                 slots.computeIfAbsent(Slot.of(task), _ -> new ArrayList<>()).add(task));
         return slots;
     }
