@@ -49,6 +49,11 @@ final class TaskBoot {
         return present.filter(boot -> assigned || boot.equals(last)).isPresent();
     }
 
+    /// Whether the present boot is known, and is not the task's last one.
+    boolean isNew() {
+        return known() && !present.get().equals(last);
+    }
+
     /// Returns the error of a task whose container has ended, if there was a boot since it ran.
     Optional<String> interruption() {
         return present.filter(boot -> !last.isEmpty() && !boot.equals(last))

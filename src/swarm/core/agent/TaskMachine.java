@@ -6,6 +6,7 @@ import java.util.Optional;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -279,7 +280,7 @@ final class TaskMachine {
             restarts.began(now);
             startOver(wallClock, status().run() + 1);
         }
-        if (wasPruned()) {
+        if (settled() && !mustEnd() && !run.mayHaveRun && (wasPruned() || hasLostFiles())) {
             recreate(wallClock);
         }
         boolean moved = true;
@@ -295,10 +296,16 @@ final class TaskMachine {
         }
     }
 
-    /// Whether the prepared container was removed before its program could run.
+    /// Whether the prepared container was removed.
     private boolean wasPruned() {
-        return starting() && !mustEnd() && settled() && !run.mayHaveRun
-                && (observed.id().isEmpty() || observed.leaving());
+        return starting() && (observed.id().isEmpty() || observed.leaving());
+    }
+
+    /// Whether the prepared container binds secrets or configs from the memory of an earlier boot.
+    private boolean hasLostFiles() {
+        ContainerSpec spec = task.spec().container();
+        return boot.isNew() && observed.shown().isPresent() && !observed.ofOtherRun(status().run())
+                && !(spec.secrets().isEmpty() && spec.configs().isEmpty());
     }
 
     /// Whether the task cannot run before a manager has assigned it again, see [TaskBoot].

@@ -1,6 +1,7 @@
 package swarm.core.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sim.AgentWorld;
 import sim.SimEngine;
 import sim.TestObjects;
+import swarm.core.model.Dependency;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
@@ -78,6 +80,21 @@ class MaintenanceTest {
                 TestObjects.network("front", 1, false), List.of("10.0.1.5/24")))), 1_000);
         engine.pruneNetworks();
         assertStartsWhenReleased();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 3_000})
+    void containerWithASecretIsPreparedAgainAfterABoot(int afterMs) {
+        Dependency key = TestObjects.secret("key", "text");
+        world.change(List.of(new Change.Create(key)));
+        create(TestObjects.task("t1", "n1", List.of(key)).withDesired(TaskState.READY), afterMs);
+        String before = engine.find(NAME).orElseThrow().id();
+        world.killAgent(host);
+        engine.powerOff(world.now());
+        world.run(100);
+        world.startAgent(host);
+        assertStartsWhenReleased();
+        assertNotEquals(before, engine.find(NAME).orElseThrow().id());
     }
 
     @Test
