@@ -194,10 +194,10 @@ class AgentTest {
         host.engine().down(world.now(), 3_000, false, false);
         begin(TestObjects.task("t1", "n1", "run"));
         assertEquals("PREPARING preparing ", reportedStatus("t1"));
-        assertEquals("", engineVersion());
+        assertFalse(engineError().isEmpty());
         world.run(4_000);
         assertEquals("RUNNING started ", reportedStatus("t1"));
-        assertEquals("sim", engineVersion());
+        assertEquals("", engineError());
     }
 
     @Test
@@ -206,10 +206,10 @@ class AgentTest {
         host.engine().down(world.now(), 12_000, true, false);
         desire("t1", TaskState.SHUTDOWN);
         world.run(10_000);
-        assertEquals("", engineVersion());
+        assertFalse(engineError().isEmpty());
         world.run(14_000);
         assertEquals("SHUTDOWN shutdown ", reportedStatus("t1"));
-        assertEquals("sim", engineVersion());
+        assertEquals("", engineError());
     }
 
     @Test
@@ -386,8 +386,8 @@ class AgentTest {
         return world.task(id).status().containerStatus().orElseThrow().exitCode();
     }
 
-    private String engineVersion() {
-        return world.view().node(host.id()).orElseThrow().description().engine().engineVersion();
+    private String engineError() {
+        return world.view().node(host.id()).orElseThrow().engineError();
     }
 
     private List<String> reportedStates(String id) {

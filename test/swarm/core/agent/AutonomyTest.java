@@ -198,8 +198,7 @@ class AutonomyTest {
         world.run(1_200);
         world.cut(host, false);
         world.run(2_000);
-        assertEquals("", world.view().node(host.id()).orElseThrow().description().engine()
-                .engineVersion());
+        assertFalse(world.view().node(host.id()).orElseThrow().engineError().isEmpty());
     }
 
     @Test
