@@ -87,7 +87,7 @@ soak: build/tests.stamp $(CACHES) ## run what is too long for CI, for a time: ma
 	@sh test/run/soak.sh '$(or $(MINUTES),60)'
 
 sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
-	@$(APART) $(RUN) e2e.cli.SessionsTest e2e.cli.SessionsSoak
+	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
 
 # Long runs, started by hand; the tests have a short round of each. The programs check the arguments.
 sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
@@ -125,7 +125,7 @@ man:                      ## check that the manual pages format without a warnin
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
 examples: build/tests.stamp ## run the commands of README.md, the manual pages and examples/
-	@$(APART) $(RUN) e2e.examples.ReadmeTest e2e.examples.LessonsSlow
+	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSlow
 
 # The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
 # Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.

@@ -141,7 +141,7 @@ public final class Run {
         if (test.getTags().contains(TestTag.create("soak")) || owner.matches("e2e\\..*Soak")) {
             return TestKind.SOAK;
         }
-        return test.getTags().contains(TestTag.create("e2e")) || owner.matches("e2e\\..*Slow")
+        return test.getTags().contains(TestTag.create("e2e")) || owner.endsWith("Slow")
                 ? TestKind.LONG : TestKind.QUICK;
     }
 

@@ -1,6 +1,6 @@
 package e2e.campaign;
 
-import static e2e.campaign.CampaignTest.make;
+import static e2e.campaign.ArgumentsSoak.make;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.ApiClient;
 import e2e.Lab;
 import e2e.TestCluster;
-import e2e.node.AutolockTest;
+import e2e.node.LockedNodeSlow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class AutolockSlow {
         cluster.node(node).kill();
         cluster.start(node);
         assertEquals(locked(cluster, node) ? "locked" : "active",
-                AutolockTest.state(cluster.node(node)));
+                LockedNodeSlow.state(cluster.node(node)));
     }
 
     @Test
@@ -60,13 +60,13 @@ class AutolockSlow {
             cluster.node(2).kill();
             String second = cluster.node(0).swarm("unlock-key", "-q", "--rotate").ok().text();
             cluster.start(2);
-            assertNotEquals(0, AutolockTest.unlock(cluster.node(2), second).status());
+            assertNotEquals(0, LockedNodeSlow.unlock(cluster.node(2), second).status());
             byte[] before = Files.readAllBytes(file(cluster, 2));
-            AutolockTest.unlock(cluster.node(2), first).ok();
+            LockedNodeSlow.unlock(cluster.node(2), first).ok();
             Lab.await("it hears of the other key",
                     () -> !Arrays.equals(before, Files.readAllBytes(file(cluster, 2))));
             restart(cluster, 2);
-            AutolockTest.unlock(cluster.node(2), second).ok();
+            LockedNodeSlow.unlock(cluster.node(2), second).ok();
 
             assertTrue(!locked(cluster, 3), "a worker has nothing to lock");
             cluster.node(0).swarm("node", "promote", "node4").ok();

@@ -32,7 +32,7 @@ class ForceSlow {
             cluster.node(1).killWithTasks();
             cluster.node(2).killWithTasks();
             cluster.node(0).kill();
-            cluster.start(0, ClockSlow.withClock("FAKETIME=-40"));
+            cluster.start(0, ClockSoak.withClock("FAKETIME=-40"));
             force(cluster, 0);
             cluster.node(0).shell("printf word | swarm secret create key -").ok();
             // The library keeps a processor busy.

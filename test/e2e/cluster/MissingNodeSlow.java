@@ -45,7 +45,7 @@ class MissingNodeSlow {
             try (TestCluster cluster = TestCluster.of(1, 1)) {
                 cluster.node(1).kill();
                 cluster.node(wrong).kill();
-                cluster.start(wrong, ClockSlow.withClock("FAKETIME=-2d"));
+                cluster.start(wrong, ClockSoak.withClock("FAKETIME=-2d"));
                 if (wrong == 0) {
                     cluster.start(1);
                 }

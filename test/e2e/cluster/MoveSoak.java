@@ -19,14 +19,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import swarm.json.Json;
 
 /// Docker's own swarm on three hosts moves to this program by the steps of the manual, and back.
 /// The services use `dnsrr`, because Docker's virtual addresses need IPVS. Prints the time without
 /// service, which the manual states.
-@Tag("e2e")
 class MoveSoak {
     private static final int HOSTS = 3;
     private static final String SHOP = """

@@ -17,14 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A real PostgreSQL under pgbench keeps every acknowledged row while its node fails in several
 /// ways. Like the official image, this one makes a new database if it finds an empty volume.
 ///
 /// Needs Debian's package `postgresql`, from whose files the image is made.
-@Tag("e2e")
 class PostgresSoak {
     private static final Duration AWAY = Duration.ofSeconds(10);
     /// The number of further rows that show that the database works again.

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A leader that is stopped while clients write through the other managers.
-@Tag("e2e")
 class StopSlow {
     private static final int STOPS = 3;
     /// After this time the leader treats a silent manager as unreachable, but still leads.

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A real engine is restarted while the daemon is stopped, as in a reboot.
-@Tag("e2e")
 class BootSlow {
     private static final String SCRIPT = "trap 'exit 0' TERM; sleep 1d & wait";
 

@@ -7,11 +7,9 @@ import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Containers from `docker commit` inherit the swarm's labels, and are still the user's.
-@Tag("e2e")
 class CommittedImageSlow {
     private Lab lab;
 

@@ -11,11 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A worker's engine is stopped or killed, with and without its containers.
-@Tag("e2e")
 class EngineLossSlow {
     private static final String SCRIPT = "trap exit TERM; sleep 1d & wait";
 

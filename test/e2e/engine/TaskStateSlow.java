@@ -1,6 +1,6 @@
 package e2e.engine;
 
-import static e2e.engine.TaskStateTest.assertReplaced;
+import static e2e.engine.TaskFailureSlow.assertReplaced;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -41,7 +41,7 @@ class DocumentTest {
     /// Only the engines of our tests have images with this tag; no registry has them.
     @Test
     void pagesDoNotUseTheTestImage() throws IOException {
-        for (Document document : ReadmeTest.documents()) {
+        for (Document document : ReadmeSlow.documents()) {
             document.scripts().forEach(script -> assertFalse(script.contains(":lab"),
                     document.name() + ": " + script));
         }

@@ -101,7 +101,7 @@ class LessonsSlow {
         engine.docker("rmi", "busybox", "busybox:lab").ok();
         scratch = TempDirectory.make("swm");
         environment = Map.of("DOCKER_HOST", engine.host(), "SWARM_LAB", scratch + "/lab", "JAVA",
-                Lab.java(), "JAVA_TOOL_OPTIONS", ReadmeTest.JVM_FLAGS);
+                Lab.java(), "JAVA_TOOL_OPTIONS", ReadmeSlow.JVM_FLAGS);
         assertEquals("no lab runs: start one with make lab\n", run("examples/lab.sh kill 1").out());
         String told = CommandResult.run(environment,
                 List.of("make", "-C", ROOT.toString(), "lab")).ok().out();
@@ -149,7 +149,7 @@ class LessonsSlow {
         CommandResult result = CommandResult.run(environment,
                 List.of("sh", "-c", "exec 2>&1\ncd '" + ROOT + "'\n" + command));
         String out = anyLeader(result.out()).replace(LATE, "")
-                .replace("Picked up JAVA_TOOL_OPTIONS: " + ReadmeTest.JVM_FLAGS + "\n", "");
+                .replace("Picked up JAVA_TOOL_OPTIONS: " + ReadmeSlow.JVM_FLAGS + "\n", "");
         return new CommandResult(result.command(), 0, out, "", result.ms());
     }
 

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 ///
 /// `public` has port 9080. `closed` has 8080, which the manual's rule closes to that host, and
 /// `private` has 7080 on loopback. Each answers with its name.
-@Tag("soak")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClosedPortSlow {
     private static final int HOSTS = 3;

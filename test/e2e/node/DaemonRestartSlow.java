@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A daemon that stops in order keeps its tasks, unless its host shuts down.
-@Tag("e2e")
 class DaemonRestartSlow {
     private static final int WORKER = 3;
 

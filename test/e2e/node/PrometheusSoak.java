@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import swarm.http.Endpoint;
 import swarm.json.Json;
@@ -24,7 +23,6 @@ import swarm.json.Json;
 /// waiting times are shortened.
 ///
 /// Needs the programs of Debian's package `prometheus`, not its service.
-@Tag("e2e")
 class PrometheusSoak {
     private static final Path RULES =
             Path.of(System.getProperty("test.dir")).resolveSibling("examples/alerts.yml");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import e2e.ApiClient;
 import e2e.Lab;
-import e2e.node.AutolockTest;
+import e2e.node.LockedNodeSlow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class OldStateSlow {
             assertWhole(lab.start("--hostname", "n1"), "e5d232d-stopped");
             lab.swarm("ca", "--rotate", "-q").ok();
             lab.swarm("update", "--task-history-limit", "2").ok();
-            assertEquals("active", AutolockTest.state(lab));
+            assertEquals("active", LockedNodeSlow.state(lab));
         }
     }
 
@@ -46,8 +46,8 @@ class OldStateSlow {
     @Test
     void lockedNodeOfTheSecondReleaseTakesItsKey() throws IOException {
         try (Lab lab = lab("eb74e20-locked", 1).start("--hostname", "n1")) {
-            assertEquals("locked", AutolockTest.state(lab));
-            AutolockTest.unlock(lab, shown("eb74e20-locked").obj("unlockkey").str("UnlockKey"))
+            assertEquals("locked", LockedNodeSlow.state(lab));
+            LockedNodeSlow.unlock(lab, shown("eb74e20-locked").obj("unlockkey").str("UnlockKey"))
                     .ok();
             assertWhole(lab, "eb74e20-locked");
         }

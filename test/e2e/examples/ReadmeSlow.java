@@ -1,0 +1,163 @@
+package e2e.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestEngine;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/// Runs the commands that README.md, the manual pages and the examples tell their readers to type.
+class ReadmeSlow {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    /// The flags of the lab's JVMs. Without them, its daemons spend half their time compiling.
+    static final String JVM_FLAGS =
+            String.join(" ", Lab.jvmFlags(ROOT + "/swarm.jar", "daemon.aot"));
+    /// The command that README.md has for the second and the third host.
+    private static final Pattern JOIN =
+            Pattern.compile("(?m)^swarm join --token SWMTKN-1-… (\\S+).*$");
+
+    @TestFactory
+    Stream<DynamicTest> commandsWorkAsWritten() throws IOException {
+        return documents().stream().filter(document -> !document.scripts().isEmpty())
+                .map(document -> DynamicTest.dynamicTest(document.name(), () -> type(document)));
+    }
+
+    static List<Document> documents() throws IOException {
+        List<Document> documents = new ArrayList<>();
+        documents.add(Document.readme(ROOT.resolve("README.md")));
+        for (Path page : files("man", "*.1")) {
+            documents.add(Document.manual(page));
+        }
+        for (Path example : files("examples", "[0-9]*.sh")) {
+            documents.add(Document.example(example));
+        }
+        return documents;
+    }
+
+    @Test
+    void readmeLeadsFromThreeHostsToAStackInOneBlock() throws IOException {
+        assertTrue(Document.readme(ROOT.resolve("README.md")).scripts().stream().anyMatch(script ->
+                JOIN.matcher(script).find() && script.contains("swarm stack deploy")));
+        assertFalse(Files.readString(ROOT.resolve("README.md")).contains("# expect"));
+    }
+
+    /// Starts the lab as README.md describes and stops it. Nothing of it may be left, and a pipe
+    /// that reads its output must reach the end. `LessonsSlow` does the same with containers.
+    @Test
+    void labSurvivesTheLossOfItsLeader() throws IOException {
+        Path scratch = TempDirectory.make("swm");
+        Path place = scratch.resolve("lab");
+        Map<String, String> environment = Map.of("DOCKER_HOST",
+                "unix:///nonexistent/docker.sock", "SWARM_LAB", place.toString(),
+                "JAVA_TOOL_OPTIONS", JVM_FLAGS);
+        CommandResult up =
+                CommandResult.run(environment,
+                List.of("sh", "-c", "make -C '" + ROOT + "' lab | cat"));
+        try {
+            assertEquals(0, up.status(), up.out() + up.err());
+            assertTrue(up.out().contains("tasks are plain processes"), up.out());
+            assertTrue(up.out().contains("Another manager leads"), up.out());
+            assertTrue(up.out().lines().anyMatch(line ->
+                    line.matches("\\S+ +node1 +Ready +Active +Reachable .*")), up.out());
+        } finally {
+            CommandResult.run(environment, List.of("make", "-C", ROOT.toString(), "lab-down")).ok();
+        }
+        Lab.await("nothing of the lab runs", () -> ProcessHandle.allProcesses().noneMatch(
+                p -> p.info().commandLine().orElse("").contains(place + "/")));
+        assertFalse(Files.exists(place));
+        TempDirectory.remove(scratch);
+    }
+
+    @Test
+    void failedLabStartLeavesNothing() throws IOException {
+        Path scratch = TempDirectory.make("swm");
+        Path place = scratch.resolve("lab");
+        Map<String, String> environment = Map.of("DOCKER_HOST", "unix:///nonexistent/docker.sock",
+                "SWARM_LAB", place.toString(), "JAVA_TOOL_OPTIONS", JVM_FLAGS);
+        try (ServerSocket _ = new ServerSocket(2377, 1, InetAddress.ofLiteral("127.0.0.2"))) {
+            CommandResult up =
+                    CommandResult.run(environment, List.of("make", "-C", ROOT.toString(), "lab"));
+            assertNotEquals(0, up.status(), up.out());
+        }
+        assertFalse(Files.exists(place));
+        TempDirectory.remove(scratch);
+    }
+
+    /// Runs a document's scripts in turn against one daemon of their own, and a `join` against two
+    /// more. The reader's address and image are replaced by those of this machine.
+    private static void type(Document document) throws IOException {
+        try (Lab lab = host(document); Lab second = host(document); Lab third = host(document)) {
+            lab.start();
+            for (String script : document.scripts()) {
+                boolean joins = JOIN.matcher(script).find();
+                String typed = !joins ? script : JOIN.matcher(script)
+                        .replaceFirst(join(second.start(), 2) + join(third.start(), 3));
+                CommandResult result = lab.shell("cd '" + ROOT + "'\n"
+                        + typed.replace("unix:///run/swarm.sock", lab.host())
+                        .replace("192.168.1.10", "127.0.0.1")
+                        .replace(" nginx", " busybox sleep 1d"));
+                assertEquals(0, result.status(), () -> script + "\n" + result.out() + result.err());
+                assertPrinted(Document.expected(script), result);
+                if (joins) {
+                    awaitStack(lab);
+                }
+            }
+        }
+    }
+
+    private static Lab host(Document document) throws IOException {
+        return document.processes() ? Lab.ofProcesses() : Lab.ofContainers(TestEngine.address());
+    }
+
+    /// Returns the replacement of `JOIN` for a host with this number.
+    private static String join(Lab host, int number) {
+        return "swarm -H " + host.host() + " join --token \\$(swarm join-token -q manager) "
+                + "--advertise-addr 127.0.0." + number + " $1\n";
+    }
+
+    private static void awaitStack(Lab lab) throws IOException {
+        assertEquals(3, lab.docker("node", "ls", "-q", "-f", "role=manager").ok().lines().size());
+        Lab.await("the stack answers on the third host", () -> CommandResult.run("busybox", "wget",
+                "-qO-", "http://127.0.0.3:8080").text().matches("[0-9a-f]{12}"));
+    }
+
+    private static void assertPrinted(List<String> expected, CommandResult result) {
+        int at = 0;
+        for (String text : expected) {
+            while (at < result.lines().size() && !result.lines().get(at).contains(text)) {
+                at++;
+            }
+            assertTrue(at < result.lines().size(), () -> "not printed in its turn: " + text + "\n"
+                    + result.out() + result.err());
+            at++;
+        }
+    }
+
+    private static List<Path> files(String folder, String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(ROOT.resolve(folder))) {
+            try (var files = Files.newDirectoryStream(ROOT.resolve(folder), glob)) {
+                files.forEach(found::add);
+            }
+        }
+        found.sort(null);
+        return found;
+    }
+}
