@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs whole clusters through periods of faults, seed by seed; `make sim` gives each ten minutes.
 /// `make sim SEED=… N=1` repeats a seed that fails. It is then added to seeds.txt with its story.
-final class RaftSimulationTest {
+final class RaftSimulationSlow {
     private static final int SEEDS = 50;
 
     /// A run always has at least 30 to 60 bad seconds and the calm after them.

@@ -8,9 +8,9 @@ import swarm.core.store.View;
 
 /// Runs a swarm with a large [Site] through one period of faults, and counts what its managers
 /// read.
-final class SiteSimulationTest {
+final class SiteSimulationSlow {
     @Test void noStepOrRequestReadsTheWholeSite() {
-        CountingLoader.call(SiteSimulationTest.class, "run");
+        CountingLoader.call(SiteSimulationSlow.class, "run");
     }
 
     static void run() {

@@ -12,7 +12,7 @@ import swarm.json.Json;
 
 /// Swarms whose managers are forced to begin new clusters: the known stories, and random ones.
 /// `Splits` checks each outcome. `make sim WORLD=split` is the campaign.
-final class SplitSimulationTest {
+final class SplitSimulationSlow {
     private static final int SEEDS = 4;
     /// Longer than a manager needs to lose its leader, and the others to elect one.
     private static final long WAIT_MS = 5_000;
