@@ -30,11 +30,11 @@ final class ReportedProblems {
     static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
         Json.Obj status = task.obj("Status");
         return typed(status).stream().findFirst()
-                .or(() -> Phrases.ofTask(service, status.str("Err")))
+                .or(() -> Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err")))
                 .filter(problem -> problem.is(kind));
     }
 
-    private static List<Problem> typed(Json.Obj owner) {
+    static List<Problem> typed(Json.Obj owner) {
         return owner.arr(PROBLEMS).stream().map(Json::asObj).map(json -> new Problem(
                 json.str("Kind"), json.str("Subject"), json.str("Cause"), json.str("Remedy")))
                 .toList();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.StoredObject;
+import swarm.core.store.View;
 import swarm.io.disk.Backup;
 import swarm.json.Json;
 
@@ -27,7 +28,8 @@ import swarm.json.Json;
 class MoveTest {
     private static final String VOLUME = "'Mounts':[{'Type':'volume','Source':'v','Target':'/v'}]";
 
-    private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+    private final Mover mover = new Mover();
+    private final ScriptedEnvironment world = mover.world;
     private final MemorySwarm old = new MemorySwarm("old", "a", "b", "c");
     private final MemorySwarm next = new MemorySwarm("new", "a", "b");
 
@@ -68,6 +70,20 @@ class MoveTest {
         assertEquals(List.of("db.1 c", "web.1 b"), places(next));
     }
 
+    @Test void serviceKeepsTheOldContentOfARotatedSecret() {
+        old.call("POST /secrets/key/update?version="
+                + old.call("GET /secrets/key", "").asObj().obj("Version").num("Index"),
+                "{'Name':'key','Data':'AAAA','Labels':{'swarm.rotate':'true'}}");
+        export();
+        next.join("c");
+        assertEquals(0, importOpened(), err());
+        View view = next.leader.view;
+        assertEquals("[0, -1, 10]", Arrays.toString(view.dependency(view.serviceNamed("web")
+                .orElseThrow().spec().taskTemplate().container().secrets().getFirst().id())
+                .orElseThrow().spec().data()));
+        assertEquals(2, view.dependencies(StoredObject.Kind.SECRET).size());
+    }
+
     @Test void slotsKeepTheirNumbersAndHosts() {
         old.call("POST /services/import", "{'Name':'gaps','Mode':{'Replicated':{'Replicas':2}},"
                 + "'TaskTemplate':{'ContainerSpec':{'Image':'i'," + VOLUME + "}},'DataSlots':["
@@ -80,7 +96,8 @@ class MoveTest {
         next.leader.elect();
         assertEquals(List.of("db.1 c", "gaps.2 c", "gaps.5 c", "web.1 b"), places(next));
         assertEquals(4, next.leader.view.tasks().size());
-        assertEquals(next.id("b"), next.leader.view.dataLocation("gaps/1").orElseThrow().node());
+        assertEquals(next.id("b"),
+                next.leader.view.slotRecord("gaps/1").orElseThrow().home().orElseThrow());
     }
 
     @Test void locationOfARemovedServiceIsReplaced() {
@@ -168,6 +185,7 @@ class MoveTest {
     @Test void subnetInUseIsReplacedAndDockerGetsAConstraint() {
         export();
         next.ofDocker().join("c");
+        next.fix("GET /version", "{'ApiVersion':'1.41'}");
         next.call("POST /networks/create",
                 "{'Name':'x','Driver':'overlay','IPAM':{'Config':[{'Subnet':'10.9.0.0/16'}]}}");
         assertEquals(0, importOpened(), err());
@@ -299,21 +317,8 @@ class MoveTest {
         return world.saved.get("f");
     }
 
-    /// Imports without the file, whose key takes a second to derive. Returns the exit status.
     private int importOpened(String... flags) {
-        world.err.setLength(0);
-        world.daemon = Optional.of(next);
-        try {
-            Args args = new Args(CommandSpec.in(SwarmCommands.COMMANDS, "swarm", "import"),
-                    new GlobalFlags(), world);
-            args.parse(Stream.concat(Stream.of(flags), Stream.of("f")).toList());
-            Import.run(new CommandContext(args, world).newest(next),
-                    Export.parse(exported().getBytes(StandardCharsets.UTF_8)).orElseThrow());
-            return 0;
-        } catch (CommandException failed) {
-            world.printError(failed.getMessage());
-            return failed.exit;
-        }
+        return mover.into(next, flags);
     }
 
     private static byte[] sealed(String content) throws IOException {
