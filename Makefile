@@ -125,7 +125,7 @@ man:                      ## check that the manual pages format without a warnin
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
 examples: build/tests.stamp ## run the commands of README.md, the manual pages and examples/
-	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSlow
+	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
 
 # The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
 # Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The long programs that are run by hand (`make sim`, `mutants`, `bench` and the others) refuse
-/// invalid arguments. `CampaignSoak`, `CrashSlow`, `ChaosSlow` and `LeakSoak` have short rounds.
+/// invalid arguments.
 class ArgumentsSoak {
     private static final String ROOT = Path.of(System.getProperty("test.dir")).getParent()
             .toString();

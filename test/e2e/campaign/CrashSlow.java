@@ -1,23 +1,16 @@
 package e2e.campaign;
 
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A daemon that is killed at any moment loses no data, restarts no task, and completes the
 /// operations that it had begun. `make crashes` does the same for longer and with any seed.
 /// F01, F03, F05, F07, F54.
 class CrashSlow {
-    private static final long SEED = 1;
+    static final long SEED = 1;
 
     @Test
     void acknowledgedWritesSurviveKillsWithProcesses() throws IOException {
         System.out.println(CrashCampaign.withProcesses(SEED, 12));
-    }
-
-    @Tag("soak")
-    @Test
-    void acknowledgedWritesSurviveKillsWithContainers() throws IOException {
-        System.out.println(CrashCampaign.withContainers(SEED, 3));
     }
 }

@@ -11,11 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `swarm backup` and `swarm restore`: a backup of the running swarm is enough to continue it on
@@ -23,9 +19,6 @@ import org.junit.jupiter.api.Test;
 class BackupSlow {
     private static final int WORKER = 3;
     private static final String NEW = "10.77.0.9";
-    private static final String MEMBER = "This node is already part of a swarm. Use \"docker swarm "
-            + "leave\" to leave this swarm and join another one.";
-    private static final String BACK = "This node is back in its swarm.";
 
     @Test
     void swarmContinuesOnANewMachineAfterTheLossOfAllManagers() throws IOException {
@@ -74,50 +67,6 @@ class BackupSlow {
         }
     }
 
-    /// The last host has left the swarm. Its address is none that the workers know.
-    @Tag("soak")
-    @Test
-    void workersReturnToAManagerAtANewAddressWithOneCommandEach() throws Exception {
-        try (TestCluster cluster = TestCluster.onHosts(1, 3); Lab other = Lab.ofProcesses()) {
-            Lab fresh = cluster.node(3);
-            Path file = fresh.dir().resolve("backup");
-            fresh.swarm("leave").ok();
-            cluster.node(0).swarm("service", "create", "--name", "all", "--mode", "global", "x",
-                    "sleep", "1000001").ok();
-            List<Long> tasks = tasks(cluster);
-            assertEquals(2, tasks.size());
-            String token = cluster.token("worker");
-            refused(rejoin(cluster, 1, token, cluster.address(0)), MEMBER);
-            backup(cluster.node(0), file).ok();
-            cluster.node(0).killWithTasks();
-            refused(rejoin(cluster, 1, token, cluster.address(0)), "cannot bring this node back "
-                    + "into its swarm: nothing listens at 10.77.0.1:2377");
-            restore(fresh, file, "pass", "10.77.0.4").ok();
-            String foreign = other.start().init().swarm("join-token", "-q", "worker").ok().text();
-            refused(rejoin(cluster, 1, foreign, cluster.address(3)), MEMBER);
-            refused(rejoin(cluster, 3, token, cluster.address(3)), MEMBER);
-
-            String command = fresh.swarm("join-token", "worker").ok().lines().stream()
-                    .filter(line -> line.contains(" join --token ")).findFirst().orElseThrow();
-            String[] words = command.substring(command.indexOf("join")).split(" ");
-            assertEquals(BACK, cluster.node(1).swarm(words).ok().text());
-            try (ExecutorService both = Executors.newVirtualThreadPerTaskExecutor()) {
-                Future<CommandResult> first = both.submit(() -> cluster.node(2).swarm(words));
-                CommandResult second = cluster.node(2).swarm(words);
-                CommandResult won = second.status() == 0 ? second : first.get();
-                assertEquals(BACK, won.ok().text());
-                refused(second.status() == 0 ? first.get() : second, MEMBER);
-            }
-            Lab.await("both workers are ready", () -> state(fresh, "node2").equals("ready")
-                    && state(fresh, "node3").equals("ready"));
-            cluster.node(2).kill();
-            cluster.start(2);
-            Lab.await("it has kept the address", () -> TestCluster.info(cluster.node(2))
-                    .str("Error").isEmpty() && state(fresh, "node3").equals("ready"));
-            assertEquals(tasks, tasks(cluster));
-        }
-    }
-
     @Test
     void workerThatIsNotInTheBackupKeepsItsStateAndIsToldToJoinAgain() throws IOException {
         try (Lab old = Lab.ofProcesses().start(); Lab worker = Lab.ofProcesses().start();
@@ -140,13 +89,8 @@ class BackupSlow {
         }
     }
 
-    private static CommandResult rejoin(TestCluster cluster, int node, String token,
-            String address) throws IOException {
-        return cluster.node(node).swarm("join", "--token", token, address);
-    }
-
     /// The live processes of the tasks on the two workers that stay.
-    private static List<Long> tasks(TestCluster cluster) throws IOException {
+    static List<Long> tasks(TestCluster cluster) throws IOException {
         return Stream.concat(cluster.node(1).taskPids().stream(),
                 cluster.node(2).taskPids().stream())
                 .filter(pid -> ProcessHandle.of(pid).isPresent()).sorted().toList();
@@ -166,22 +110,22 @@ class BackupSlow {
         }
     }
 
-    private static CommandResult backup(Lab lab, Path file) throws IOException {
+    static CommandResult backup(Lab lab, Path file) throws IOException {
         return lab.shell("printf pass | swarm backup " + file);
     }
 
-    private static CommandResult restore(Lab lab, Path file, String passphrase, String address)
+    static CommandResult restore(Lab lab, Path file, String passphrase, String address)
             throws IOException {
         return lab.shell("printf " + passphrase + " | swarm restore --advertise-addr " + address
                 + " " + file);
     }
 
-    private static void refused(CommandResult result, String why) {
+    static void refused(CommandResult result, String why) {
         assertEquals(1, result.status());
         assertTrue(result.err().contains(why), result.err());
     }
 
-    private static String state(Lab asked, String node) throws IOException {
+    static String state(Lab asked, String node) throws IOException {
         return asked.swarm("node", "inspect", "--format", "{{.Status.State}}", node).text();
     }
 }

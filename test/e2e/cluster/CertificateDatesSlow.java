@@ -1,7 +1,5 @@
 package e2e.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
@@ -11,9 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
@@ -34,9 +30,7 @@ import swarm.json.JsonException;
 /// Nodes whose certificates are out of date, because they were off for months or a clock was wrong.
 class CertificateDatesSlow {
     private static final SecureRandom RANDOM = new SecureRandom();
-    /// When a certificate was issued, from now on. It lasts for ten minutes.
-    private static final Duration EXPIRED = Duration.ofMinutes(-30);
-    private static final Duration YEAR_AHEAD = Duration.ofDays(365);
+    static final Duration YEAR_AHEAD = Duration.ofDays(365);
 
     @Test
     void certificatesFromTheFutureAreReplaced() throws Exception {
@@ -47,48 +41,7 @@ class CertificateDatesSlow {
         }
     }
 
-    @Tag("soak")
-    @Test
-    void nodesReturnAfterTheirCertificatesExpired() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, 2)) {
-            stopWithCertificates(cluster, EXPIRED, 4);
-            cluster.start(4);
-            cluster.awaitStates(TreeMap::new);
-            for (Duration issued : List.of(EXPIRED, YEAR_AHEAD)) {
-                stopWithCertificates(cluster, issued, 0, 1, 2, 3, 4);
-                startAndAwaitCertificates(cluster, 0, 1, 2, 3, 4);
-                cluster.awaitStates(TreeMap::new);
-            }
-        }
-    }
-
-    /// The removed manager returns while there is no leader, and signs a certificate for itself.
-    @Tag("soak")
-    @Test
-    void majorityWithOneExpiredCertificateElectsALeaderAndKeepsARemovedManagerOut()
-            throws Exception {
-        try (TestCluster cluster = TestCluster.of(4, 0)) {
-            stopWithCertificates(cluster, EXPIRED, 3);
-            cluster.node(0).swarm("node", "demote", cluster.id(3)).ok();
-            Lab.await("it is removed", () ->
-                    cluster.node(0).swarm("node", "rm", "--force", cluster.id(3)).status() == 0);
-            cluster.node(2).kill();
-            cluster.node(1).kill();
-            stopWithCertificates(cluster, EXPIRED, 0);
-            cluster.start(1);
-            cluster.start(0);
-            Lab.await("two of three write", () -> cluster.node(0).swarm("node", "update",
-                    "--label-add", "back=yes", cluster.id(0)).status() == 0);
-            cluster.node(0).kill();
-            startAndAwaitCertificates(cluster, 3);
-            cluster.start(0);
-            Lab.await("the removed manager has left", () ->
-                    TestCluster.info(cluster.node(3)).str("LocalNodeState").equals("inactive"));
-            assertEquals(3, cluster.list(0, "/nodes").size());
-        }
-    }
-
-    private static void startAndAwaitCertificates(TestCluster cluster, int... nodes)
+    static void startAndAwaitCertificates(TestCluster cluster, int... nodes)
             throws IOException {
         for (int node : nodes) {
             cluster.start(node);
@@ -103,7 +56,7 @@ class CertificateDatesSlow {
     }
 
     /// Kills nodes, and replaces their certificates by ones that were issued at another time.
-    private static void stopWithCertificates(TestCluster cluster, Duration issued, int... nodes)
+    static void stopWithCertificates(TestCluster cluster, Duration issued, int... nodes)
             throws Exception {
         for (int node : nodes) {
             cluster.node(node).kill();

@@ -15,13 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A join that cannot succeed reports the cause and leaves nothing behind: the next correct one
@@ -90,7 +88,7 @@ class JoinSlow {
         }
     }
 
-    private static void refused(CommandResult result, String why) {
+    static void refused(CommandResult result, String why) {
         assertEquals(1, result.status());
         assertTrue(result.err().contains(why), result.err());
     }
@@ -126,25 +124,6 @@ class JoinSlow {
             } catch (IOException over) {
                 continue;
             }
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void managerMustBeReachedByEveryOtherManager() throws IOException {
-        try (TestCluster cluster = TestCluster.onHosts(3, 1)) {
-            String token = cluster.token("manager");
-            cluster.node(3).swarm("leave").ok();
-            int follower = (cluster.leader(0).orElseThrow() + 1) % 3;
-            cluster.net().dropBetween(follower, 3);
-            refused(cluster.join(3, token), "a manager must be reached by the others, and this one "
-                    + "is not: from the manager at " + cluster.address(follower)
-                    + ": not at 10.77.0.4:2377: no answer from 10.77.0.4:2377");
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(3, "down")));
-            cluster.net().heal(follower);
-            cluster.join(3, token).ok();
-            cluster.awaitStates(TreeMap::new);
-            assertEquals(4, cluster.list(0, "/nodes").size());
         }
     }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two of three managers are killed. The remaining manager reports that in every command, shows its
@@ -29,14 +28,6 @@ class NoQuorumSlow {
     void leaderWithoutQuorumNamesTheMissingManagers() throws IOException {
         try (TestCluster cluster = TestCluster.of(3, 1)) {
             lose(cluster, cluster.leader(0).orElseThrow());
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void followerWithoutQuorumNamesTheMissingManagers() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 1)) {
-            lose(cluster, (cluster.leader(0).orElseThrow() + 1) % 3);
         }
     }
 
@@ -67,7 +58,7 @@ class NoQuorumSlow {
         }
     }
 
-    private static void lose(TestCluster cluster, int left) throws IOException {
+    static void lose(TestCluster cluster, int left) throws IOException {
         List<TaskProcess> tasks = begin(cluster);
         List<Integer> lost = IntStream.range(0, 3).filter(i -> i != left).boxed().toList();
         for (int i : lost) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import swarm.ca.Certificate;
 import swarm.ca.NodeSubject;
@@ -89,43 +87,6 @@ class RolesSlow {
         }
     }
 
-    @Tag("soak")
-    @Test
-    void leaderDemotesItselfAndTheOtherManagerLeads() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 0)) {
-            for (int round = 0; round < 2; round++) {
-                int leader = cluster.leader(0).orElseThrow();
-                int other = 1 - leader;
-                cluster.node(leader).swarm("node", "demote", cluster.id(leader)).ok();
-                awaitManagers(cluster, other, other);
-                awaitWorker(cluster, leader);
-                CommandResult promoted = cluster.node(other)
-                        .swarm("node", "promote", cluster.id(leader)).ok();
-                assertTrue(promoted.err().contains("Warning: 2 managers tolerate no failure"),
-                        promoted.err());
-                awaitManagers(cluster, leader, 0, 1);
-            }
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void rapidRoleChangesDoNotDisturbTasks() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
-            TreeMap<String, Long> before = create(cluster);
-            for (int round = 0; round < 5; round++) {
-                cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
-                cluster.node(0).swarm("node", "demote", "node2", "node3").ok();
-            }
-            awaitManagers(cluster, 0, 0);
-            awaitWorker(cluster, 1);
-            awaitWorker(cluster, 2);
-            cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
-            awaitManagers(cluster, 0, 0, 1, 2);
-            assertEquals(before, pids(cluster, 0), cluster.logs());
-        }
-    }
-
     @Test
     void newManagerCanLeave() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 2)) {
@@ -138,85 +99,6 @@ class RolesSlow {
             awaitManagers(cluster, 0, 0);
             cluster.join(1, cluster.token("manager")).ok();
             awaitManagers(cluster, 0, 0, 1);
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void roleSetWhileANodeWasOfflineAppliesWhenItReturns() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 1)) {
-            cluster.node(2).kill();
-            cluster.node(3).kill();
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down", 3, "down")));
-            CommandResult refused = cluster.node(0).swarm("node", "demote", "node2");
-            assertTrue(refused.err().contains("this would result in a loss of quorum"),
-                    refused.err());
-            cluster.node(0).swarm("node", "demote", "node3").ok();
-            cluster.node(0).swarm("node", "update", "--role", "manager", "node4").ok();
-            cluster.node(2).start("--hostname", "node3");
-            cluster.node(3).start("--hostname", "node4");
-            awaitManagers(cluster, 0, 0, 1, 3);
-            awaitWorker(cluster, 2);
-        }
-    }
-
-    @Tag("soak")
-    @Test
-    void roleChangeContinuesAfterAKill() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
-            cluster.unhurried();
-            TreeMap<String, Long> before = create(cluster);
-            for (int round = 0; round < 3; round++) {
-                cluster.node(0).swarm("node", "update", "--role", "manager", "node2").ok();
-                again(cluster, 1);
-                awaitManagers(cluster, 0, 0, 1);
-                cluster.node(0).swarm("node", "demote", "node2").ok();
-                again(cluster, 1);
-                awaitWorker(cluster, 1);
-                awaitManagers(cluster, 0, 0);
-            }
-            Lab.await("its tasks are known", () -> before.equals(pids(cluster, 0)));
-        }
-    }
-
-    private static void again(TestCluster cluster, int node) throws IOException {
-        cluster.node(node).kill();
-        cluster.node(node).start("--hostname", "node" + (node + 1));
-    }
-
-    @Tag("soak")
-    @Test
-    void interruptedManagerJoinCanBeRepeated() throws Exception {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
-            cluster.node(1).swarm("leave").ok();
-            String token = cluster.token("manager");
-            for (Lab.Condition killed : List.<Lab.Condition>of(
-                    () -> true, () -> managers(cluster, 0, "").size() == 2,
-                    () -> Files.exists(cluster.node(1).state().resolve("node.json")))) {
-                Thread join = Thread.ofVirtual().start(() -> join(cluster, token));
-                Lab.await("the join is as far as wanted", killed);
-                again(cluster, 1);
-                join.join();
-                if (TestCluster.info(cluster.node(1)).str("LocalNodeState").equals("inactive")) {
-                    cluster.join(1, token).ok();
-                }
-                awaitManagers(cluster, 0, 0, 1);
-                assertEquals(2, cluster.list(0, "/nodes").size());
-                cluster.node(1).swarm("leave", "--force").ok();
-                awaitManagers(cluster, 0, 0);
-            }
-        }
-    }
-
-    /// Joins as a manager. Ignores errors, because the daemon may be killed meanwhile.
-    private static void join(TestCluster cluster, String token) {
-        try (ApiClient api = new ApiClient(cluster.node(1))) {
-            api.ask("POST", "/swarm/join", "{\"JoinToken\":\"" + token
-                    + "\",\"AdvertiseAddr\":\"" + cluster.address(1) + "\",\"ListenAddr\":\""
-                    + cluster.address(1) + "\",\"RemoteAddrs\":[\"" + cluster.address(0) + "\"]}");
-        } catch (IOException killed) {
-            // The test checks the state of the node, not the result of the command.
-            return;
         }
     }
 
@@ -327,7 +209,7 @@ class RolesSlow {
                 new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
     }
 
-    private static void refused(TestCluster cluster, String why, String... args)
+    static void refused(TestCluster cluster, String why, String... args)
             throws IOException {
         List<String> command = new ArrayList<>(List.of("node"));
         command.addAll(List.of(args));
@@ -337,7 +219,7 @@ class RolesSlow {
     }
 
     /// Creates a service on all nodes, and returns its tasks' processes.
-    private static TreeMap<String, Long> create(TestCluster cluster) throws IOException {
+    static TreeMap<String, Long> create(TestCluster cluster) throws IOException {
         cluster.node(0).swarm("service", "create", "--name", "web", "--replicas", "" + REPLICAS,
                 "x", "sleep", "1000001").ok();
         TreeMap<String, Long> pids = pids(cluster, 0);
@@ -346,7 +228,7 @@ class RolesSlow {
     }
 
     /// The pid of each running task, by node and task.
-    private static TreeMap<String, Long> pids(TestCluster cluster, int asked) throws IOException {
+    static TreeMap<String, Long> pids(TestCluster cluster, int asked) throws IOException {
         TreeMap<String, Long> pids = new TreeMap<>();
         for (Json task : cluster.list(asked, "/tasks")) {
             Json.Obj status = task.asObj().obj("Status");
@@ -359,12 +241,12 @@ class RolesSlow {
     }
 
     /// The reachable managers, as one of them shows them.
-    private static TreeSet<String> managers(TestCluster cluster, int asked) throws IOException {
+    static TreeSet<String> managers(TestCluster cluster, int asked) throws IOException {
         return managers(cluster, asked, "reachable");
     }
 
     /// The raft members whose reachability contains `reached`; all members for "".
-    private static TreeSet<String> managers(TestCluster cluster, int asked, String reached)
+    static TreeSet<String> managers(TestCluster cluster, int asked, String reached)
             throws IOException {
         TreeSet<String> managers = new TreeSet<>();
         for (Json node : cluster.list(asked, "/nodes")) {
@@ -376,7 +258,7 @@ class RolesSlow {
         return managers;
     }
 
-    private static void awaitManagers(TestCluster cluster, int asked, int... expected)
+    static void awaitManagers(TestCluster cluster, int asked, int... expected)
             throws IOException {
         TreeSet<String> ids = new TreeSet<>();
         for (int node : expected) {
@@ -391,7 +273,7 @@ class RolesSlow {
     }
 
     /// Waits until a node's own daemon reports that it is a worker of the swarm.
-    private static void awaitWorker(TestCluster cluster, int node) throws IOException {
+    static void awaitWorker(TestCluster cluster, int node) throws IOException {
         try {
             Lab.await("node" + (node + 1) + " is a worker", () -> {
                 Json.Obj info = TestCluster.info(cluster.node(node));

@@ -59,7 +59,7 @@ class ReadmeSlow {
     }
 
     /// Starts the lab as README.md describes and stops it. Nothing of it may be left, and a pipe
-    /// that reads its output must reach the end. `LessonsSlow` does the same with containers.
+    /// that reads its output must reach the end. `LessonsSoak` does the same with containers.
     @Test
     void labSurvivesTheLossOfItsLeader() throws IOException {
         Path scratch = TempDirectory.make("swm");

@@ -14,32 +14,16 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import swarm.Program;
 
 /// The jar, the launcher and the installation that `make` promises.
 class BuildSlow {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
-    private static final String JAR = System.getProperty("swarm.jar");
+    static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    static final String JAR = System.getProperty("swarm.jar");
 
     @TempDir
     private Path scratch;
-
-    @Test
-    void sameSourcesGiveTheSameBytes() throws IOException {
-        Path copy = scratch.resolve("elsewhere");
-        Files.createDirectories(copy);
-        CommandResult.run("cp", "-r", ROOT + "/Makefile", ROOT + "/src", copy.toString()).ok();
-        CommandResult.run(Map.of("TZ", "Asia/Tokyo", "LC_ALL", "C"),
-                List.of("make", "-C", copy.toString())).ok();
-        try (JarFile jar = new JarFile(copy.resolve("swarm.jar").toFile())) {
-            assertEquals(Program.VERSION,
-                    jar.getManifest().getMainAttributes().getValue("Implementation-Version"));
-        }
-        assertEquals(-1, Files.mismatch(Path.of(JAR), copy.resolve("swarm.jar")));
-    }
 
     @Test
     void oldJavaStartsTheProgramWithANewerOne() throws IOException {

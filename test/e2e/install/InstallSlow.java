@@ -8,12 +8,11 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An installed swarm on a host that systemd has started (`systemd.sh`).
 class InstallSlow {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String JDK = System.getProperty("java.home");
     /// What an administrator does first. The unit's daemon does not see the shell's variables.
     private static final String INSTALL = """
@@ -26,7 +25,7 @@ class InstallSlow {
             """.formatted(JDK, ROOT);
 
     /// An engine with the units of Docker's package, but without networks.
-    private static final String DOCKER = """
+    static final String DOCKER = """
             sed -i /SWARM_ENGINE/d /etc/default/swarm
             no_networks='--bridge none --iptables=false --ip-forward=false'
             cd /etc/systemd/system
@@ -54,41 +53,6 @@ class InstallSlow {
             swarm node ls
             [ "$(systemctl show --property=StartLimitIntervalUSec --value swarm)" = 0 ]
             """);
-    }
-
-    @Tag("soak")
-    @Test
-    void unitReplacesADaemonThatRunsOutsideIt() throws IOException {
-        run("""
-            SWARM_ENGINE=process swarm init --advertise-addr 127.0.0.1
-            [ "$(main)" = 0 ]
-            swarm service create --name web x sleep 1d
-            task=$(cat /var/lib/swarm/tasks/*/pid)
-            systemctl enable --now swarm
-            [ "$(main)" = "$(cat /var/lib/swarm/lock)" ]
-            swarm node ls
-            [ "$task" = "$(cat /var/lib/swarm/tasks/*/pid)" ]
-            swarm daemon --stop
-            [ "$(systemctl show --property=ActiveState --value swarm)" = inactive ]
-            """);
-    }
-
-    @Tag("soak")
-    @Test
-    void uninstallStopsTheUnitAndNamesWhatKeepsRunning() throws IOException {
-        run("""
-            systemctl enable --now swarm
-            swarm init --advertise-addr 127.0.0.1
-            swarm --data-dir /tmp/other --host unix:///tmp/other.sock --engine none \\
-                    init --advertise-addr 127.0.0.2
-            main=$(main)
-            make -C '%s' uninstall > /removed
-            ! kill -0 "$main"
-            grep -F 'its tasks keep running' /removed
-            grep -Fx "The daemon of user root keeps running; stop it with: kill $(
-                    cat /tmp/other/lock)" /removed
-            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
-            """.formatted(ROOT));
     }
 
     @Test
@@ -127,30 +91,9 @@ class InstallSlow {
             """.formatted(ROOT, ROOT));
     }
 
-    /// docker-machine writes the first of these settings.
-    @Tag("soak")
-    @Test
-    void socketStaysWithAnEngineThatOpensItItself() throws IOException {
-        run(DOCKER + """
-            mkdir docker.service.d
-            echo 'MORE="-H unix:///run/docker.sock"' > /etc/default/docker
-            for hosts in '-H unix:///var/run/docker.sock' '' '-H fd:// $MORE'; do
-                printf '%s\\n' '[Service]' ExecStart= "ExecStart=/usr/sbin/dockerd $hosts" \\
-                        > docker.service.d/10-machine.conf
-                [ "$hosts" = "${hosts%MORE}" ] || echo EnvironmentFile=-/etc/default/docker \\
-                        >> docker.service.d/10-machine.conf
-                systemctl daemon-reload
-                [ "$hosts" ] || systemctl stop docker
-                if swarm docker-socket on 2> /refusal; then exit 1; fi
-                grep -F 'the engine opens /run/docker.sock itself' /refusal
-                [ ! -e swarm.socket ]
-            done
-            """);
-    }
-
     /// Runs an installation and the first script on a new host, and each other script after
     /// another start of the host.
-    private static void run(String... scripts) throws IOException {
+    static void run(String... scripts) throws IOException {
         boolean root = "root".equals(System.getProperty("user.name"));
         TestEngine.need(root && Files.exists(Path.of("/usr/lib/systemd/systemd")),
                 "this needs root and systemd");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import e2e.ApiClient;
 import e2e.CommandResult;
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.http.ClientResponse;
@@ -51,19 +49,10 @@ class ClientsSlow {
                 deploy: {placement: {constraints: [node.role==worker]}, restart_policy: {delay: 1s}}
             networks: {lan: {external: true}, front: {external: true}}
             """;
-    private static final String COMPOSE = """
-            services:
-              db:
-                image: busybox:lab
-                command: sleep 100000
-                init: true
-                networks: [default, front]
-            networks: {front: {external: true}}
-            """;
 
     private static TestCluster cluster;
-    private static Lab manager;
-    private static Lab worker;
+    static Lab manager;
+    static Lab worker;
     private static String front;
 
     @BeforeAll static void formSwarm() throws IOException {
@@ -83,19 +72,19 @@ class ClientsSlow {
         }
     }
 
-    private static CommandResult attempt(Lab node, String line) throws IOException {
+    static CommandResult attempt(Lab node, String line) throws IOException {
         return node.with("sh", "-c", "docker -H " + node.host() + " " + line);
     }
 
-    private static String docker(Lab node, String line) throws IOException {
+    static String docker(Lab node, String line) throws IOException {
         return attempt(node, line).ok().text();
     }
 
-    private static boolean finds(Lab node, String container, String name) throws IOException {
+    static boolean finds(Lab node, String container, String name) throws IOException {
         return attempt(node, "exec " + container + " ping -c1 -W1 " + name).status() == 0;
     }
 
-    private static String web() throws IOException {
+    static String web() throws IOException {
         return cluster.engine(0).container("web");
     }
 
@@ -237,22 +226,6 @@ class ClientsSlow {
                 new Request("GET", "/services/web/logs?stdout=1", Headers.NONE), new byte[0])) {
             assertEquals("application/vnd.docker.raw-stream",
                     logs.response().headers().value("Content-Type"));
-        }
-    }
-
-    /// Debian 12 has only the first version of Compose, which does not compare networks.
-    @Tag("soak")
-    @Test void composeKeepsUnchangedContainers(@TempDir Path files) throws IOException {
-        assumeTrue(attempt(manager, "compose version").status() == 0, "Docker Compose");
-        String compose = "compose -p app -f " + Files.writeString(files.resolve("c.yml"), COMPOSE);
-        for (Lab node : List.of(manager, worker)) {
-            docker(node, compose + " up -d");
-            String id = docker(node, compose + " ps -q");
-            docker(node, compose + " up -d");
-            assertEquals(id, docker(node, compose + " ps -q"));
-            Lab.await("names work", () -> finds(node, id, "tasks.web")
-                    && finds(manager, web(), "db"));
-            docker(node, compose + " down");
         }
     }
 }

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -136,7 +135,6 @@ class HostSlow {
         assertEquals(0, lab.exec(1, "web", "ping -c 1 -W 10 " + other).status());
     }
 
-    @Tag("soak")
     @Order(5)
     @Test void statusBlamesTheTunnelsPortOnlyIfItIsClosed() throws IOException {
         net.sh(1, "nft add table inet own; "
@@ -152,7 +150,6 @@ class HostSlow {
         Lab.await("the status is clean", () -> !lab.status().contains("cannot reach"));
     }
 
-    @Tag("soak")
     @Order(6)
     @Test void nodeThatLosesTheEnginesRulesIsNamedAndKeepsItsTasks() throws IOException {
         String container = cluster.engine(0).container("idle");

@@ -12,17 +12,13 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.core.agent.ContainerLabels;
@@ -40,12 +36,12 @@ import swarm.node.exec.ContainerServer;
 /// The docker client on two managers, one of which follows, and a task on a worker that accepts no
 /// connections, as behind a NAT. Each host has an engine of its own.
 class ExecSlow {
-    private static final int WORKER = 2;
+    static final int WORKER = 2;
     private static final Path TERMINAL = Path.of(System.getProperty("test.dir"), "e2e/terminal.py");
 
-    private static final String ROWS = "sh -c 'echo row; sleep 1d'";
+    static final String ROWS = "sh -c 'echo row; sleep 1d'";
 
-    private static TestCluster cluster;
+    static TestCluster cluster;
     /// The id of the container of `web.1`.
     private static String id;
 
@@ -126,38 +122,6 @@ class ExecSlow {
         }
     }
 
-    /// Nothing tells the others of a host without power.
-    @Tag("soak")
-    @Test void streamsFailSoonIfAHostIsLostAndOnlyThen() throws IOException {
-        cluster.node(0).docker("exec", "web.1", "truncate", "-s", "10G", "/large").ok();
-        for (boolean ofWorker : List.of(true, false)) {
-            int asked = 1 - cluster.leader(1).orElseThrow();
-            int lost = ofWorker ? WORKER : 1 - asked;
-            List<Process> clients = List.of(begun(asked, "exec -i web.1 " + ROWS),
-                    begun(asked, "logs -f web.1"), begun(asked, "cp web.1:/large -"));
-            Lab.pause(Duration.ofSeconds(ofWorker ? 20 : 0));
-            assertTrue(clients.stream().allMatch(Process::isAlive), "silence ends no stream");
-            cluster.net().isolate(lost);
-            try {
-                // With bytes on their way TCP sends no probes, and repeats them for many minutes.
-                clients.get(0).getOutputStream().write(1);
-                clients.get(0).getOutputStream().flush();
-                InputStream copied = clients.get(2).getInputStream();
-                Thread.ofVirtual().start(new FutureTask<>(
-                        () -> copied.transferTo(OutputStream.nullOutputStream())));
-                Lab.await("all clients end", Duration.ofSeconds(40),
-                        () -> clients.stream().noneMatch(Process::isAlive));
-                assertFails(clients.get(0), "the connection to the container was lost");
-                assertFails(clients.get(1), "unexpected EOF");
-                assertFails(clients.get(2), "unexpected EOF");
-            } finally {
-                clients.forEach(Process::destroyForcibly);
-                cluster.net().heal(lost);
-                awaitReachable();
-            }
-        }
-    }
-
     /// Behind a socket of systemd, the client asks the next daemon for the exit status.
     @Test void execThatARestartHasCutHasNoExitStatus() throws IOException {
         try (Lab lab = Lab.ofContainers(cluster.engine(WORKER).host())) {
@@ -188,20 +152,20 @@ class ExecSlow {
     }
 
     /// Starts a command of the docker client on a manager, and waits for its first output.
-    private static Process begun(int manager, String command) throws IOException {
+    static Process begun(int manager, String command) throws IOException {
         Process client = new ProcessBuilder("sh", "-c",
                 "exec docker -H " + cluster.node(manager).host() + " " + command).start();
         assertTrue(client.getInputStream().read() >= 0, command);
         return client;
     }
 
-    private static void assertFails(Process client, String error) throws IOException {
+    static void assertFails(Process client, String error) throws IOException {
         Lab.await("the client ends", () -> !client.isAlive());
         String said = new String(client.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertTrue(client.exitValue() != 0 && said.contains(error), client + ": " + said);
     }
 
-    private static void awaitReachable() throws IOException {
+    static void awaitReachable() throws IOException {
         for (Lab manager : managers()) {
             Lab.await("the manager reaches the task", () -> manager.docker("inspect",
                     "--format", "{{.State.Running}}", "web.1").text().equals("true"));

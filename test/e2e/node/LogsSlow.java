@@ -4,63 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
-import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import swarm.http.ClientResponse;
-import swarm.http.Endpoint;
-import swarm.http.Headers;
-import swarm.http.HttpClient;
-import swarm.http.Request;
-import swarm.http.Timeouts;
 import swarm.json.Json;
 
 /// The output of all tasks, on whatever node they run, read through any manager.
 class LogsSlow {
-    private static final String BOTH = "?stdout=1&stderr=1";
+    static final String BOTH = "?stdout=1&stderr=1";
     /// Prints its node on both streams and keeps running.
-    private static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
-    private static final String INCOMPLETE = "error from daemon in stream: Error grabbing logs: "
-            + "warning: incomplete log stream. some logs could not be retrieved for the following "
-            + "reasons: ";
-    private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
-
-    @Tag("soak")
-    @Test
-    void everyManagerReturnsTheLogsOfAllNodes() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 2)) {
-            global(cluster, SAY);
-            TreeSet<String> out = new TreeSet<>();
-            TreeSet<String> err = new TreeSet<>();
-            for (int i = 0; i < 5; i++) {
-                out.add("out-" + cluster.id(i));
-                err.add("err-" + cluster.id(i));
-            }
-            for (int i = 0; i < 3; i++) {
-                int asked = i;
-                Lab.await("manager " + i + " has it all", () -> {
-                    CommandResult result = cluster.node(asked)
-                            .swarm("service", "logs", "--raw", "all").ok();
-                    return out.equals(lines(result.out())) && err.equals(lines(result.err()));
-                });
-            }
-            CommandResult worker = cluster.node(4).swarm("service", "logs", "all");
-            assertEquals(1, worker.status(), worker.out());
-        }
-    }
+    static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
 
     @Test
     void linesAreNamedTimedAndCountedForTasksOfOtherNodes() throws IOException {
@@ -115,27 +75,6 @@ class LogsSlow {
         }
     }
 
-    @Tag("soak")
-    @Test
-    void nodeThatIsDownIsNamedAfterTheOutputOfTheOthers() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 2)) {
-            global(cluster, SAY);
-            cluster.node(3).killWithTasks();
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(3, "down")));
-            for (int i = 0; i < 2; i++) {
-                int asked = i;
-                Lab.await("the others' output, and then the node", () -> {
-                    CommandResult result = cluster.node(asked)
-                            .swarm("service", "logs", "--raw", "all");
-                    boolean all = List.of(0, 1, 2).stream()
-                            .allMatch(node -> result.out().contains("out-" + cluster.id(node)));
-                    return all && result.status() == 1 && result.err().endsWith(INCOMPLETE + "node "
-                            + cluster.id(3) + " is not available\n");
-                });
-            }
-        }
-    }
-
     @Test
     void removedContainerHasNoOutputAndIsNoError() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 1)) {
@@ -167,70 +106,8 @@ class LogsSlow {
         }
     }
 
-    @Tag("soak")
-    @Test
-    void clientThatDoesNotReadStopsTheTaskAndNotTheManager() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 1)) {
-            global(cluster, "yes out-$NODE | head -c 300000000; exec sleep 1000002");
-            try (Followed still = new Followed(cluster.node(1), "all", false)) {
-                for (int i = 0; i < 3; i++) {
-                    assertTrue(cluster.node(1).swarm("service", "ls").ok().out().contains("all"));
-                }
-                assertTrue(still.count("") <= 1);
-            }
-            Lab.await("nobody copies for a client that has gone",
-                    () -> copiers(cluster).isEmpty());
-            cluster.awaitStates(TreeMap::new);
-        }
-    }
-
-    /// A client that follows a stream until it is closed. It may also not read.
-    private static final class Followed implements AutoCloseable {
-        private final HttpClient http;
-        private final ClientResponse call;
-        private final Thread reader;
-        private final StringBuffer read = new StringBuffer();
-
-        Followed(Lab lab, String service) throws IOException {
-            this(lab, service, true);
-        }
-
-        Followed(Lab lab, String service, boolean reads) throws IOException {
-            http = new HttpClient(Endpoint.unix(lab.host().substring("unix://".length())),
-                    new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS), 0);
-            call = http.send(new Request("GET", "/services/" + service + "/logs" + BOTH
-                    + "&follow=1", Headers.NONE), new byte[0]);
-            assertEquals(200, call.status());
-            reader = Thread.ofVirtual().unstarted(this::read);
-            if (reads) {
-                reader.start();
-            }
-        }
-
-        private void read() {
-            byte[] buffer = new byte[4_096];
-            try {
-                for (int n = call.body().read(buffer, 0, buffer.length); n > 0;
-                        n = call.body().read(buffer, 0, buffer.length)) {
-                    read.append(new String(buffer, 0, n, StandardCharsets.ISO_8859_1));
-                }
-            } catch (IOException closed) {
-                read.append("closed");
-            }
-        }
-
-        long count(String text) {
-            return read.toString().lines().filter(line -> line.contains(text)).count();
-        }
-
-        @Override public void close() throws IOException {
-            call.close();
-            http.close();
-        }
-    }
-
     /// Creates a task on every node and waits until all run.
-    private static void global(TestCluster cluster, String script) throws IOException {
+    static void global(TestCluster cluster, String script) throws IOException {
         cluster.node(0).swarm("service", "create", "--detach", "--name", "all", "--mode", "global",
                 "--restart-delay", "0s", "--env", "NODE={{.Node.ID}}", "x", "sh", "-c",
                 script).ok();
@@ -246,10 +123,6 @@ class LogsSlow {
         return cluster.list(0, "/tasks").stream().map(Json::asObj)
                 .filter(task -> task.str("DesiredState").equals("running"))
                 .map(task -> task.str("ID")).findFirst().orElseThrow();
-    }
-
-    private static TreeSet<String> lines(String text) {
-        return new TreeSet<>(text.lines().toList());
     }
 
     private static int status(Lab lab, String target) throws IOException {
@@ -283,7 +156,7 @@ class LogsSlow {
     }
 
     /// The threads of all daemons that copy output.
-    private static List<String> copiers(TestCluster cluster) throws IOException {
+    static List<String> copiers(TestCluster cluster) throws IOException {
         List<String> copiers = new ArrayList<>();
         for (Lab lab : cluster.nodes()) {
             if (lab.alive()) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,15 +61,6 @@ class StateDirTest {
             assertTrue(refusal().endsWith("process " + ProcessHandle.current().pid()));
         }
         StateDir.open(root).close();
-    }
-
-    @Test void directoryOfAnotherUserIsRefusedNamingBoth() throws IOException {
-        Files.createDirectories(root);
-        assumeTrue("root".equals(Files.getOwner(root).getName()), "only root can give files away");
-        Files.setOwner(root, root.getFileSystem().getUserPrincipalLookupService()
-                .lookupPrincipalByName("nobody"));
-        String sentence = refusal();
-        assertTrue(sentence.contains("user nobody") && sentence.contains("user root"), sentence);
     }
 
     @Test void otherFormatIsRefusedByName() throws IOException {

@@ -1,0 +1,74 @@
+package e2e.cluster;
+
+import static e2e.cluster.BackupSlow.backup;
+import static e2e.cluster.BackupSlow.refused;
+import static e2e.cluster.BackupSlow.restore;
+import static e2e.cluster.BackupSlow.state;
+import static e2e.cluster.BackupSlow.tasks;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+/// A backup that is restored at another address.
+class BackupSoak {
+    private static final String MEMBER = "This node is already part of a swarm. Use \"docker swarm "
+            + "leave\" to leave this swarm and join another one.";
+    private static final String BACK = "This node is back in its swarm.";
+
+    /// The last host has left the swarm. Its address is none that the workers know.
+    @Test
+    void workersReturnToAManagerAtANewAddressWithOneCommandEach() throws Exception {
+        try (TestCluster cluster = TestCluster.onHosts(1, 3); Lab other = Lab.ofProcesses()) {
+            Lab fresh = cluster.node(3);
+            Path file = fresh.dir().resolve("backup");
+            fresh.swarm("leave").ok();
+            cluster.node(0).swarm("service", "create", "--name", "all", "--mode", "global", "x",
+                    "sleep", "1000001").ok();
+            List<Long> tasks = tasks(cluster);
+            assertEquals(2, tasks.size());
+            String token = cluster.token("worker");
+            refused(rejoin(cluster, 1, token, cluster.address(0)), MEMBER);
+            backup(cluster.node(0), file).ok();
+            cluster.node(0).killWithTasks();
+            refused(rejoin(cluster, 1, token, cluster.address(0)), "cannot bring this node back "
+                    + "into its swarm: nothing listens at 10.77.0.1:2377");
+            restore(fresh, file, "pass", "10.77.0.4").ok();
+            String foreign = other.start().init().swarm("join-token", "-q", "worker").ok().text();
+            refused(rejoin(cluster, 1, foreign, cluster.address(3)), MEMBER);
+            refused(rejoin(cluster, 3, token, cluster.address(3)), MEMBER);
+
+            String command = fresh.swarm("join-token", "worker").ok().lines().stream()
+                    .filter(line -> line.contains(" join --token ")).findFirst().orElseThrow();
+            String[] words = command.substring(command.indexOf("join")).split(" ");
+            assertEquals(BACK, cluster.node(1).swarm(words).ok().text());
+            try (ExecutorService both = Executors.newVirtualThreadPerTaskExecutor()) {
+                Future<CommandResult> first = both.submit(() -> cluster.node(2).swarm(words));
+                CommandResult second = cluster.node(2).swarm(words);
+                CommandResult won = second.status() == 0 ? second : first.get();
+                assertEquals(BACK, won.ok().text());
+                refused(second.status() == 0 ? first.get() : second, MEMBER);
+            }
+            Lab.await("both workers are ready", () -> state(fresh, "node2").equals("ready")
+                    && state(fresh, "node3").equals("ready"));
+            cluster.node(2).kill();
+            cluster.start(2);
+            Lab.await("it has kept the address", () -> TestCluster.info(cluster.node(2))
+                    .str("Error").isEmpty() && state(fresh, "node3").equals("ready"));
+            assertEquals(tasks, tasks(cluster));
+        }
+    }
+
+    private static CommandResult rejoin(TestCluster cluster, int node, String token,
+            String address) throws IOException {
+        return cluster.node(node).swarm("join", "--token", token, address);
+    }
+}

@@ -1,0 +1,56 @@
+package e2e.net;
+
+import static e2e.net.ClientsSlow.attempt;
+import static e2e.net.ClientsSlow.docker;
+import static e2e.net.ClientsSlow.finds;
+import static e2e.net.ClientsSlow.manager;
+import static e2e.net.ClientsSlow.web;
+import static e2e.net.ClientsSlow.worker;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import e2e.Lab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Docker Compose on the swarm of `ClientsSlow`.
+class ComposeSoak {
+    private static final String COMPOSE = """
+            services:
+              db:
+                image: busybox:lab
+                command: sleep 100000
+                init: true
+                networks: [default, front]
+            networks: {front: {external: true}}
+            """;
+
+    @BeforeAll static void formSwarm() throws IOException {
+        ClientsSlow.formSwarm();
+    }
+
+    @AfterAll static void close() throws IOException {
+        ClientsSlow.close();
+    }
+
+    /// Debian 12 has only the first version of Compose, which does not compare networks.
+    @Test void composeKeepsUnchangedContainers(@TempDir Path files) throws IOException {
+        assumeTrue(attempt(manager, "compose version").status() == 0, "Docker Compose");
+        String compose = "compose -p app -f " + Files.writeString(files.resolve("c.yml"), COMPOSE);
+        for (Lab node : List.of(manager, worker)) {
+            docker(node, compose + " up -d");
+            String id = docker(node, compose + " ps -q");
+            docker(node, compose + " up -d");
+            assertEquals(id, docker(node, compose + " ps -q"));
+            Lab.await("names work", () -> finds(node, id, "tasks.web")
+                    && finds(manager, web(), "db"));
+            docker(node, compose + " down");
+        }
+    }
+}
