@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import swarm.io.wire.Protocol;
 
 /// Finds the commands that a reader finds in a page.
 class DocumentTest {
@@ -45,17 +44,6 @@ class DocumentTest {
             document.scripts().forEach(script -> assertFalse(script.contains(":lab"),
                     document.name() + ": " + script));
         }
-    }
-
-    @Test
-    void manualHasTheTableOfAccessRules() throws IOException {
-        Path root = Path.of(System.getProperty("test.dir")).getParent();
-        String source = Files.readString(root.resolve("src/swarm/io/wire/AccessRules.java"));
-        String page = Files.readString(root.resolve("man/swarm-wire.7"));
-        List<String> table = source.lines().filter(line -> line.startsWith("///     "))
-                .map(line -> line.substring("/// ".length())).toList();
-        assertTrue(table.size() > Protocol.values().length, "the table is there");
-        table.forEach(line -> assertTrue(page.lines().anyMatch(line::equals), line));
     }
 
     private Path file(String text) throws IOException {

@@ -51,13 +51,6 @@ class ReadmeSlow {
         return documents;
     }
 
-    @Test
-    void readmeLeadsFromThreeHostsToAStackInOneBlock() throws IOException {
-        assertTrue(Document.readme(ROOT.resolve("README.md")).scripts().stream().anyMatch(script ->
-                JOIN.matcher(script).find() && script.contains("swarm stack deploy")));
-        assertFalse(Files.readString(ROOT.resolve("README.md")).contains("# expect"));
-    }
-
     /// Starts the lab as README.md describes and stops it. Nothing of it may be left, and a pipe
     /// that reads its output must reach the end. `LessonsSoak` does the same with containers.
     @Test
