@@ -16,7 +16,7 @@ class WrongClockSoak {
             cluster.unhurried();
             Lab leader = cluster.node(0);
             leader.stop();
-            cluster.start(0, ClockSlow.withClock("FAKETIME=+3m"));
+            cluster.start(0, ClockSoak.withClock("FAKETIME=+3m"));
             Lab.await("the clock is named", () -> leader.swarm("status").out()
                     .contains("! node1 is ready: its clock is 180 seconds ahead"));
             leader.stop();
@@ -29,6 +29,6 @@ class WrongClockSoak {
     @ParameterizedTest
     @ValueSource(strings = {"+3m", "-3m"})
     void forcedUpdateChoosesTheSameBuilds(String offset) throws IOException {
-        RolledBackBuildSlow.updateAndRollBack(ClockSlow.withClock("FAKETIME=" + offset));
+        RolledBackBuildSlow.updateAndRollBack(ClockSoak.withClock("FAKETIME=" + offset));
     }
 }

@@ -1,5 +1,9 @@
 package e2e.node;
 
+import static e2e.node.LogsSlow.BOTH;
+import static e2e.node.LogsSlow.SAY;
+import static e2e.node.LogsSlow.copiers;
+import static e2e.node.LogsSlow.global;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,16 +12,24 @@ import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import swarm.http.ClientResponse;
+import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
 import swarm.json.Json;
 
 /// The output of all tasks, on whatever node they run, read through any manager.
 class LogsSlow {
+    private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     static final String BOTH = "?stdout=1&stderr=1";
     /// Prints its node on both streams and keeps running.
     static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
@@ -164,5 +176,50 @@ class LogsSlow {
             }
         }
         return copiers;
+    }
+
+    /// A client that follows a stream until it is closed. It may also not read.
+    static final class Followed implements AutoCloseable {
+        private final HttpClient http;
+        private final ClientResponse call;
+        private final Thread reader;
+        private final StringBuffer read = new StringBuffer();
+
+        Followed(Lab lab, String service) throws IOException {
+            this(lab, service, true);
+        }
+
+        Followed(Lab lab, String service, boolean reads) throws IOException {
+            http = new HttpClient(Endpoint.unix(lab.host().substring("unix://".length())),
+                    new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS), 0);
+            call = http.send(new Request("GET", "/services/" + service + "/logs" + BOTH
+                    + "&follow=1", Headers.NONE), new byte[0]);
+            assertEquals(200, call.status());
+            reader = Thread.ofVirtual().unstarted(this::read);
+            if (reads) {
+                reader.start();
+            }
+        }
+
+        private void read() {
+            byte[] buffer = new byte[4_096];
+            try {
+                for (int n = call.body().read(buffer, 0, buffer.length); n > 0;
+                        n = call.body().read(buffer, 0, buffer.length)) {
+                    read.append(new String(buffer, 0, n, StandardCharsets.ISO_8859_1));
+                }
+            } catch (IOException closed) {
+                read.append("closed");
+            }
+        }
+
+        long count(String text) {
+            return read.toString().lines().filter(line -> line.contains(text)).count();
+        }
+
+        @Override public void close() throws IOException {
+            call.close();
+            http.close();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package e2e.node;
 
-import static e2e.node.LogsSlow.BOTH;
 import static e2e.node.LogsSlow.SAY;
 import static e2e.node.LogsSlow.copiers;
 import static e2e.node.LogsSlow.global;
@@ -10,26 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
+import e2e.node.LogsSlow.Followed;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import swarm.http.ClientResponse;
-import swarm.http.Endpoint;
-import swarm.http.Headers;
-import swarm.http.HttpClient;
-import swarm.http.Request;
-import swarm.http.Timeouts;
 
 /// The logs of services on several nodes, with nodes and clients that fail.
 class LogsSoak {
     private static final String INCOMPLETE = "error from daemon in stream: Error grabbing logs: "
             + "warning: incomplete log stream. some logs could not be retrieved for the following "
             + "reasons: ";
-    private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
 
     @Test
     void everyManagerReturnsTheLogsOfAllNodes() throws IOException {
@@ -87,51 +79,6 @@ class LogsSoak {
             Lab.await("nobody copies for a client that has gone",
                     () -> copiers(cluster).isEmpty());
             cluster.awaitStates(TreeMap::new);
-        }
-    }
-
-    /// A client that follows a stream until it is closed. It may also not read.
-    private static final class Followed implements AutoCloseable {
-        private final HttpClient http;
-        private final ClientResponse call;
-        private final Thread reader;
-        private final StringBuffer read = new StringBuffer();
-
-        Followed(Lab lab, String service) throws IOException {
-            this(lab, service, true);
-        }
-
-        Followed(Lab lab, String service, boolean reads) throws IOException {
-            http = new HttpClient(Endpoint.unix(lab.host().substring("unix://".length())),
-                    new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS), 0);
-            call = http.send(new Request("GET", "/services/" + service + "/logs" + BOTH
-                    + "&follow=1", Headers.NONE), new byte[0]);
-            assertEquals(200, call.status());
-            reader = Thread.ofVirtual().unstarted(this::read);
-            if (reads) {
-                reader.start();
-            }
-        }
-
-        private void read() {
-            byte[] buffer = new byte[4_096];
-            try {
-                for (int n = call.body().read(buffer, 0, buffer.length); n > 0;
-                        n = call.body().read(buffer, 0, buffer.length)) {
-                    read.append(new String(buffer, 0, n, StandardCharsets.ISO_8859_1));
-                }
-            } catch (IOException closed) {
-                read.append("closed");
-            }
-        }
-
-        long count(String text) {
-            return read.toString().lines().filter(line -> line.contains(text)).count();
-        }
-
-        @Override public void close() throws IOException {
-            call.close();
-            http.close();
         }
     }
 
