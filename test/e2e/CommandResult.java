@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A program that has ended: its exit status, its output and its duration.
 public record CommandResult(List<String> command, int status, String out, String err, long ms) {
-    private static final long TIMEOUT_S = 300;
+    public static final long TIMEOUT_S = 300;
 
     /// Runs a program with empty standard input. If it takes too long, it is
     /// killed and the test fails.

@@ -20,11 +20,12 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import swarm.cli.LabEnvironment;
 
 /// One daemon on this machine, in a directory of its own, used as a user would use it.
 ///
 /// The idea: `start` runs `swarm.jar daemon` as a child process, so that a test can really kill it.
-/// `swarm(…)` runs the command line in a JVM of its own with the environment that a user would set.
+/// `swarm(…)` runs the command line with the environment that a user would set.
 /// Several labs can run at once on loopback addresses.
 ///
 /// Invariants: `close` leaves no process, no container and no file of this lab.
@@ -218,8 +219,11 @@ public final class Lab implements AutoCloseable {
         return daemon.exitValue();
     }
 
-    /// Runs one command of our own command line.
+    /// Runs one command of our own command line. It gets a JVM of its own only if it needs one.
     public CommandResult swarm(String... args) throws IOException {
+        if (jar.equals(JAR) && LabEnvironment.canRun(List.of(args), this::answers)) {
+            return LabEnvironment.run(environment, List.of(args));
+        }
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(jvmFlags(jar, "swarm.aot"));
         command.addAll(List.of("-jar", jar));
