@@ -3,17 +3,16 @@ package e2e;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assertions;
 
 /// A real Docker engine for tests: the one that `SWARM_TEST_ENGINE` names, or one
 /// that `engine.sh` starts.
 ///
-/// If there is none (no root, no dockerd), the test is skipped with the reason. If
-/// `SWARM_TEST_REQUIRED` is set, it fails.
+/// If there is none (no root, no dockerd), the test is skipped with the reason.
 public final class TestEngine implements AutoCloseable {
     private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
     private static final String BUILD = "d=$(mktemp -d); head -c %d /dev/urandom >$d/data; "
@@ -135,11 +134,17 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    /// Skips the test if a requirement is missing, or fails it if `SWARM_TEST_REQUIRED` is set.
+    /// Returns the folder with the programs of a package that `engine.sh fetch` has unpacked.
+    public static Path fetched(String suite, String debianPackage) {
+        Path folder = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
+                System.getenv("HOME") + "/.cache"), "swarm/engines", suite + "-" + debianPackage);
+        need(Files.isDirectory(folder),
+                "this needs `sh test/e2e/engine.sh fetch " + suite + " " + debianPackage + "`");
+        return folder;
+    }
+
+    /// Skips the test if a requirement is missing. That fails the gate and the soak.
     public static void need(boolean there, String what) {
-        if (System.getenv("SWARM_TEST_REQUIRED") != null) {
-            Assertions.assertTrue(there, what);
-        }
         assumeTrue(there, what);
     }
 }

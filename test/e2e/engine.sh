@@ -6,6 +6,7 @@
 #     engine.sh stop DIR      stop it, with its containers, and remove DIR
 #     engine.sh restart DIR   stop the engine alone, hard with `restart DIR KILL`, and start it
 #     engine.sh fetch SUITE   unpack the engine of a Debian suite into ~/.cache/swarm/engines/SUITE
+#     engine.sh fetch SUITE PACKAGE   the same for the programs of a package, into SUITE-PACKAGE
 #
 # SWARM_TEST_DOCKERD chooses the engine: `installed` (the default), a suite that was fetched, or the
 # absolute path of a folder with dockerd and containerd. With `+containerd` after it the engine has
@@ -18,7 +19,7 @@
 # flags of dockerd. Everything is stopped by the pid that the engine wrote into DIR.
 set -eu
 
-usage() { sed -n '4,8s/^# \{0,4\}//p' "$0" >&2; exit 2; }
+usage() { sed -n '4,9s/^# \{0,4\}//p' "$0" >&2; exit 2; }
 fail() { echo "engine.sh: $*" >&2; exit 1; }
 
 engines=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm/engines
@@ -29,21 +30,24 @@ fetch() {
     # shellcheck disable=SC2016 # apt expands the field
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
     [ -n "$mirror" ] || fail "apt knows no Debian mirror; run apt-get update on a Debian host"
-    work=$engines/$1.new
+    name=$1${2:+-$2} packages=${2:-docker.io containerd}
+    work=$engines/$name.new
     rm -rf "$work" && mkdir -p "$work/lists/partial" && cd "$work"
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $1 main" > list
     apt="apt-get -qq -o Dir::Etc::SourceList=$work/list -o Dir::Etc::SourceParts=-
         -o Dir::State::Lists=$work/lists -o Dir::Cache=$work -o APT::Sandbox::User=$(id -un)
         -o Acquire::Languages=none -o Acquire::Retries=3"
-    { $apt update && $apt download docker.io containerd; } || fail "cannot download $1's engine"
+    # shellcheck disable=SC2086 # the packages are words
+    { $apt update && $apt download $packages; } || fail "cannot download $packages of $1"
     for package in *.deb; do dpkg-deb -x "$package" root; done
-    mv root/usr/sbin/* root/usr/bin
-    rm -rf "${engines:?}/$1" && mv root/usr/bin "$engines/$1" && rm -rf "$work"
+    mkdir programs
+    find root/usr -type f -executable ! -path '*/share/*' -exec mv -t programs {} +
+    rm -rf "${engines:?}/$name" && mv programs "$engines/$name" && rm -rf "$work"
 }
 
 case ${1:-} in start|stop|restart|fetch) ;; *) usage ;; esac
 [ -n "${2:-}" ] || usage
-[ "$1" != fetch ] || { fetch "$2"; exit; }
+[ "$1" != fetch ] || { fetch "$2" "${3:-}"; exit; }
 mkdir -p "$2"
 dir=$(cd "$2" && pwd)
 socket=$dir/docker.sock
@@ -57,7 +61,7 @@ alive() {
     pid=$(cat "$1" 2>/dev/null) && tr '\0' ' ' 2>/dev/null < "/proc/$pid/cmdline" | grep -qF "$dir/"
 }
 
-answers() { docker -H "unix://$socket" version >/dev/null 2>&1; }
+answers() { [ -S "$socket" ] && docker -H "unix://$socket" version >/dev/null 2>&1; }
 
 # overlay2 needs a container's cgroup files, a namespace of its own, and a file system that is not
 # itself an overlay. vfs works everywhere, but slowly.
@@ -133,9 +137,7 @@ import_image() {
     root=$dir/busybox
     mkdir -p "$root/bin" "$root/tmp" "$root/etc" "$root/proc" "$root/sys" "$root/dev"
     cp "$busybox" "$root/bin/busybox"
-    "$busybox" --list | while read -r applet; do
-        [ "$applet" = busybox ] || ln -sf busybox "$root/bin/$applet"
-    done
+    chroot "$root" /bin/busybox --install -s /bin
     echo 'root:x:0:0:root:/:/bin/sh' > "$root/etc/passwd"
     tar -C "$root" -c . | docker -H "unix://$socket" import --change 'CMD ["sh"]' - busybox:lab \
         >/dev/null

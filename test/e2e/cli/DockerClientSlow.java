@@ -2,7 +2,6 @@ package e2e.cli;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import e2e.CommandResult;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +35,6 @@ import swarm.json.Json;
 /// Two kinds of calls are excluded: those that print times, which Docker's client computes from the
 /// real clock, and those where our output differs.
 class DockerClientSlow {
-    private static final String RECORDED = "28.";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir"), "golden", "cli");
     private static final List<String> TOP = List.of("init", "join", "leave", "join-token", "update",
             "ca", "unlock", "unlock-key");
@@ -45,14 +43,20 @@ class DockerClientSlow {
     /// complete, ports are listed one by one, and errors say that they come from the daemon.
     private static final Pattern DEPARTS = Pattern.compile(
             "\\$ (.* inspect .*--pretty.*|node ps -q .*|service ls( --format .*)?|unlock)");
+    /// The calls whose text the client of Debian 13 words otherwise.
+    private static final Pattern REWORDED =
+            Pattern.compile("--help'|inspect .*nope|password manager|follow the instructions");
 
     @TempDir
     private Path scratch;
+    /// The `PATH` with the client.
+    private String programs;
     private final TreeMap<String, Json.Obj> answers = new TreeMap<>();
 
     @Test
     void dockersClientPrintsTheRecordedOutput() throws Exception {
-        assumeTrue(run("--version").out().contains("version " + RECORDED), "docker " + RECORDED);
+        programs = RecordedSessions.pathWithClient();
+        boolean recorded = RecordedSessions.hasRecordedClient();
         for (Json item : Json.parse(Files.readAllBytes(GOLDEN.resolve("world.json"))).asArr()) {
             answers.put(item.asObj().str("ask"), item.asObj());
         }
@@ -65,6 +69,7 @@ class DockerClientSlow {
             for (String file : List.of("node.txt", "secret.txt", "service.txt", "swarm.txt")) {
                 for (String call : Files.readString(GOLDEN.resolve(file)).split("\n\n")) {
                     if (call.startsWith("$ ") && !call.contains(" ago")
+                            && (recorded || !REWORDED.matcher(call).find())
                             && !DEPARTS.matcher(call.split("\n")[0]).matches()) {
                         checks.add(() -> check(call));
                     }
@@ -100,7 +105,8 @@ class DockerClientSlow {
 
     /// Runs a line in a shell, which splits it as it would for a user.
     private CommandResult run(String line) throws IOException {
-        return CommandResult.run(Map.of("DOCKER_HOST", "unix://" + scratch.resolve("s")),
+        return CommandResult.run(
+                Map.of("PATH", programs, "DOCKER_HOST", "unix://" + scratch.resolve("s")),
                 List.of("sh", "-c", "exec docker " + line));
     }
 

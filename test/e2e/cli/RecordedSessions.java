@@ -1,7 +1,6 @@
 package e2e.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -38,14 +37,24 @@ public final class RecordedSessions implements AutoCloseable {
     private final TestNetwork network;
 
     private RecordedSessions(int hosts) throws IOException {
+        environment.put("PATH", pathWithClient());
         network = TestNetwork.of(hosts);
         environment.put("FILES", GOLDEN.toString());
     }
 
+    /// Returns a `PATH` whose `docker` prints what was recorded: the installed one if it has the
+    /// recorded version, and otherwise that of Debian 13.
+    static String pathWithClient() throws IOException {
+        return (hasRecordedClient() ? "" : TestEngine.fetched("trixie", "docker-cli") + ":")
+                + System.getenv("PATH");
+    }
+
+    static boolean hasRecordedClient() throws IOException {
+        return CommandResult.run("sh", "-c", "docker --version").out().startsWith(CLIENT);
+    }
+
     /// Replays a session, and fails with a list of all differences.
     static void replay(String name) throws IOException {
-        assumeTrue(CommandResult.run("sh", "-c", "docker --version").out()
-                .startsWith(CLIENT), CLIENT);
         List<Step> steps = recorded(name);
         int last = steps.stream().mapToInt(Step::host).max().orElseThrow();
         try (RecordedSessions session = new RecordedSessions(last + 1)) {

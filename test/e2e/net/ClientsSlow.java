@@ -72,7 +72,7 @@ class ClientsSlow {
         }
     }
 
-    static CommandResult attempt(Lab node, String line) throws IOException {
+    private static CommandResult attempt(Lab node, String line) throws IOException {
         return node.with("sh", "-c", "docker -H " + node.host() + " " + line);
     }
 

@@ -1,15 +1,14 @@
 package e2e.net;
 
-import static e2e.net.ClientsSlow.attempt;
 import static e2e.net.ClientsSlow.docker;
 import static e2e.net.ClientsSlow.finds;
 import static e2e.net.ClientsSlow.manager;
 import static e2e.net.ClientsSlow.web;
 import static e2e.net.ClientsSlow.worker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import e2e.Lab;
+import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +40,11 @@ class ComposeSoak {
 
     /// Debian 12 has only the first version of Compose, which does not compare networks.
     @Test void composeKeepsUnchangedContainers(@TempDir Path files) throws IOException {
-        assumeTrue(attempt(manager, "compose version").status() == 0, "Docker Compose");
-        String compose = "compose -p app -f " + Files.writeString(files.resolve("c.yml"), COMPOSE);
+        Path program = TestEngine.fetched("sid", "docker-compose").resolve("docker-compose");
+        Files.createSymbolicLink(Files.createDirectory(files.resolve("cli-plugins"))
+                .resolve(program.getFileName()), program);
+        String compose = "--config " + files + " compose -p app -f "
+                + Files.writeString(files.resolve("c.yml"), COMPOSE);
         for (Lab node : List.of(manager, worker)) {
             docker(node, compose + " up -d");
             String id = docker(node, compose + " ps -q");
