@@ -41,7 +41,9 @@ ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
 	-Dtest.dir=$(CURDIR)/test -Dswarm.jar=$(CURDIR)/swarm.jar
 # The tests share the processors with daemons, and the serial collector takes least of them.
 SERIAL  = $(ON_PATH) -XX:+UseSerialGC
-RUN     = $(SERIAL) run.Run
+# Most tests run their code once or wait for other processes, and need only the fast compiler.
+BRIEF   = $(SERIAL) -XX:TieredStopAtLevel=1
+RUN     = $(BRIEF) run.Run
 # The simulator runs much code and has no hot loop. With the usual inlining, compiling it takes more
 # processor time than the first seeds themselves. A large young generation outlasts most of a
 # seed's objects, which are then never copied.
@@ -51,7 +53,7 @@ SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders 
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 APART  := sh test/run/world.sh
 
-.PHONY: all help lab lab-help lab-down test accept e2e soak sessions sim crashes fuzz chaos agents leaks mutants bench tidy man examples install uninstall bundle clean
+.PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim crashes fuzz chaos agents leaks mutants bench tidy man examples install uninstall bundle clean
 .DELETE_ON_ERROR:
 
 all: swarm.jar            ## build ./swarm.jar (the default); the same sources give the same bytes
@@ -68,8 +70,8 @@ lab-help:                 ## list the lab's commands (kill, cut, heal ...); less
 lab-down:                 ## stop what `make lab` started and remove its files
 	@JAVA=$(JAVA) sh examples/lab.sh down
 
-test: build/tests.stamp   ## run all tests but the long ones, or some classes: make test ONLY=Scheduler
-	@$(APART) $(RUN) quick $(if $(ONLY),'$(ONLY)')
+test: build/tests.stamp   ## run the tests that need no root and no Docker, or some: make test ONLY=Scheduler
+	@$(APART) $(RUN) quick '$(ONLY)'
 
 accept:                   ## show which recordings in test/golden have changed; YES=1 accepts them
 	@cd build/recorded 2>/dev/null && find . -type f | while read -r file; do \
@@ -77,14 +79,16 @@ accept:                   ## show which recordings in test/golden have changed; 
 		[ -z "$(YES)" ] || mv $$file ../../test/golden/$$file; \
 	done; true
 
-# These tests wait for other processes, so their own JVM needs only its fast compiler. Runs that are
-# given the same folder as QUEUE share the classes. KIND=soak selects the tests of `make soak`.
-e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY='.*Roles.*'
-	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 run.Run $(or $(KIND),long) \
-		'$(or $(ONLY),.*)' $(QUEUE)
+# Runs that are given the same folder as QUEUE share the classes. KIND=soak selects the classes *Soak.
+e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
+	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.))' $(QUEUE)
 
-soak: build/tests.stamp $(CACHES) ## run what is too long for CI, for a time: make soak MINUTES=60
-	@sh test/run/soak.sh '$(or $(MINUTES),60)'
+simulations: build/tests.stamp ## run the long tests of the simulator
+	@$(SIMULATOR) run.Run long '^sim\.'
+
+soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
+	@sh test/run/needs.sh soak
+	@exec $(BRIEF) run.SoakItems '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)'
 
 sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
 	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
@@ -97,7 +101,7 @@ crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 
 	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
 
 fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
-	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
+	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)'
 
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
 	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
@@ -124,7 +128,7 @@ man:                      ## check that the manual pages format without a warnin
 		| sed "s|^|$$page: |" | grep . && exit 1; \
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
-examples: build/tests.stamp ## run the commands of README.md, the manual pages and examples/
+examples: build/tests.stamp $(CACHES) ## run the commands of README.md, the manual pages and examples/
 	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
 
 # The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.

@@ -109,9 +109,11 @@ final class Report implements TestExecutionListener {
         }
     }
 
-    /// Whether at least one test passed and none failed.
+    /// Whether at least one test passed and none failed. With `SWARM_TEST_REQUIRED`, which the gate
+    /// and the soak set, none may have been skipped.
     boolean green() {
-        return failed.isEmpty() && passed + flaky.size() > 0;
+        return failed.isEmpty() && passed + flaky.size() > 0
+                && (skipped.isEmpty() || System.getenv("SWARM_TEST_REQUIRED") == null);
     }
 
     void print(PrintWriter out) {

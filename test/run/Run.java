@@ -1,53 +1,46 @@
 package run;
 
-import static org.junit.platform.engine.discovery.ClassNameFilter.includeClassNamePatterns;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClasspathRoots;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
-import org.junit.platform.engine.FilterResult;
-import org.junit.platform.engine.TestDescriptor;
-import org.junit.platform.engine.TestSource;
-import org.junit.platform.engine.TestTag;
-import org.junit.platform.engine.support.descriptor.ClassSource;
-import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.Launcher;
-import org.junit.platform.launcher.LauncherDiscoveryRequest;
-import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs tests: the quick ones (`quick`), the long ones (`long`), those that are too long for the
-/// gate (`soak`), the classes that are named, or one test again by its id (`again`). The first
-/// three accept a pattern for class names; `quick` with a pattern runs all tests of these classes.
+/// Runs tests: the classes whose names end in `Test` (`quick`), `Slow` (`long`) or `Soak` (`soak`),
+/// the classes that are named, or one test again by its id (`again`). The first three accept a
+/// pattern for a part of the name. The whole name of a class selects it whatever its suffix is.
 ///
-/// The idea: JUnit's own launcher, in two passes. Classes outside package `e2e` use no clock and
-/// no socket and run concurrently. Classes inside it start real daemons and run one after the
-/// other. Long tests that fail are repeated once, because the machine may have been busy; quick
-/// tests are not. Several runs of `long` share the classes if each gets the same directory after
-/// the pattern (`ClassQueue`).
+/// The idea: JUnit's own launcher. Quick classes run concurrently, all others one after the other.
+/// Long tests that fail are repeated once, because the machine may have been busy. Several runs
+/// share the classes if each gets the same directory after the pattern (`ClassQueue`).
 ///
-/// Leaves to others: compilation (the Makefile), and skipping (a test's own
-/// assumption gives the reason).
+/// Leaves to others: compilation (the Makefile), and the verdict (`Report`).
 /// Invariants: the last line counts every test. The exit status is 1 if a test
 /// failed or none was found.
 public final class Run {
-    /// The tests to run, by length.
-    private enum TestKind { QUICK, LONG, SOAK, ANY }
+    private static final String EXECUTION = "junit.jupiter.execution.";
+    /// A test of the gate that takes this long hangs. It fails with a dump of all threads.
+    private static final Map<String, String> BOUNDED = Map.of(
+            EXECUTION + "timeout.default", "10 m",
+            EXECUTION + "timeout.threaddump.enabled", "true");
 
     private final Launcher launcher = LauncherFactory.create();
     private final Report report = new Report();
-    /// Whether other runs had taken every class; set by `longTests`.
+    private final Map<String, String> settings = new TreeMap<>();
+    /// Whether other runs had taken every class; set by `inTurn`.
     private boolean late;
 
     private Run() {
@@ -56,21 +49,18 @@ public final class Run {
     public static void main(String[] args) throws IOException, InterruptedException {
         Run run = new Run();
         String what = args.length == 0 ? "" : args[0];
+        String only = args.length > 1 ? args[1] : "";
+        Optional<Path> shared = Arrays.stream(args).skip(2).findFirst().map(Path::of);
         switch (what) {
-            case "quick" -> {
-                TestKind testKind = args.length > 1 ? TestKind.ANY : TestKind.QUICK;
-                String only = args.length > 1 ? ".*(" + args[1] + ").*" : ".*";
-                run.pass(everything(), testKind, "^(?!e2e\\.)" + only, true);
-                run.pass(everything(), testKind, "^e2e\\." + only, false);
-            }
-            case "long", "soak" -> {
-                run.longTests(what.equals("long") ? TestKind.LONG : TestKind.SOAK,
-                        args.length > 1 ? args[1] : ".*",
-                        Arrays.stream(args).skip(2).findFirst().map(Path::of));
+            case "quick" -> run.concurrently(classes("Test", only));
+            case "long" -> {
+                run.settings.putAll(BOUNDED);
+                run.inTurn(classes("Slow", only), shared);
                 run.report.rerunFailures();
             }
-            case "again" -> run.pass(List.of(selectUniqueId(args[1])), TestKind.ANY, ".*", false);
-            default -> run.pass(named(args), TestKind.ANY, ".*", false);
+            case "soak" -> run.inTurn(classes("Soak", only), shared);
+            case "again" -> run.execute(List.of(selectUniqueId(only)));
+            default -> run.execute(named(List.of(args)));
         }
         if (!what.equals("again")) {
             run.report.print(new PrintWriter(System.out, true));
@@ -78,78 +68,45 @@ public final class Run {
         System.exit(run.report.green() || run.late ? 0 : 1);
     }
 
-    /// Runs the long tests of the matching classes that no other run has taken.
-    private void longTests(TestKind testKind, String names, Optional<Path> shared)
-            throws IOException {
-        TestPlan plan = launcher.discover(request(everything(), testKind, names, false));
-        List<String> classes = plan.getRoots().stream()
-                .flatMap(engine -> plan.getChildren(engine).stream())
-                .map(type -> className(type.getSource())).toList();
+    private void concurrently(List<String> classes) {
+        settings.putAll(BOUNDED);
+        settings.put(EXECUTION + "parallel.enabled", "true");
+        settings.put(EXECUTION + "parallel.mode.classes.default", "concurrent");
+        execute(named(classes));
+    }
+
+    /// Runs those of the classes that no other run takes.
+    private void inTurn(List<String> classes, Optional<Path> shared) throws IOException {
         ClassQueue queue = new ClassQueue(classes, shared);
         Optional<String> next = queue.take();
         late = next.isEmpty() && !classes.isEmpty();
         for (; next.isPresent(); next = queue.take()) {
-            pass(List.of(selectClass(next.get())), testKind, ".*", false);
+            execute(List.of(selectClass(next.get())));
         }
     }
 
-    private void pass(List<DiscoverySelector> from, TestKind testKind, String names,
-            boolean abreast) {
-        launcher.execute(request(from, testKind, names, abreast), report);
+    private void execute(List<? extends DiscoverySelector> tests) {
+        launcher.execute(LauncherDiscoveryRequestBuilder.request().selectors(tests)
+                .configurationParameters(settings).build(), report);
     }
 
-    private static LauncherDiscoveryRequest request(List<DiscoverySelector> from,
-            TestKind testKind, String names, boolean abreast) {
-        return LauncherDiscoveryRequestBuilder.request()
-                .selectors(from)
-                .filters(includeClassNamePatterns(names), lengthFilter(testKind))
-                .configurationParameter("junit.jupiter.execution.parallel.enabled", "" + abreast)
-                .configurationParameter(
-                        "junit.jupiter.execution.parallel.mode.classes.default", "concurrent")
-                .build();
-    }
-
-    private static List<DiscoverySelector> everything() {
-        for (String entry : System.getProperty("java.class.path").split(":", -1)) {
-            if (entry.endsWith("test-classes")) {
-                return List.copyOf(selectClasspathRoots(Set.of(Path.of(entry))));
-            }
+    /// Returns the sorted names of the classes that a suffix and a pattern select.
+    static List<String> classes(String suffix, String only) throws IOException {
+        Path root = Arrays.stream(System.getProperty("java.class.path").split(":"))
+                .filter(entry -> entry.endsWith("test-classes")).findFirst().map(Path::of)
+                .orElseThrow(() -> new IOException("no test-classes on the class path"));
+        Pattern part = Pattern.compile(only);
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.map(file -> root.relativize(file).toString())
+                    .filter(file -> file.matches("[^$]+(Test|Slow|Soak)\\.class"))
+                    .map(file -> file.replace(".class", "").replace('/', '.'))
+                    .filter(name -> name.endsWith(suffix) && part.matcher(name).find()
+                            || ("." + name).endsWith("." + only))
+                    .sorted().toList();
         }
-        throw new IllegalStateException("no test-classes on the class path");
     }
 
-    private static List<DiscoverySelector> named(String[] names) {
-        List<DiscoverySelector> named = new ArrayList<>();
-        Arrays.stream(names).forEach(name -> named.add(selectClass(name)));
-        return named;
-    }
-
-    private static PostDiscoveryFilter lengthFilter(TestKind testKind) {
-        return test -> FilterResult.includedIf(testKind == TestKind.ANY || !ofMethod(test)
-                || kindOf(test) == testKind);
-    }
-
-    /// Whether this is a test or a method that creates tests. Classes are always kept,
-    /// because they contain tests.
-    private static boolean ofMethod(TestDescriptor test) {
-        return test.isTest() || test.getSource().map(s -> s instanceof MethodSource).orElse(false);
-    }
-
-    /// Returns the kind of a test, from its tags or from the end of the name of its class.
-    private static TestKind kindOf(TestDescriptor test) {
-        String owner = className(test.getSource());
-        if (test.getTags().contains(TestTag.create("soak")) || owner.matches("e2e\\..*Soak")) {
-            return TestKind.SOAK;
-        }
-        return test.getTags().contains(TestTag.create("e2e")) || owner.endsWith("Slow")
-                ? TestKind.LONG : TestKind.QUICK;
-    }
-
-    private static String className(Optional<TestSource> test) {
-        return test.map(source -> switch (source) {
-            case MethodSource method -> method.getClassName();
-            case ClassSource type -> type.getClassName();
-            default -> "";
-        }).orElse("");
+    private static List<? extends DiscoverySelector> named(List<String> classes) {
+        return classes.stream().map(name -> selectClass(name)).toList();
     }
 }

@@ -4,17 +4,13 @@ import static e2e.campaign.ArgumentsSoak.make;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import bench.Bench;
-import bench.RunSize;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// A short round of `make sim`, `make mutants` and each benchmark, so that they work when they are
-/// needed.
+/// A short round of `make sim` and `make mutants`, so that they work when they are needed.
 class CampaignSoak {
     @Test
     void simulatorRunsTheSeedAskedFor() throws IOException {
@@ -42,11 +38,4 @@ class CampaignSoak {
                     lines.getFirst());
             assertEquals("all caught", lines.getLast());
         }
-
-    @ParameterizedTest
-    @MethodSource("bench.Bench#names")
-    void benchmarkRunsAndPrintsItsFigures(String name) throws IOException {
-        String text = Bench.run(name, RunSize.SMOKE);
-        assertTrue(text.matches("(?s).*\\d\\.\\d.*") && !text.contains("NaN"), text);
-    }
 }

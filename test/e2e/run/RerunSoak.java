@@ -15,16 +15,20 @@ import java.util.Map;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How a test run treats tests that fail once. Planted tests are compiled into a scratch directory
 /// and run as `make e2e` and `make test` run theirs.
 class RerunSoak {
+    private static final Map<String, String> NAMES =
+            Map.of("quick", "PlantedTest", "long", "PlantedSlow", "soak", "PlantedSoak");
     /// The source of a test class. `once(name)` fails on its first call.
     private static final String PLANTED = """
             import java.nio.file.*;
             import java.util.stream.Stream;
             import org.junit.jupiter.api.*;
-            %s class Planted {
+            class %s {
                 static void once(String name) throws Exception {
                     Path calls = Path.of(System.getProperty("calls"), name);
                     boolean first = Files.notExists(calls);
@@ -47,7 +51,7 @@ class RerunSoak {
                 return Stream.of("one", "two").map(name -> DynamicTest.dynamicTest(name,
                         () -> { if (name.equals("two")) { once(name); } }));
             }
-            @Tag("e2e") static class Unready {
+            @Nested class Unready {
                 @BeforeAll static void prepare() throws Exception {
                     once("prepare");
                 }
@@ -63,12 +67,12 @@ class RerunSoak {
     void testThatPassesWhenRepeatedIsFlakyAndTheRunPasses() throws IOException {
         CommandResult result = run("long", SOUND + FLAKY);
         assertEnd(result, 0, "5 passed, 0 failed, 0 skipped");
-        for (String name : List.of("Planted.unsteady()", "Planted.made().two", "Planted$Unready")) {
-            assertTrue(result.out().contains("\nFLAKY " + name + "\njava.lang.AssertionError: the "
-                    + "first call of "), result.out());
+        for (String name : List.of("unsteady()", "made().two", "Unready")) {
+            assertTrue(result.out().contains("\nFLAKY PlantedSlow." + name
+                    + "\njava.lang.AssertionError: the first call of "), result.out());
         }
         assertTrue(result.lines().contains("3 passed only at the second try"), result.out());
-        assertTrue(result.out().contains("\n\tat Planted.once("), result.out());
+        assertTrue(result.out().contains("\n\tat PlantedSlow.once("), result.out());
         assertFalse(result.out().contains("\nFAILED"), result.out());
         assertEquals("x", calls("sound"), "a second look is at one test alone");
     }
@@ -78,7 +82,7 @@ class RerunSoak {
         CommandResult result =
                 run("long", SOUND + "@Test void broken() { Assertions.fail(\"always\"); }");
         assertEnd(result, 1, "1 passed, 1 failed, 0 skipped");
-        assertTrue(result.out().contains("\nFAILED Planted.broken()\n"), result.out());
+        assertTrue(result.out().contains("\nFAILED PlantedSlow.broken()\n"), result.out());
         assertFalse(result.out().contains("FLAKY"), result.out());
     }
 
@@ -91,29 +95,35 @@ class RerunSoak {
         assertEquals("x", calls("4th"));
     }
 
-    @Test
-    void quickTestIsNotRepeated() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"quick", "soak"})
+    void otherTestsAreNotRepeated(String length) throws IOException {
         CommandResult result =
-                run("quick", SOUND + "@Test void first() throws Exception { once(\"1st\"); }");
+                run(length, SOUND + "@Test void first() throws Exception { once(\"1st\"); }");
         assertEnd(result, 1, "1 passed, 1 failed, 0 skipped");
-        assertTrue(result.out().contains("\nFAILED Planted.first()\n"), result.out());
+        assertTrue(result.lines().contains("FAILED " + NAMES.get(length) + ".first()"));
         assertEquals("x", calls("1st"));
     }
 
     @Test
-    void runsThatShareADirectoryRunEachClassOnce() throws IOException {
-        Path shared = Files.createDirectory(scratch.resolve("shared"));
-        Files.createFile(shared.resolve("Planted$Unready"));
-        assertEnd(run("long", SOUND + "@Tag(\"e2e\") static class Unready { @Test void no() { } }",
-                ".*", shared.toString()), 0, "1 passed, 0 failed, 0 skipped");
-        assertTrue(Files.exists(shared.resolve("Planted")));
+    void skippedTestFailsARunThatRequiresAll() throws IOException {
+        CommandResult result = run("long", SOUND + "@Test void no() { Assumptions.abort(\"x\"); }");
+        assertEnd(result, 1, "1 passed, 0 failed, 1 skipped");
+        assertTrue(result.lines().contains("SKIPPED PlantedSlow.no(): x"), result.out());
     }
 
-    /// Compiles a class with these members, and runs its tests of this length.
+    @Test
+    void runsThatShareADirectoryRunEachClassOnce() throws IOException {
+        String shared = Files.createDirectory(scratch.resolve("shared")).toString();
+        assertEnd(run("long", SOUND, "", shared), 0, "1 passed, 0 failed, 0 skipped");
+        assertEnd(run("long", SOUND, "", shared), 0, "0 passed, 0 failed, 0 skipped");
+    }
+
+    /// Compiles a class with these members, and runs it as a test of this length.
     private CommandResult run(String length, String members, String... more) throws IOException {
         Path classes = scratch.resolve("test-classes");
-        Path source = Files.writeString(scratch.resolve("Planted.java"), PLANTED.formatted(
-                length.equals("long") ? "@Tag(\"e2e\")" : "", members));
+        Path source = Files.writeString(scratch.resolve("Planted.java"),
+                PLANTED.formatted(NAMES.get(length), members));
         String path = classes + ":" + System.getProperty("java.class.path");
         assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.out,
                 "-proc:none", "-cp", path, "-d", classes.toString(), source.toString()));
@@ -121,7 +131,7 @@ class RerunSoak {
                 "-cp", path, "-Dcalls=" + scratch, "-Dtest.dir=" + System.getProperty("test.dir"),
                 "run.Run", length));
         command.addAll(List.of(more));
-        return CommandResult.run(Map.of(), command);
+        return CommandResult.run(Map.of("SWARM_TEST_REQUIRED", "1"), command);
     }
 
     private String calls(String name) throws IOException {

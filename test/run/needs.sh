@@ -1,0 +1,63 @@
+#!/bin/sh
+# Provides what the tests need on Debian 12.
+#
+#     needs.sh build    install the missing packages of the build
+#     needs.sh gate     install those of the gate, and unpack Debian 13's engine and client
+#     needs.sh soak     unpack these, the newest engine, Compose and a Debian 13, and name the missing
+#                       packages. Some of them start servers, so the user decides. Always succeeds:
+#                       the items that lack something fail.
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+
+# Each word is a command or file to look for, and its package.
+build='make:make mvn:maven ip:iproute2 nsenter:util-linux'
+gate='git:git dockerd:docker.io docker:docker.io iptables:iptables nft:nftables curl:curl ps:procps
+    /usr/share/doc/busybox-static:busybox-static strace:strace openssl:openssl man:man-db zsh:zsh
+    docker-registry:docker-registry shellcheck:shellcheck /usr/lib/systemd/systemd:systemd
+    /usr/lib/python3/dist-packages/docker/__init__.py:python3-docker faketime:faketime
+    /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless'
+soak='chromium:chromium qemu-x86_64:qemu-user debootstrap:debootstrap
+    promtool:prometheus /usr/lib/postgresql/*/bin/pgbench:postgresql'
+
+# Sets `missing` to the packages of the list $1 that are not installed.
+find_missing() {
+    missing=
+    for pair in $1; do
+        # shellcheck disable=SC2086 # it may be a pattern
+        { command -v "${pair%:*}" || ls -d /${pair%:*}; } >/dev/null 2>&1 \
+            || missing="$missing ${pair#*:}"
+    done
+}
+
+install_missing() {
+    find_missing "$1"
+    [ -n "$missing" ] || return 0
+    echo "installing$missing"
+    # shellcheck disable=SC2086 # the packages are words
+    apt-get update -qq \
+        && apt-get install -y -qq --no-install-recommends $missing >/dev/null && return
+    echo "cannot install$missing"
+    return 1
+}
+
+fetch() {
+    [ -d "${XDG_CACHE_HOME:-$HOME/.cache}/swarm/engines/$1${2:+-$2}" ] \
+        || sh test/e2e/engine.sh fetch "$@"
+}
+
+case ${1:-} in
+build) install_missing "$build" ;;
+gate) install_missing "$gate" && fetch trixie && fetch trixie docker-cli ;;
+soak)
+    fetch trixie
+    fetch trixie docker-cli
+    fetch sid
+    fetch sid docker-compose
+    sh test/e2e/debian.sh fetch
+    find_missing "$build $gate $soak"
+    [ -z "$missing" ] \
+        || echo "some items will fail without: apt-get install --no-install-recommends$missing"
+    ;;
+*) echo "usage: needs.sh build|gate|soak" >&2; exit 2 ;;
+esac
