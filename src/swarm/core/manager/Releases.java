@@ -12,7 +12,8 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Release;
+import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -32,7 +33,7 @@ import swarm.json.Since;
 /// without the unreadable parts.
 ///
 /// The release of a member is known from the links to it. A member without a link since the start
-/// of this process may run the first release. Once the log contains a record of a release, every
+/// of this process may run the oldest one. Once the log contains a record of a release, every
 /// member can read that release.
 ///
 /// Also keeps the versions that agents report, which are only shown to users.
@@ -62,31 +63,22 @@ final class Releases {
 
     void onAgent(ManagerInput.FromAgent input) {
         if (input.message() instanceof AgentMessage.Register register) {
-            registered.put(input.agent().node(),
-                    register.version().isEmpty() ? Release.R1.version() : register.version());
+            registered.put(input.agent().node(), register.version());
         }
     }
 
-    /// Returns the status with the versions that this manager knows. The leader knows those of the
-    /// agents. A follower knows its own, and that of a leader which is too old to show any.
+    /// Returns the status with the versions of the nodes, if this manager leads and they differ.
     QuorumStatus withVersions(QuorumStatus quorum, View view) {
-        TreeMap<NodeId, String> versions = new TreeMap<>();
-        if (raft.isLeader()) {
-            versions.putAll(registered);
-            versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
-        } else {
-            raft.leader().map(heard::get).map(Release::of)
-                    .filter(release -> !release.reportsVersion())
-                    .ifPresent(release -> quorum.leader()
-                            .ifPresent(leader -> versions.put(leader, release.version())));
-        }
+        TreeMap<NodeId, String> versions = new TreeMap<>(registered);
+        versions.keySet().removeIf(id -> view.node(id).filter(node -> !node.left()).isEmpty());
         versions.put(self.node(), Program.VERSION);
-        return quorum.withVersions(versions);
+        return raft.isLeader() && !versions.values().stream().allMatch(Program.VERSION::equals)
+                ? quorum.withVersions(versions) : quorum;
     }
 
     /// Returns the refusal of a client's write that some manager cannot read; empty if all can.
     Optional<ApiResponse> refusal(View latestView, Transaction write) {
-        int least = needed.applyAsInt(write);
+        int least = needs(write);
         return least <= latestView.release() ? Optional.empty()
                 : others(latestView).entrySet().stream()
                 .filter(other -> release(other.getKey()) < least).findFirst()
@@ -103,8 +95,22 @@ final class Releases {
             return Optional.empty();
         }
         Transaction write = Transaction.of(decided.changes());
-        return needed.applyAsInt(write) <= release(member) ? Optional.empty()
+        return needs(write) <= release(member) ? Optional.empty()
                 : Optional.of(refused(write, member, name(leader)));
+    }
+
+    /// Returns the lowest release that obeys a write. An earlier leader would move a pinned slot.
+    private int needs(Transaction write) {
+        boolean pins = write.changes().stream().anyMatch(change -> switch (change) {
+            case Change.Create(Service service) -> pins(service);
+            case Change.Update(Service service) -> pins(service);
+            case Change _ -> false;
+        });
+        return Math.max(needed.applyAsInt(write), pins ? 5 : 1);
+    }
+
+    private static boolean pins(Service service) {
+        return Storage.PINNED.equals(service.spec().labels().get(Storage.LABEL));
     }
 
     /// Returns the transactions of a control loop without the fields that some manager cannot read.
@@ -140,8 +146,15 @@ final class Releases {
         }
     }
 
+    /// Returns the latest release whose records every manager can read.
+    int common(View latestView) {
+        return latestView.release() == Since.RELEASE ? Since.RELEASE
+                : Math.max(latestView.release(), others(latestView).keySet().stream()
+                        .mapToInt(this::release).min().orElse(Since.RELEASE));
+    }
+
     private int release(MemberId member) {
-        return heard.getOrDefault(member, 1);
+        return heard.getOrDefault(member, Since.OLDEST_PEER);
     }
 
     /// Returns the other managers and their names: the members of the Raft group and the nodes
@@ -151,7 +164,7 @@ final class Releases {
         for (MemberId member : raft.configuration().others(self.member())) {
             others.put(member, "with raft id " + member);
         }
-        for (Node node : latestView.nodes()) {
+        for (Node node : latestView.managers()) {
             node.manager().ifPresent(manager ->
                     others.put(new MemberId(manager.raftId()), name(node)));
         }
@@ -166,7 +179,7 @@ final class Releases {
 
     private ApiResponse refused(Transaction write, MemberId member, String manager) {
         String what = write.changes().stream()
-                .filter(change -> needed.applyAsInt((Record) change) > release(member))
+                .filter(change -> needs(Transaction.of(change)) > release(member))
                 .findFirst().map(Releases::described).orElse("do this");
         return ApiResponse.error(501, "cannot " + what + ": manager " + manager
                 + (heard.containsKey(member) ? " runs an older version; upgrade it first"

@@ -7,13 +7,10 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
-import swarm.core.model.NodeId;
 import swarm.core.model.PortConfig;
-import swarm.core.model.Release;
 import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -42,19 +39,13 @@ final class NodeInfo {
     private int active;
     /// The same by service. Hashed, because each placement looks at every node.
     private final Map<ServiceId, Integer> activeOf = new LinkedHashMap<>();
+    /// Those of them whose replacement has a node, by service.
+    private final TreeMap<ServiceId, Integer> leavingOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
     private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
-    /// The releases of the nodes, as far as they are known; kept by the scheduler.
-    private final SortedMap<NodeId, Release> releases;
 
-    NodeInfo(Node node, SortedMap<NodeId, Release> releases) {
+    NodeInfo(Node node) {
         this.node = node;
-        this.releases = releases;
-    }
-
-    /// Returns the node's release; the first until it has registered.
-    Release release() {
-        return releases.getOrDefault(node.id(), Release.R1);
     }
 
     Node node() {
@@ -106,6 +97,16 @@ final class NodeInfo {
     /// Returns the number of the service's tasks on the node that should run or complete.
     int activeOf(ServiceId service) {
         return activeOf.getOrDefault(service, 0);
+    }
+
+    /// The same without those whose replacement has a node.
+    int stayingOf(ServiceId service) {
+        return activeOf(service) - leavingOf.getOrDefault(service, 0);
+    }
+
+    void countLeaving(ServiceId service, int by) {
+        leavingOf.merge(service, by, Integer::sum);
+        leavingOf.remove(service, 0);
     }
 
     /// Returns the number of all tasks on the node that should run or complete.
