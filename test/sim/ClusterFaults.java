@@ -17,7 +17,8 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
         KILL, KILL_LEADER, KILL_ALL, KILL_AT_OUTPUT, POWER, POWER_ALL, POWER_AT_DISK, PAUSE,
         PAUSE_LEADER, PARTITION, ISOLATE, ONE_WAY, LOSS, DELAY, SLOW_DISK, FAILED_SYNC,
         CLOCK_LEAP, CLOCK_PACE, ENGINE_AWAY, ENGINE_HANGS, ENGINE_LOSSY, CONTAINER_DIES,
-        CONTAINER_REMOVED, TRANSFER_LEADERSHIP, LOSE_DISK, LEAVE, FLAP, SLOW, STOP, REBOOT
+        CONTAINER_REMOVED, TRANSFER_LEADERSHIP, LOSE_DISK, LEAVE, FLAP, SLOW, STOP, REBOOT,
+        WALL_CLOCK_JUMP, CONTAINER_PAUSED, PRUNE
     }
 
     private final ClusterWorld world;
@@ -71,7 +72,8 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             case FLAP -> stallAgents(new StallPattern(5 * SECOND_US, 1_500_000), lastsUs);
             case SLOW -> stallAgents(new StallPattern(4 * SECOND_US, 100_000), lastsUs);
             case KILL_AT_OUTPUT, POWER_AT_DISK, SLOW_DISK, FAILED_SYNC, CLOCK_LEAP, CLOCK_PACE,
-                    ENGINE_AWAY, ENGINE_HANGS, ENGINE_LOSSY, CONTAINER_DIES, CONTAINER_REMOVED ->
+                    ENGINE_AWAY, ENGINE_HANGS, ENGINE_LOSSY, CONTAINER_DIES, CONTAINER_REMOVED,
+                    WALL_CLOCK_JUMP, CONTAINER_PAUSED, PRUNE ->
                 injectLocal(kind, likely, lastsUs);
         }
     }
@@ -111,9 +113,15 @@ final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             case ENGINE_LOSSY -> host.engine.lossy(4 + random.nextInt(20));
             case CONTAINER_DIES -> randomContainer(host).ifPresent(host.engine::kill);
             case CONTAINER_REMOVED -> randomContainer(host).ifPresent(host.engine::removeByHand);
+            case WALL_CLOCK_JUMP -> host.setWallClock(random.nextLong(SimHost.CLOCK_OFFSET_MAX_MS));
+            case CONTAINER_PAUSED -> randomContainer(host).ifPresent(name -> {
+                host.pauseContainer(name, true);
+                world.time.schedule(lastsUs, () -> host.pauseContainer(name, false));
+            });
+            case PRUNE -> host.prune();
             default -> throw new IllegalStateException(kind.toString());
         }
-        host.agent().ifPresent(agent -> host.later(0, agent::wakeLater));
+        host.wakeAgent();
     }
 
     private Optional<String> randomContainer(SimHost host) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import swarm.core.raft.MemberId;
@@ -25,6 +26,8 @@ final class ClusterWorld extends World {
     /// A snapshot of a site is large, so it is taken after this many more entries.
     private static final int SITE_SNAPSHOT_ENTRIES = 2_000;
 
+    private enum Shape { ANY, LARGE, STEADY }
+
     final SimTcpNetwork network;
     final SimMembership membership;
     final Users users;
@@ -37,28 +40,35 @@ final class ClusterWorld extends World {
     final Splits splits;
     /// The raft ids that hosts have joined with.
     final TreeSet<Long> raftIds = new TreeSet<>();
+    /// Receives a host whose containers may have started or ended.
+    Consumer<SimHost> onEngineRun = _ -> { };
 
     private final RandomGenerator random;
     private final List<SimHost> hosts;
 
     /// Creates a world without a site.
     ClusterWorld(long seed) {
-        this(seed, false);
+        this(seed, Shape.ANY);
     }
 
-    private ClusterWorld(long seed, boolean large) {
+    private ClusterWorld(long seed, Shape shape) {
         super(seed);
+        boolean large = shape == Shape.LARGE;
+        boolean steady = shape == Shape.STEADY;
         calm = true;
         SplittableRandom root = new SplittableRandom(seed);
         random = root.split();
-        network = new SimTcpNetwork(this, root.split());
+        network = new SimTcpNetwork(this,
+                steady ? new SteadyRandom(root.split(), 0) : root.split());
         membership = new SimMembership(this, root.split());
         users = new Users(this, root.split());
         faults = new ClusterFaults(this, root.split());
-        int managers = large ? 3 : 3 + 2 * random.nextInt(2);
-        int workers = 1 + random.nextInt(3);
+        int managers = large || steady ? 3 : 3 + 2 * random.nextInt(2);
+        int workers = steady ? 1 : 1 + random.nextInt(3);
         hosts = IntStream.rangeClosed(1, managers + workers)
-                .mapToObj(number -> new SimHost(number, this, root.split())).toList();
+                .mapToObj(number -> new SimHost(number, this, !steady ? root.split()
+                        : new SteadyRandom(root.split(), (number + random.nextDouble(0.5)) / 5)))
+                .toList();
         IntStream.rangeClosed(1, managers).forEach(membership.managers::add);
         splits = new Splits(this, root.split());
         site = large ? Optional.of(new Site(this, root.split())) : Optional.empty();
@@ -68,7 +78,12 @@ final class ClusterWorld extends World {
 
     /// Returns the world of a seed, with a site or without.
     static ClusterWorld of(long seed) {
-        return new ClusterWorld(seed, seed % SITE_EVERY == 0);
+        return new ClusterWorld(seed, seed % SITE_EVERY == 0 ? Shape.LARGE : Shape.ANY);
+    }
+
+    /// Returns three managers and a worker, each with constant delays of its own.
+    static ClusterWorld steady(long seed) {
+        return new ClusterWorld(seed, Shape.STEADY);
     }
 
     List<SimHost> hosts() {

@@ -116,7 +116,7 @@ final class DataUser {
                         && nowUs - empty.computeIfAbsent(host.number + container.id(), _ -> nowUs)
                                 >= EMPTY_US) {
                     host.engine.kill(container.name());
-                    host.agent().ifPresent(agent -> host.later(0, agent::wakeLater));
+                    host.wakeAgent();
                 }
             }
         }

@@ -119,6 +119,11 @@ final class SimAgent {
         }
     }
 
+    /// Takes the events that the engine has for the agent now.
+    void wakeNow() {
+        wake(wakesAtUs);
+    }
+
     /// Runs the timer that was planned for `atUs`, unless an earlier one has replaced it.
     private void wake(long atUs) {
         if (atUs != wakesAtUs) {
@@ -128,9 +133,9 @@ final class SimAgent {
         if (stalled) {
             return;
         }
-        for (AgentInput input : host.engine.run(host.world.ms())) {
-            step(input);
-        }
+        List<AgentInput> inputs = host.engine.run(host.world.ms());
+        host.world.onEngineRun.accept(host);
+        inputs.forEach(this::step);
         if (agent.deadline() <= host.clock.nowMs()) {
             step(new AgentInput.Tick());
         }

@@ -35,13 +35,14 @@ import swarm.node.recovery.ForceNewCluster;
 final class SimHost extends SimProcess {
     static final String CLUSTER = "c";
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
-    private static final long CLOCK_OFFSET_MAX_MS = 600_000;
+    static final long CLOCK_OFFSET_MAX_MS = 600_000;
 
     final int number;
     final ClusterWorld world;
     final SimEngine engine;
     final BootOracle bootOracle;
-    private final long clockOffsetMs;
+    /// How far the wall clock is ahead.
+    private long clockOffsetMs;
     private SimDisk disk;
 
     /// The state directory: the node id, whether the node is in the swarm, its raft id, the
@@ -120,6 +121,26 @@ final class SimHost extends SimProcess {
 
     Instant wallClock() {
         return EPOCH.plusMillis(clockOffsetMs + world.ms());
+    }
+
+    /// Lets the wall clock jump, forward or back. The monotonic clock is not affected.
+    void setWallClock(long offsetMs) {
+        clockOffsetMs = offsetMs;
+    }
+
+    /// Must be called after a change of the engine, so that the agent receives its events.
+    void wakeAgent() {
+        agent.ifPresent(process -> later(0, process::wakeNow));
+    }
+
+    void pauseContainer(String name, boolean on) {
+        engine.pause(name, on);
+        wakeAgent();
+    }
+
+    void prune() {
+        engine.prune();
+        wakeAgent();
     }
 
     boolean powered() {
@@ -236,7 +257,7 @@ final class SimHost extends SimProcess {
     void changeClock(long pace, long leapUs) {
         clock.change(pace, leapUs);
         manager.ifPresent(process -> later(0, process::wakeLater));
-        agent.ifPresent(process -> later(0, process::wakeLater));
+        wakeAgent();
     }
 
     // Changes of the state directory when the node joins or leaves.

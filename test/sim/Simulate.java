@@ -11,9 +11,9 @@ public final class Simulate {
     private static final int FAILURES_MAX = 5;
     private static final long COUNT_MAX = 1_000_000_000;
 
-    /// The worlds: raft alone, the whole swarm, or a swarm whose managers are forced to begin new
-    /// clusters.
-    private static final List<String> WORLDS = List.of("raft", "cluster", "split");
+    /// The worlds: raft alone, the whole swarm, a swarm whose managers are forced to begin new
+    /// clusters, or one under ordinary maintenance.
+    private static final List<String> WORLDS = List.of("raft", "cluster", "split", "maintenance");
 
     /// The virtual seconds of one seed in each world.
     private static final long RAFT_S = 600;
@@ -43,9 +43,24 @@ public final class Simulate {
         System.out.println(count + " seeds of the " + name + " world from " + first);
         int failed = 0;
         for (long i = 0; i < count && failed < FAILURES_MAX; i++) {
-            failed += run(name, first + i) ? 0 : 1;
+            long seed = first + i;
+            if (!(name.equals("maintenance") ? maintain(seed) : run(name, seed))) {
+                System.out.println("repeat it: make sim WORLD=" + name + " SEED=" + seed + " N=1");
+                failed++;
+            }
         }
         return failed;
+    }
+
+    private static boolean maintain(long seed) {
+        try {
+            System.out.println("seed " + seed + ": " + MaintenanceWorld.run(seed));
+            return true;
+        } catch (Violation e) {
+            System.out.print("seed " + seed + " FAILED: ");
+            e.printStackTrace(System.out);
+            return false;
+        }
     }
 
     private static boolean run(String name, long seed) {
@@ -63,7 +78,6 @@ public final class Simulate {
             System.out.println("seed " + seed + " FAILED: " + e.getMessage());
             System.out.println(world.timeline.tail(TAIL_LINES));
             e.printStackTrace(System.out);
-            System.out.println("repeat it: make sim WORLD=" + name + " SEED=" + seed + " N=1");
             return false;
         }
     }

@@ -151,7 +151,7 @@ final class Users {
         return parse(answer).asObj();
     }
 
-    private static Json parse(ApiResponse answer) {
+    static Json parse(ApiResponse answer) {
         try {
             return Json.parse(answer.body());
         } catch (JsonException e) {

@@ -1,0 +1,118 @@
+package sim;
+
+import java.util.Optional;
+
+/// What a user expects of one slot, from the operations so far and from its containers. An
+/// operation allows exceptions, which last until the swarm is at rest again.
+final class ExpectedSlot {
+    /// A slot has a new home when its task has run there for this time.
+    static final long NEW_HOME_MS = 30_000;
+
+    /// Whether the slot gets a container when it has none.
+    enum Runs { MUST, MAY, NEVER }
+
+    final Workload service;
+    /// The beginning of its containers' names: `db.1`.
+    final String name;
+    Runs runs = Runs.MUST;
+    /// The host with its local data; empty before its first start, and without such data.
+    Optional<SimHost> home = Optional.empty();
+    /// The bounds of the failures that count as attempts. They differ where the manual leaves
+    /// open whether the count begins again.
+    int failuresMin;
+    int failuresMax;
+    /// The state before the last new version.
+    private int failuresBefore;
+    private boolean finishedBefore;
+
+    /// Whether an update has asked for other containers.
+    boolean updated;
+    /// Whether it has had to give up its host, so that its container may be replaced.
+    boolean displaced;
+    /// Whether its host was lost for longer than it waits, so that it may run twice at once.
+    boolean lost;
+    /// Until when it may start away from its home, in virtual ms.
+    long mayLeaveUntil;
+    /// Whether the constraints of an update exclude its home, until a rollback.
+    boolean excluded;
+    /// Whether it may have run elsewhere for long enough to have a new home.
+    boolean mayStayAway;
+    /// The bounds of its next start, in virtual ms.
+    long startFrom;
+    long startBy = Workload.FOREVER;
+
+    ExpectedSlot(Workload service, String name) {
+        this.service = service;
+        this.name = name;
+    }
+
+    long number() {
+        return Long.parseLong(name.substring(name.indexOf('.') + 1));
+    }
+
+    boolean isAwayOn(SimHost host) {
+        return home.filter(its -> its != host).isPresent();
+    }
+
+    void onFailure(long nowMs) {
+        long attempts = service.restartPolicy().num("MaxAttempts");
+        failuresMax++;
+        failuresMin = service.restartPolicy().num("Window") > 0 ? 1 : failuresMin + 1;
+        if (!service.restarts() || attempts > 0 && failuresMin > attempts) {
+            runs = Runs.NEVER;
+        } else if (attempts > 0 && failuresMax > attempts) {
+            runs = Runs.MAY;
+        } else {
+            startFrom = nowMs + service.restartDelayMs();
+            startBy = startFrom + MaintenanceOracle.REACTION_MS;
+        }
+    }
+
+    /// Any update may run a finished slot again. One with a `newVersion` must, with all attempts.
+    void onUpdate(boolean newVersion) {
+        failuresMin = 0;
+        if (newVersion) {
+            failuresBefore = failuresMax;
+            finishedBefore = runs != Runs.MUST;
+            failuresMax = 0;
+            runs = Runs.MUST;
+        } else if (runs == Runs.NEVER) {
+            runs = Runs.MAY;
+        }
+    }
+
+    /// The slot may be as it was before the update, which need not have reached it.
+    void onRollback() {
+        failuresMax += failuresBefore;
+        runs = finishedBefore ? Runs.MAY : runs;
+    }
+
+    /// As in Docker, a task that must not be restarted need not be replaced either.
+    void displace() {
+        displaced = true;
+        if (!service.restarts() && runs == Runs.MUST) {
+            runs = Runs.MAY;
+        }
+    }
+
+    /// Lets the slot run elsewhere between two times. A task that must not be restarted is not
+    /// replaced for its return either.
+    void release(long fromMs, long untilMs) {
+        mayLeaveUntil = Math.max(mayLeaveUntil, untilMs);
+        mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts();
+    }
+
+    void dropStartBounds() {
+        startFrom = 0;
+        startBy = Workload.FOREVER;
+    }
+
+    void onRest() {
+        updated = false;
+        displaced = false;
+        lost = false;
+        mayLeaveUntil = 0;
+        excluded = false;
+        mayStayAway = false;
+    }
+}

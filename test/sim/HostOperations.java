@@ -1,0 +1,243 @@
+package sim;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.random.RandomGenerator;
+import swarm.core.agent.AgentInput;
+import swarm.json.Json;
+
+/// The maintenance and the short faults of the hosts of a [MaintenanceWorld]. Each operation first
+/// tells the oracle what it allows, and ends with all hosts up and active.
+final class HostOperations {
+    /// How long a host is away: just below and above the waits of [Workload#waitMs].
+    private static final List<Integer> AWAY_MS = List.of(900, 6_400, 6_400, 12_400, 25_400, 50_400);
+    /// The managers may miss a host for this much longer than it is away.
+    private static final long RECONNECT_MS = 2_000;
+    /// The time for an election, and for the half heartbeat that a node may be late.
+    private static final long DETECTION_MS = 3_000;
+
+    enum Kind {
+        GAP, GAPS, REBOOT, POWER, DRAIN, DRAIN_ALL, DRAIN_AND_REBOOT, PAUSE_NODE, UNLABEL,
+        RESTART_DAEMON, RESTART_ENGINE, LOSE_LEADER, PROMOTE, PAUSE_CONTAINERS, PRUNE
+    }
+
+    private final MaintenanceWorld world;
+    private final ClusterWorld cluster;
+    private final MaintenanceOracle oracle;
+    private final RandomGenerator random;
+    private final List<Kind> kinds;
+    /// Whether no other operation can delay a replacement.
+    private boolean alone;
+
+    HostOperations(MaintenanceWorld world, RandomGenerator random) {
+        this.world = world;
+        this.cluster = world.cluster;
+        this.oracle = world.oracle;
+        this.random = random;
+        this.kinds = world.some(Kind.values());
+    }
+
+    void perform(SimHost host, boolean atRest) {
+        Kind kind = world.any(kinds);
+        int awayMs = world.any(AWAY_MS);
+        int shortMs = Math.min(awayMs, 6_400);
+        world.log(kind + " host " + host.number);
+        alone = atRest;
+        if (kind != Kind.PRUNE) {
+            oracle.slots().forEach(ExpectedSlot::dropStartBounds);
+        }
+        switch (kind) {
+            case GAP -> gap(host, awayMs);
+            case GAPS -> {
+                for (int i = 0; i < 3; i++) {
+                    gap(host, 6_400);
+                    world.pass(7_000);
+                }
+            }
+            case REBOOT, POWER -> reboot(host, kind == Kind.REBOOT, awayMs);
+            case DRAIN -> drain(List.of(host), awayMs, () -> awaitMoves(host, awayMs));
+            case DRAIN_ALL -> drain(shuffledHosts(), shortMs, () -> world.pass(shortMs));
+            case DRAIN_AND_REBOOT -> drain(List.of(host), 12_400 + awayMs + RECONNECT_MS, () -> {
+                awaitMoves(host, 12_400);
+                reboot(host, true, awayMs);
+            });
+            case PAUSE_NODE -> setForAWhile(host, "Availability", "pause", "active");
+            case UNLABEL -> unlabel(host, awayMs);
+            case RESTART_DAEMON -> restartDaemon(host, shortMs);
+            case RESTART_ENGINE -> restartEngine(host, shortMs);
+            case LOSE_LEADER -> loseLeader();
+            case PROMOTE -> setForAWhile(cluster.hosts().getLast(), "Role", "manager", "worker");
+            case PAUSE_CONTAINERS -> pauseContainers(host, shortMs);
+            case PRUNE -> cluster.hosts().forEach(SimHost::prune);
+        }
+        world.log("end of " + kind);
+    }
+
+    /// Allows the replacement of the tasks that do not wait for a host as long as it is away.
+    private void allowLoss(SimHost host, long awayMs) {
+        long nowMs = cluster.ms();
+        oracle.allow(host, slot -> {
+            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            if (awayMs + RECONNECT_MS > waitMs) {
+                slot.displace();
+                slot.lost = true;
+                slot.release(nowMs + waitMs, nowMs + awayMs + RECONNECT_MS);
+            }
+        });
+    }
+
+    /// Returns the slots on a host that must be replaced when they lose it.
+    private List<ExpectedSlot> movable(SimHost host) {
+        return oracle.running().stream().filter(run -> alone && run.host() == host)
+                .map(MaintenanceOracle.Run::slot).filter(slot -> slot.service.restarts()
+                        && !slot.service.global() && !slot.service.pinned(oracle.pinVolumes))
+                .toList();
+    }
+
+    private void expectReplacements(SimHost host, long awayMs) {
+        for (ExpectedSlot slot : movable(host)) {
+            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            if (waitMs < awayMs - DETECTION_MS - RECONNECT_MS - 3_000) {
+                slot.startBy = cluster.ms() + waitMs + DETECTION_MS
+                        + (slot.service.data == Workload.Data.NONE ? 0 : 3_000);
+            }
+        }
+    }
+
+    private void gap(SimHost host, long awayMs) {
+        allowLoss(host, awayMs);
+        expectReplacements(host, awayMs);
+        BiPredicate<Integer, Integer> paths = Paths.betweenSides(List.of(host.number));
+        cluster.network.cut(paths);
+        world.pass(awayMs);
+        cluster.network.uncut(paths);
+        world.pass(RECONNECT_MS);
+    }
+
+    private void reboot(SimHost host, boolean inOrder, long awayMs) {
+        allowLoss(host, awayMs);
+        expectReplacements(host, awayMs);
+        oracle.allow(host, ExpectedSlot::displace);
+        if (inOrder) {
+            host.kill("to reboot", false);
+            host.engine.down(cluster.ms(), 1, false, true);
+        }
+        host.kill("power", true);
+        oracle.observe(host);
+        start(host, awayMs);
+    }
+
+    private void start(SimHost host, long afterMs) {
+        world.pass(afterMs);
+        host.start();
+        world.pass(RECONNECT_MS);
+    }
+
+    /// Drains hosts one after the other, and later makes them active in the same order.
+    private void drain(List<SimHost> hosts, long drainedMs, Runnable whileDrained) {
+        int pauseMs = world.any(List.of(0, 300));
+        for (SimHost host : hosts) {
+            long nowMs = cluster.ms();
+            oracle.allow(host, slot -> sendAway(slot, nowMs, drainedMs + hosts.size() * pauseMs));
+            world.operator.updateNode(host, "Availability", new Json.Str("drain"));
+            world.pass(pauseMs);
+        }
+        whileDrained.run();
+        for (SimHost host : hosts) {
+            world.log("activate host " + host.number);
+            world.operator.updateNode(host, "Availability", new Json.Str("active"));
+            world.pass(pauseMs);
+        }
+    }
+
+    private void sendAway(ExpectedSlot slot, long fromMs, long forMs) {
+        slot.displace();
+        if (!slot.service.pinned(oracle.pinVolumes)) {
+            slot.release(fromMs, fromMs + forMs + MaintenanceOracle.REACTION_MS);
+        }
+    }
+
+    private void awaitMoves(SimHost host, long drainedMs) {
+        world.pass(drainedMs);
+        for (ExpectedSlot slot : movable(host)) {
+            Violation.unless(drainedMs < slot.service.graceMs() + DETECTION_MS,
+                    slot.name + " stays on a drained host");
+        }
+    }
+
+    private List<SimHost> shuffledHosts() {
+        List<SimHost> hosts = new ArrayList<>(cluster.hosts());
+        Collections.shuffle(hosts, random);
+        return hosts;
+    }
+
+    private void setForAWhile(SimHost host, String field, String value, String usual) {
+        world.operator.updateNode(host, field, new Json.Str(value));
+        world.pass(6_400);
+        world.operator.updateNode(host, field, new Json.Str(usual));
+    }
+
+    /// Removes the labels of a host, and perhaps first those of all others. Then no node can take
+    /// its tasks, and those with data keep running.
+    private void unlabel(SimHost last, long awayMs) {
+        long nowMs = cluster.ms();
+        boolean all = random.nextBoolean();
+        List<SimHost> hosts = shuffledHosts();
+        hosts.removeIf(host -> !all || host == last);
+        hosts.add(last);
+        for (SimHost host : hosts) {
+            world.log("unlabel host " + host.number);
+            oracle.allow(host, slot -> {
+                Workload service = slot.service;
+                boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
+                if (service.constraints().contains(RandomSpecs.LABELLED)
+                        && (service.global() || service.data == Workload.Data.NONE || !stays)) {
+                    sendAway(slot, nowMs, awayMs);
+                }
+            });
+            world.operator.updateNode(host, "Labels", Json.obj());
+        }
+        world.pass(awayMs);
+        hosts.reversed().forEach(this::label);
+    }
+
+    void label(SimHost host) {
+        world.operator.updateNode(host, "Labels",
+                Json.obj().with("ok", "yes").with("zone", "z" + host.number % 2));
+    }
+
+    /// Restarts a daemon as an upgrade does. Its engine may be slow to answer the new one.
+    private void restartDaemon(SimHost host, long awayMs) {
+        host.agent().orElseThrow().step(new AgentInput.AnnounceStop());
+        world.pass(200);
+        host.kill("to be restarted", false);
+        if (random.nextBoolean()) {
+            host.engine.down(cluster.ms(), awayMs + 800, true, false);
+        }
+        start(host, awayMs);
+    }
+
+    /// Restarts an engine whose containers keep running.
+    private void restartEngine(SimHost host, long awayMs) {
+        allowLoss(host, awayMs);
+        host.engine.down(cluster.ms(), awayMs, false, false);
+        host.wakeAgent();
+        world.pass(awayMs + RECONNECT_MS);
+    }
+
+    private void loseLeader() {
+        SimHost leader = cluster.leader().orElseThrow().host;
+        leader.kill("to change the leader", false);
+        start(leader, AWAY_MS.getFirst());
+    }
+
+    /// Pauses the containers of a host, as a backup does.
+    private void pauseContainers(SimHost host, long pausedMs) {
+        List<String> names = host.engine.running("");
+        names.forEach(name -> host.pauseContainer(name, true));
+        world.pass(pausedMs);
+        names.forEach(name -> host.pauseContainer(name, false));
+    }
+}

@@ -1,0 +1,236 @@
+package sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import sim.ExpectedSlot.Runs;
+import swarm.core.engine.Container;
+
+/// Checks the containers and volumes of a [MaintenanceWorld] against each [ExpectedSlot]. It knows
+/// nothing of the managers' state.
+/// - A container is stopped or doubled only if an operation has given a reason.
+/// - A slot that has finished does not run again.
+/// - A slot with local data starts at its home.
+/// - A volume has no two writers, unless the user has asked for them.
+/// - A replacement starts neither too early nor too late.
+/// - At rest each service has its containers, in its last version.
+final class MaintenanceOracle {
+    /// A working swarm reacts to an event within this time.
+    static final long REACTION_MS = 1_000;
+
+    /// One run of a container.
+    record Run(ExpectedSlot slot, SimHost host, Container container) {
+        String version() {
+            return container.labels().get(Workload.VERSION);
+        }
+
+        boolean current() {
+            return version().equals(slot.service.version());
+        }
+
+        @Override public String toString() {
+            return slot.name + " " + version() + " on host " + host.number;
+        }
+    }
+
+    /// A start or an end of a container, at a virtual time.
+    record Event(long atMs, Run run, String verb) {
+        String text() {
+            return run + " " + verb;
+        }
+    }
+
+    /// All services that were created, in that order.
+    final List<Workload> services = new ArrayList<>();
+    /// The events since the last rest.
+    final List<Event> events = new ArrayList<>();
+    /// Whether the swarm's spec pins the slots with a named volume.
+    boolean pinVolumes;
+    private final ClusterWorld world;
+    private final Consumer<String> log;
+    private final List<ExpectedSlot> slots = new ArrayList<>();
+    /// The running containers by name.
+    private final TreeMap<String, Run> running = new TreeMap<>();
+    /// The exceptions of the present operations, for containers that start later.
+    private final List<Consumer<Run>> exceptions = new ArrayList<>();
+
+    MaintenanceOracle(ClusterWorld world, Consumer<String> log) {
+        this.world = world;
+        this.log = log;
+    }
+
+    List<Run> running() {
+        return List.copyOf(running.values());
+    }
+
+    List<ExpectedSlot> slots() {
+        return List.copyOf(slots);
+    }
+
+    List<ExpectedSlot> slotsOf(Workload service) {
+        return slots.stream().filter(slot -> slot.service == service).toList();
+    }
+
+    ExpectedSlot slot(Workload service, String name) {
+        return slotsOf(service).stream().filter(slot -> slot.name.equals(name)).findFirst()
+                .orElseGet(() -> {
+                    slots.add(new ExpectedSlot(service, name));
+                    return slots.getLast();
+                });
+    }
+
+    /// Allows an exception for the slots that run on a host, from now until the next rest. It also
+    /// holds for those at home there, and those whose end the managers may not know yet.
+    void allow(SimHost host, Consumer<ExpectedSlot> exception) {
+        Consumer<Run> onHost = run -> {
+            if (run.host == host) {
+                exception.accept(run.slot);
+            }
+        };
+        running.values().forEach(onHost);
+        events.stream().filter(event -> event.atMs > world.ms() - REACTION_MS).map(Event::run)
+                .forEach(onHost);
+        slots.stream().filter(slot -> slot.runs != Runs.NEVER
+                && slot.home.equals(Optional.of(host))).forEach(exception);
+        exceptions.add(onHost);
+    }
+
+    /// Lets the program of a container fail.
+    void crash(Run run) {
+        run.host.engine.kill(run.container.name());
+        run.host.wakeAgent();
+        end(run, "crashes");
+        run.slot.onFailure(world.ms());
+    }
+
+    /// Compares a host's containers with those that were seen last.
+    void observe(SimHost host) {
+        List<String> names = host.engine.running("");
+        for (Run run : running()) {
+            if (run.host == host && !names.contains(run.container.name())) {
+                onEnd(run);
+            }
+        }
+        for (String name : names) {
+            if (!running.containsKey(name)) {
+                Container container = host.engine.find(name).orElseThrow();
+                String id = container.labels().get("com.docker.swarm.service.id");
+                services.stream().filter(service -> service.id.equals(id))
+                        .map(service -> slot(service, name.substring(0, name.lastIndexOf('.'))))
+                        .forEach(slot -> onStart(new Run(slot, host, container)));
+            }
+        }
+    }
+
+    private void onStart(Run run) {
+        ExpectedSlot slot = run.slot;
+        note(run, "starts");
+        checkDeadlines();
+        Violation.unless(slot.runs != Runs.NEVER || slot.displaced || !run.current(),
+                run + " runs again after it has finished");
+        Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
+        if (slot.isAwayOn(run.host)) {
+            Violation.unless(slot.excluded || world.ms() < slot.mayLeaveUntil,
+                    run + " starts without its data");
+            slot.mayLeaveUntil = Workload.FOREVER;
+        } else if (slot.service.local()) {
+            slot.home = Optional.of(run.host);
+        }
+        exceptions.forEach(exception -> exception.accept(run));
+        running.values().forEach(other -> checkOverlap(run, other));
+        running.put(run.container.name(), run);
+        slot.dropStartBounds();
+    }
+
+    private static void checkOverlap(Run run, Run other) {
+        ExpectedSlot slot = run.slot;
+        if (other.slot == slot) {
+            Violation.unless(slot.updated || slot.displaced, run + " doubles " + other);
+            Violation.unless(slot.service.data == Workload.Data.NONE || slot.service.startsFirst()
+                    || slot.lost && other.host != run.host, run + " writes beside " + other);
+        } else if (other.slot.service.removed) {
+            SimVolumes volumes = run.host.engine.volumes();
+            for (String volume : volumes.names()) {
+                Violation.unless(!volumes.writing(volume).stream().map(SimVolumes.Writer::container)
+                        .toList().containsAll(List.of(run.container.name(), other.container.name())),
+                        run + " shares its volume with the removed " + other);
+            }
+        }
+    }
+
+    private void onEnd(Run run) {
+        ExpectedSlot slot = run.slot;
+        SimEngine engine = run.host.engine;
+        if (engine.find(run.container.name()).isPresent() && !engine.wasStopped(run.container.id())) {
+            end(run, "completes");
+            slot.runs = run.current() ? Runs.NEVER : slot.runs;
+        } else {
+            end(run, "stops");
+            Violation.unless(slot.updated || slot.displaced || slot.service.removed,
+                    run + " is stopped without a reason");
+        }
+    }
+
+    private void end(Run run, String verb) {
+        running.remove(run.container.name());
+        note(run, verb);
+    }
+
+    private void note(Run run, String verb) {
+        events.add(new Event(world.ms(), run, verb));
+        log.accept("    " + events.getLast().text());
+    }
+
+    void checkDeadlines() {
+        for (ExpectedSlot slot : slots) {
+            Violation.unless(world.ms() <= slot.startBy, () -> slot.name + " is not replaced in time");
+        }
+    }
+
+    /// Returns why the containers are not yet those that the user has asked for.
+    Optional<String> whyNotAtRest() {
+        for (Run run : running.values()) {
+            Workload service = run.slot.service;
+            if (service.removed || service.ends() || !run.current() || running.values().stream()
+                    .anyMatch(other -> other != run && other.slot == run.slot)) {
+                return Optional.of(run + " still runs");
+            }
+            if (!run.slot.mayStayAway && run.slot.isAwayOn(run.host)) {
+                return Optional.of(run + " has not returned to its data");
+            }
+        }
+        return services.stream().filter(service -> !service.removed && !isComplete(service))
+                .findFirst().map(service -> service.name() + " has too few or too many containers");
+    }
+
+    private boolean isComplete(Workload service) {
+        List<ExpectedSlot> filled = running.values().stream().map(Run::slot)
+                .filter(slot -> slot.service == service).toList();
+        long finished = slotsOf(service).stream()
+                .filter(slot -> slot.runs != Runs.MUST && !filled.contains(slot)).count();
+        long wanted = service.slots(world.hosts().size());
+        return filled.size() <= wanted && filled.size() + finished >= wanted;
+    }
+
+    /// Whether a slot has started away from its home since the last rest.
+    boolean anyMoved() {
+        return events.stream().anyMatch(event -> event.run.slot.isAwayOn(event.run.host));
+    }
+
+    /// Ends all exceptions. A slot is now at home where it runs. If it has run on several hosts
+    /// and has ended, its next start shows which of them counts.
+    void onRest() {
+        events.stream().map(Event::run).filter(run -> run.slot.isAwayOn(run.host))
+                .forEach(run -> run.slot.home = Optional.empty());
+        for (Run run : running.values()) {
+            run.slot.runs = Runs.MUST;
+            run.slot.home = Optional.of(run.host).filter(_ -> run.slot.service.local());
+        }
+        slots.removeIf(slot -> slot.service.removed);
+        slots.forEach(ExpectedSlot::onRest);
+        exceptions.clear();
+        events.clear();
+    }
+}

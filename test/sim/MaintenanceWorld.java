@@ -1,0 +1,224 @@
+package sim;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import swarm.json.Json;
+
+/// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
+/// [ServiceOperations], one of the [HostOperations], or both at once; then the swarm must come to
+/// rest. With so few faults the [MaintenanceOracle] can demand a reason for every stop.
+///
+/// A seed is played in two worlds. The second keeps less history, or has wrong wall clocks that
+/// jump, or both. It must start and stop the same containers on the same hosts at the same times.
+final class MaintenanceWorld {
+    private static final int STEPS = 10;
+    private static final long POLL_MS = 1_000;
+    /// At rest no container has started or ended for longer than any restart delay.
+    private static final long QUIET_MS = 7_000;
+    private static final long PATIENCE_MS = 200_000;
+    private static final long CLOCK_ERROR_MAX_MS = 600_000;
+
+    /// The differences between the worlds of one seed, none of which may change a decision.
+    record Variant(boolean shortHistory, boolean wrongClocks) { }
+
+    final ClusterWorld cluster;
+    final Operator operator;
+    final MaintenanceOracle oracle;
+    private final Variant variant;
+    private final SplittableRandom random;
+    private final ServiceOperations services;
+    private final HostOperations hosts;
+    /// The operations and the events of containers, for the report of a failure.
+    private final List<String> story = new ArrayList<>();
+
+    private MaintenanceWorld(long seed, Variant variant) {
+        this.variant = variant;
+        random = new SplittableRandom(seed);
+        cluster = ClusterWorld.steady(seed);
+        operator = new Operator(cluster);
+        oracle = new MaintenanceOracle(cluster, this::log);
+        services = new ServiceOperations(this, random);
+        hosts = new HostOperations(this, random);
+        cluster.onEngineRun = oracle::observe;
+    }
+
+    /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
+    static String run(long seed) {
+        MaintenanceWorld plain = new MaintenanceWorld(seed, new Variant(false, false));
+        MaintenanceWorld other =
+                new MaintenanceWorld(seed, new Variant(seed % 4 != 0, seed % 4 != 1));
+        int events = 0;
+        for (int step = 0; step <= STEPS; step++) {
+            int told = other.story.size();
+            List<Decision> expected = plain.play(step);
+            Optional<Decision> difference = difference(expected, other.play(step));
+            Violation.unless(difference.isEmpty(), () -> other.variant + " changes a decision: "
+                    + difference.get().what + plain.storyFrom(0) + "\nand in the other world:"
+                    + other.storyFrom(told));
+            events += expected.size();
+        }
+        return "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000;
+    }
+
+    /// A start or an end of a container, and its time since the beginning of its step.
+    private record Decision(String what, long afterMs) { }
+
+    private static Optional<Decision> difference(List<Decision> expected, List<Decision> actual) {
+        List<Decision> left = new ArrayList<>(actual);
+        for (Decision decision : expected) {
+            if (left.stream().filter(its -> its.what.equals(decision.what)
+                    && Math.abs(its.afterMs - decision.afterMs) <= MaintenanceOracle.REACTION_MS)
+                    .findFirst().filter(left::remove).isEmpty()) {
+                return Optional.of(decision);
+            }
+        }
+        return left.stream().findFirst();
+    }
+
+    private List<Decision> play(int step) {
+        long beganMs = cluster.ms();
+        try {
+            if (step == 0) {
+                begin();
+            } else {
+                step();
+            }
+            awaitRest();
+        } catch (RuntimeException e) {
+            Violation told = new Violation(e.getMessage() + ", in " + variant + storyFrom(0));
+            told.initCause(e);
+            throw told;
+        }
+        List<Decision> decisions = oracle.events.stream()
+                .map(event -> new Decision(event.text(), event.atMs() - beganMs)).toList();
+        oracle.onRest();
+        return decisions;
+    }
+
+    private void begin() {
+        cluster.hosts().forEach(this::setClock);
+        cluster.begin();
+        cluster.calm = true;
+        cluster.hosts().forEach(hosts::label);
+        operator.ask("POST", "/networks/create",
+                Json.obj().with("Name", "n").with("Driver", "overlay"));
+        configure();
+        services.create("db" + random.nextInt(2), Workload.Data.VOLUME);
+        services.create("web", Workload.Data.NONE);
+        services.create("app1", any(List.of(Workload.Data.values())));
+        services.create("app2", any(List.of(Workload.Data.values())));
+    }
+
+    private void step() {
+        if (random.nextInt(8) == 0) {
+            configure();
+        }
+        SimHost jumping = anyHost();
+        long errorMs = clockError();
+        cluster.time.schedule(random.nextLong(QUIET_MS * 1000), () -> jumping.setWallClock(errorMs));
+        Workload service = any(oracle.services.stream().filter(its -> !its.removed).toList());
+        switch (random.nextInt(4)) {
+            case 0 -> hosts.perform(hostOf(service), true);
+            case 1 -> services.perform(service, () -> { });
+            default -> services.perform(service, () -> {
+                pass(any(List.of(0, 450, 1_650, 3_650)));
+                hosts.perform(hostOf(service), false);
+            });
+        }
+    }
+
+    private void setClock(SimHost host) {
+        host.setWallClock(clockError());
+    }
+
+    private long clockError() {
+        long errorMs = random.nextLong(-CLOCK_ERROR_MAX_MS, CLOCK_ERROR_MAX_MS);
+        return variant.wrongClocks ? errorMs : 0;
+    }
+
+    /// Changes the swarm's settings, and checks that the limit of the history applies at once.
+    private void configure() {
+        int limit = random.nextInt(2) + (variant.shortHistory ? 0 : 4);
+        oracle.pinVolumes = random.nextInt(3) == 0;
+        log("history limit " + limit + ", pin volumes " + oracle.pinVolumes);
+        operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
+                .with("TaskHistoryRetentionLimit", limit).with("PinVolumes", oracle.pinVolumes)));
+        pass(MaintenanceOracle.REACTION_MS);
+        TreeMap<String, Integer> counts = new TreeMap<>();
+        for (Json each : operator.read("/tasks").asArr()) {
+            Json.Obj task = each.asObj();
+            String slot = task.str("ServiceID") + "."
+                    + (task.num("Slot") > 0 ? task.num("Slot") : task.str("NodeID"));
+            Violation.unless(counts.merge(slot, 1, Integer::sum) <= Math.max(1, limit),
+                    "the history of " + slot + " is above its limit");
+        }
+    }
+
+    private void awaitRest() {
+        long beganMs = cluster.ms();
+        Optional<String> reason;
+        do {
+            pass(POLL_MS - cluster.ms() % POLL_MS);
+            reason = oracle.whyNotAtRest().or(() -> whyNotQuiet(beganMs));
+        } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
+        Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));
+    }
+
+    private Optional<String> whyNotQuiet(long sinceMs) {
+        long lastMs = oracle.events.stream().map(MaintenanceOracle.Event::atMs)
+                .reduce(sinceMs, Math::max);
+        if (cluster.ms() < lastMs + QUIET_MS + (oracle.anyMoved() ? ExpectedSlot.NEW_HOME_MS : 0)) {
+            return Optional.of("containers start and end");
+        }
+        return oracle.services.stream().filter(service -> !service.removed
+                        && updateState(service).matches("updating|rollback_started"))
+                .findFirst().map(service -> "the update of " + service.name() + " does not end");
+    }
+
+    String updateState(Workload service) {
+        return operator.read(service.path()).asObj().obj("UpdateStatus").str("State");
+    }
+
+    void pass(long ms) {
+        operator.pass(ms);
+        oracle.checkDeadlines();
+    }
+
+    <T> T any(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    /// Returns some of the kinds. A seed repeats a few, which shows what accumulates.
+    <T> List<T> some(T[] kinds) {
+        return Stream.generate(() -> any(List.of(kinds))).limit(kinds.length / 3).toList();
+    }
+
+    SimHost anyHost() {
+        return any(cluster.hosts());
+    }
+
+    /// Returns the running containers of a service, in an order that does not depend on ids.
+    List<MaintenanceOracle.Run> runsOf(Workload service) {
+        return oracle.running().stream().filter(run -> run.slot().service == service)
+                .sorted(Comparator.comparing(MaintenanceOracle.Run::toString)).toList();
+    }
+
+    /// Returns a host, mostly one on which a service runs.
+    private SimHost hostOf(Workload service) {
+        return runsOf(service).isEmpty() || random.nextInt(4) == 0 ? anyHost()
+                : any(runsOf(service)).host();
+    }
+
+    void log(String line) {
+        story.add("\n%8d %s".formatted(cluster.ms(), line));
+    }
+
+    private String storyFrom(int line) {
+        return String.join("", story.subList(line, story.size()));
+    }
+}

@@ -1,0 +1,124 @@
+package sim;
+
+import java.util.List;
+import swarm.json.Json;
+
+/// A service as its user knows it: the spec that was sent last, and what the manual promises for
+/// such a spec.
+final class Workload {
+    static final long FOREVER = Long.MAX_VALUE;
+    /// The label of a container that names the update from which it comes.
+    static final String VERSION = "version";
+    private static final long NS_PER_MS = 1_000_000;
+
+    enum Data { NONE, VOLUME, BIND, SHARE }
+
+    final String id;
+    final Data data;
+    Json.Obj spec;
+    boolean removed;
+
+    Workload(String id, Data data, Json.Obj spec) {
+        this.id = id;
+        this.data = data;
+        this.spec = spec;
+    }
+
+    String name() {
+        return spec.str("Name");
+    }
+
+    String path() {
+        return "/services/" + id;
+    }
+
+    private String mode() {
+        return spec.obj("Mode").members().keySet().iterator().next();
+    }
+
+    boolean global() {
+        return mode().startsWith("Global");
+    }
+
+    boolean job() {
+        return mode().endsWith("Job");
+    }
+
+    long slots(int hosts) {
+        return global() ? hosts
+                : spec.obj("Mode").obj(mode()).num(job() ? "TotalCompletions" : "Replicas");
+    }
+
+    private Json.Obj container() {
+        return spec.obj("TaskTemplate").obj("ContainerSpec");
+    }
+
+    String version() {
+        return container().obj("Labels").str(VERSION);
+    }
+
+    /// Whether the program ends by itself.
+    boolean ends() {
+        return container().arr("Args").getFirst().asStr().equals("exit");
+    }
+
+    long graceMs() {
+        return container().num("StopGracePeriod") / NS_PER_MS;
+    }
+
+    Json.Obj restartPolicy() {
+        return spec.obj("TaskTemplate").obj("RestartPolicy");
+    }
+
+    boolean restarts() {
+        return !restartPolicy().str("Condition").equals("none");
+    }
+
+    long restartDelayMs() {
+        return restartPolicy().num("Delay") / NS_PER_MS;
+    }
+
+    boolean startsFirst() {
+        return spec.obj("UpdateConfig").str("Order").equals("start-first");
+    }
+
+    List<String> constraints() {
+        return spec.obj("TaskTemplate").obj("Placement").arr("Constraints").stream()
+                .map(Json::asStr).toList();
+    }
+
+    /// Whether a slot has a home.
+    boolean local() {
+        return !global() && (data == Data.VOLUME || data == Data.BIND);
+    }
+
+    boolean pinned(boolean pinVolumes) {
+        String label = spec.obj("Labels").str("swarm.data");
+        return local() && (label.equals("pinned")
+                || label.isEmpty() && pinVolumes && data == Data.VOLUME);
+    }
+
+    /// Returns how long a task waits for its lost node before it is replaced.
+    long waitMs(boolean pinVolumes) {
+        String label = spec.obj("Labels").str("swarm.data-wait");
+        if (global() || pinned(pinVolumes) || label.equals("forever")) {
+            return FOREVER;
+        }
+        if (!label.isEmpty()) {
+            return 1000 * Long.parseLong(label.replace("s", ""));
+        }
+        return switch (data) {
+            case VOLUME, BIND -> 120_000;
+            case SHARE -> 30_000;
+            case NONE -> job() || !restarts() ? 15_000 : 3_000;
+        };
+    }
+
+    @Override public String toString() {
+        return String.join(" ", name(), spec.obj("Mode").text(), data.name(),
+                spec.obj("Labels").text(), new Json.Arr(container().arr("Args")).text(),
+                restartPolicy().text(), spec.obj("TaskTemplate").obj("Placement").text(),
+                spec.obj("UpdateConfig").text(), spec.obj("EndpointSpec").text())
+                .replace("\"", "").replaceAll("0{9}\\b", "s");
+    }
+}
