@@ -30,6 +30,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
         /// The subject runs a release that is too old for this one.
         OUTDATED,
+        /// The node's clock differs from those of the others.
+        CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
+                + "`timedatectl set-ntp true`."),
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
                 + "`swarm node rm %1$s`."),
@@ -54,6 +57,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         FILES,
         /// The tunnel does not reach other nodes.
         TUNNEL,
+        /// The certificate for remote clients, or their CA, is not valid now.
+        API_PORT("Renew it, and restart the daemon there."),
 
         /// The task's program never ran.
         START_FAILED,
@@ -68,6 +73,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task has moved without its data. `%2$s` is its slot.
         DATA_LEFT("To return to it, run `swarm service move %2$s %1$s`. To stay, name the "
                 + "present node instead."),
+        /// The service has a secret or config that was rotated since.
+        OLD_CONTENT,
 
         /// The kinds that `swarm status` finds by itself.
         MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "
@@ -134,7 +141,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
-        return is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
+        return is(Kind.OLD_CONTENT) || is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
     }
 
     /// Returns a copy with another subject.
