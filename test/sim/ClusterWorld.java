@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import swarm.core.raft.MemberId;
+import swarm.core.store.Store;
 
 /// A whole swarm in one thread, made and driven by one seed. It has the real managers with the
 /// daemon's round and log on simulated disks, the real agents on simulated engines, a network, and
@@ -40,6 +41,9 @@ final class ClusterWorld extends World {
     final Splits splits;
     /// The raft ids that hosts have joined with.
     final TreeSet<Long> raftIds = new TreeSet<>();
+    /// Receives each entry that a manager has applied.
+    Consumer<Store.Applied> onApplied =
+            applied -> dataOracles.forEach(its -> its.onApplied(applied.view()));
     /// Receives a host whose containers may have started or ended.
     Consumer<SimHost> onEngineRun = _ -> { };
 

@@ -69,8 +69,9 @@ final class ExpectedSlot {
     }
 
     /// Any update may run a finished slot again. One with a `newVersion` must, with all attempts.
+    /// As in Docker, the failure of a task that has outlasted an update need not count.
     void onUpdate(boolean newVersion) {
-        failuresMin = 0;
+        failuresMin = newVersion ? 0 : -1;
         if (newVersion) {
             failuresBefore = failuresMax;
             finishedBefore = runs != Runs.MUST;
@@ -83,6 +84,7 @@ final class ExpectedSlot {
 
     /// The slot may be as it was before the update, which need not have reached it.
     void onRollback() {
+        failuresMin = -1;
         failuresMax += failuresBefore;
         runs = finishedBefore ? Runs.MAY : runs;
     }

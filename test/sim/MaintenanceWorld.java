@@ -33,18 +33,19 @@ final class MaintenanceWorld {
     private final SplittableRandom random;
     private final ServiceOperations services;
     private final HostOperations hosts;
-    /// The operations and the events of containers, for the report of a failure.
-    private final List<String> story = new ArrayList<>();
+    private final Story story;
 
     private MaintenanceWorld(long seed, Variant variant) {
         this.variant = variant;
         random = new SplittableRandom(seed);
         cluster = ClusterWorld.steady(seed);
         operator = new Operator(cluster);
-        oracle = new MaintenanceOracle(cluster, this::log);
+        story = new Story(cluster);
+        oracle = new MaintenanceOracle(cluster, story::add);
         services = new ServiceOperations(this, random);
         hosts = new HostOperations(this, random);
         cluster.onEngineRun = oracle::observe;
+        cluster.onApplied = story::onApplied;
     }
 
     /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
@@ -54,12 +55,11 @@ final class MaintenanceWorld {
                 new MaintenanceWorld(seed, new Variant(seed % 4 != 0, seed % 4 != 1));
         int events = 0;
         for (int step = 0; step <= STEPS; step++) {
-            int told = other.story.size();
             List<Decision> expected = plain.play(step);
             Optional<Decision> difference = difference(expected, other.play(step));
             Violation.unless(difference.isEmpty(), () -> other.variant + " changes a decision: "
-                    + difference.get().what + plain.storyFrom(0) + "\nand in the other world:"
-                    + other.storyFrom(told));
+                    + difference.get().what + plain.story.all() + "\nand in the other world:"
+                    + other.story.lastStep());
             events += expected.size();
         }
         return "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000;
@@ -82,6 +82,7 @@ final class MaintenanceWorld {
 
     private List<Decision> play(int step) {
         long beganMs = cluster.ms();
+        story.beginStep();
         try {
             if (step == 0) {
                 begin();
@@ -90,7 +91,7 @@ final class MaintenanceWorld {
             }
             awaitRest();
         } catch (RuntimeException e) {
-            Violation told = new Violation(e.getMessage() + ", in " + variant + storyFrom(0));
+            Violation told = new Violation(e.getMessage() + ", in " + variant + story.all());
             told.initCause(e);
             throw told;
         }
@@ -142,6 +143,7 @@ final class MaintenanceWorld {
     }
 
     /// Changes the swarm's settings, and checks that the limit of the history applies at once.
+    /// As in Docker, a limit of attempts takes its place.
     private void configure() {
         int limit = random.nextInt(2) + (variant.shortHistory ? 0 : 4);
         oracle.pinVolumes = random.nextInt(3) == 0;
@@ -154,7 +156,9 @@ final class MaintenanceWorld {
             Json.Obj task = each.asObj();
             String slot = task.str("ServiceID") + "."
                     + (task.num("Slot") > 0 ? task.num("Slot") : task.str("NodeID"));
-            Violation.unless(counts.merge(slot, 1, Integer::sum) <= Math.max(1, limit),
+            long attempts = task.obj("Spec").obj("RestartPolicy").num("MaxAttempts");
+            long kept = attempts > 0 ? attempts + 1 : Math.max(1, limit);
+            Violation.unless(counts.merge(slot, 1, Integer::sum) <= kept,
                     "the history of " + slot + " is above its limit");
         }
     }
@@ -215,10 +219,6 @@ final class MaintenanceWorld {
     }
 
     void log(String line) {
-        story.add("\n%8d %s".formatted(cluster.ms(), line));
-    }
-
-    private String storyFrom(int line) {
-        return String.join("", story.subList(line, story.size()));
+        story.add(line);
     }
 }

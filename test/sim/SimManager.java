@@ -206,8 +206,7 @@ final class SimManager {
                     .ifPresent(caller -> caller.accept(reply));
             case ManagerOutput.SendToAgent sendToAgent ->
                 agentLinks.send(sendToAgent.agent(), sendToAgent.message());
-            case ManagerOutput.Applied(var applied) ->
-                host.world.dataOracles.forEach(oracle -> oracle.onApplied(applied.view()));
+            case ManagerOutput.Applied(var applied) -> host.world.onApplied.accept(applied);
             case ManagerOutput.TakeSnapshot snapshot ->
                 host.later(1000 + host.random.nextLong(50_000),
                         () -> runIo(() -> snapshots.save(snapshot)));
