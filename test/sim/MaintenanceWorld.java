@@ -143,9 +143,10 @@ final class MaintenanceWorld {
     }
 
     /// Changes the swarm's settings, and checks that the limit of the history applies at once.
-    /// As in Docker, a limit of attempts takes its place.
+    /// As in Docker, a limit of attempts takes its place. A failed replacement stays beside the
+    /// task that it was to replace.
     private void configure() {
-        int limit = random.nextInt(2) + (variant.shortHistory ? 0 : 4);
+        int limit = any(variant.shortHistory ? List.of(0, 1) : List.of(3, 5));
         oracle.pinVolumes = random.nextInt(3) == 0;
         log("history limit " + limit + ", pin volumes " + oracle.pinVolumes);
         operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
@@ -157,7 +158,7 @@ final class MaintenanceWorld {
             String slot = task.str("ServiceID") + "."
                     + (task.num("Slot") > 0 ? task.num("Slot") : task.str("NodeID"));
             long attempts = task.obj("Spec").obj("RestartPolicy").num("MaxAttempts");
-            long kept = attempts > 0 ? attempts + 1 : Math.max(1, limit);
+            long kept = attempts > 0 ? attempts + 1 : Math.max(2, limit);
             Violation.unless(counts.merge(slot, 1, Integer::sum) <= kept,
                     "the history of " + slot + " is above its limit");
         }
@@ -178,6 +179,9 @@ final class MaintenanceWorld {
                 .reduce(sinceMs, Math::max);
         if (cluster.ms() < lastMs + QUIET_MS + (oracle.anyMoved() ? ExpectedSlot.NEW_HOME_MS : 0)) {
             return Optional.of("containers start and end");
+        }
+        if (operator.read("/swarm/rebalance").asObj().num("Left") > 0) {
+            return Optional.of("the rebalance does not end");
         }
         return oracle.services.stream().filter(service -> !service.removed
                         && updateState(service).matches("updating|rollback_started"))

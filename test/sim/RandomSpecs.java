@@ -3,6 +3,7 @@ package sim;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -25,6 +26,8 @@ final class RandomSpecs {
 
     private final RandomGenerator random;
     private final Operator operator;
+    /// The names of the secrets and configs.
+    private final TreeSet<String> files = new TreeSet<>();
     private int lastVersion;
 
     RandomSpecs(RandomGenerator random, Operator operator) {
@@ -111,7 +114,7 @@ final class RandomSpecs {
 
     /// Returns the next version of a spec, with some other fields.
     Json.Obj changed(Json.Obj spec) {
-        Json.Obj changed = random.nextInt(4) == 0 ? withFile(spec, any("Secret", "Config")) : spec;
+        Json.Obj changed = random.nextBoolean() ? withFile(spec, any("Secret", "Config")) : spec;
         for (int left = random.nextInt(6); left > 0; left--) {
             String[] field = FIELDS.get(random.nextInt(FIELDS.size())).split(" ", 2);
             changed = with(changed, field[0], parse(field[1]));
@@ -124,12 +127,18 @@ final class RandomSpecs {
                 new Json.Str("v" + ++lastVersion));
     }
 
-    /// Creates a secret or a config, which replaces that of the spec.
+    /// Gives the secret or config of a service new content, or creates it.
     private Json.Obj withFile(Json.Obj spec, String kind) {
-        String name = kind + lastVersion;
-        String id = operator.ask("POST", kind.equals("Secret") ? "/secrets/create"
-                : "/configs/create", Json.obj().with("Name", name).with("Data", "a2V5"))
-                .asObj().str("ID");
+        String name = spec.str("Name") + kind;
+        String path = kind.equals("Secret") ? "/secrets/" : "/configs/";
+        Json.Obj file = Json.obj().with("Name", name).with("Data", "%04d".formatted(lastVersion))
+                .with("Labels", Json.obj().with("swarm.rotate", "true"));
+        if (files.add(name)) {
+            operator.ask("POST", path + "create", file);
+        } else {
+            operator.update(path + name, "", _ -> file);
+        }
+        String id = operator.read(path + name).asObj().str("ID");
         return with(spec, CONTAINER + kind + "s", new Json.Arr(List.of(Json.obj()
                 .with(kind + "ID", id).with(kind + "Name", name)
                 .with("File", parse("{'Name':'" + kind + "','UID':'0','GID':'0'}")))));

@@ -14,7 +14,7 @@ final class ServiceOperations {
 
     enum Kind {
         UPDATE, ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, OUTGROW_HOME, EXCLUDE_HOST, SCALE, RELABEL,
-        RECREATE, MOVE, CRASH, CRASH_OFTEN
+        RECREATE, MOVE, REBALANCE, CRASH, CRASH_OFTEN
     }
 
     private final MaintenanceWorld world;
@@ -77,6 +77,7 @@ final class ServiceOperations {
                 update(service, before.with("Labels", specs.labels(service.data)), _ -> false);
             case RECREATE -> recreate(service);
             case MOVE -> move(world.any(world.runsOf(service)).slot(), world.anyHost());
+            case REBALANCE -> rebalance();
             case CRASH -> crash(service, 1);
             case CRASH_OFTEN -> crash(service, random.nextInt(2, 5));
         }
@@ -87,7 +88,7 @@ final class ServiceOperations {
     private boolean suits(Kind kind, Workload service) {
         boolean runs = !world.runsOf(service).isEmpty();
         return switch (kind) {
-            case UPDATE, RECREATE -> true;
+            case UPDATE, RECREATE, REBALANCE -> true;
             case CRASH, CRASH_OFTEN -> runs || service.ends();
             case ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, EXCLUDE_HOST -> runs;
             case OUTGROW_HOME, MOVE -> runs && service.local();
@@ -192,6 +193,16 @@ final class ServiceOperations {
         slot.home = Optional.of(to);
         operator.ask("POST", slot.service.path() + "/move?slot=" + slot.number() + "&node="
                 + to.node.text(), Json.obj());
+    }
+
+    private void rebalance() {
+        Json.Obj plan = operator.read("/swarm/rebalance/plan").asObj();
+        List<String> moved = plan.arr("Moves").stream().map(move -> move.asObj().str("Name"))
+                .toList();
+        world.log("rebalance " + moved);
+        oracle.slots().forEach(slot -> slot.updated |= moved.contains(slot.name)
+                && slot.service.restarts() && !slot.service.local());
+        operator.ask("POST", "/swarm/rebalance", plan);
     }
 
     /// Lets the first slot of a service fail several times. A job is first run again.
