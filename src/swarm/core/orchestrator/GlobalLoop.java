@@ -37,7 +37,7 @@ public final class GlobalLoop extends ServiceLoop {
             return shutDown(slot.wanted());
         }
         boolean missing = node.get().schedulable() && slot.wanted().isEmpty() && (!slot.finished()
-                || NewTask.isOutdated(slot.tasks().getLast(), service, slot.view()));
+                || NewTask.isOutdated(slot.last(), service, slot.view()));
         return !missing ? keepRunning(slot, moment) : List.of(
                 NewTask.create(slot.slot(), service, TaskState.RUNNING, slot.view(), moment));
     }

@@ -32,7 +32,7 @@ public final class ReplicatedLoop extends ServiceLoop {
     /// one that has ended and is not to be restarted. A rollback starts such a slot again.
     @Override List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment) {
         boolean live = !slot.wanted().isEmpty() || slot.finished() && !(slot.service().rollingBack()
-                && !slot.tasks().getLast().specVersion().equals(slot.service().specVersion()));
+                && !slot.last().specVersion().equals(slot.service().specVersion()));
         slots.settle(slot.slot(), live, slot.tasks().isEmpty());
         return keepRunning(slot, moment);
     }

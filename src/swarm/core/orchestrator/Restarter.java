@@ -102,7 +102,7 @@ public final class Restarter {
     /// Attempts that were never stored are those of version 0.5, and may be of any age.
     private SlotState expired(SlotState slot, TaskTimers timers, long now) {
         SlotRecord.Restarts restarts = slot.record().restarts().orElseThrow();
-        long windowMs = slot.tasks().getLast().spec().restart().windowNs() / NANOS_PER_MS;
+        long windowMs = slot.last().spec().restart().windowNs() / NANOS_PER_MS;
         if (windowMs <= 0 || restarts.attempts() == 0) {
             return slot;
         }

@@ -253,7 +253,7 @@ final class RollingUpdate {
         }
         SlotState state = SlotState.of(context.service, slot, context.view);
         return state.finished() && slot.slot() > 0 && !context.service.rollingBack()
-                ? List.of(state.tasks().getLast()) : state.wanted();
+                ? List.of(state.last()) : state.wanted();
     }
 
     /// Returns the new task that ended within the monitoring time, if it is the

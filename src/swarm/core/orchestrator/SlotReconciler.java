@@ -127,7 +127,7 @@ final class SlotReconciler {
 
     /// Returns whether the replacements of the wanted task have used up their attempts.
     private boolean hasGivenUp() {
-        Task newest = slot.tasks().getLast();
+        Task newest = slot.last();
         return newest.shouldStop() && slot.record().isOnProbation(newest)
                 && !slot.mayRestart(newest) && !handover.isOutdated(newest);
     }

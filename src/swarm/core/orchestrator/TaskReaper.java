@@ -143,7 +143,8 @@ public final class TaskReaper implements ControlLoop {
         Optional<TaskId> holder = state.holder().map(Task::id);
         List<Task> old = all.stream().filter(task -> task != all.getLast() && dead(task, view)
                 && !holder.equals(Optional.of(task.id()))
-                && (task.shouldStop() || !state.tasks().contains(task))).toList();
+                && (!state.tasks().contains(task) || task.shouldStop() && task != state.last()))
+                .toList();
         List<Task> gone = new ArrayList<>(old.reversed().stream()
                 .filter(TaskReaper::unreported).skip(UNREPORTED_MAX).toList());
         long limit = limit(service, view);

@@ -2,6 +2,7 @@ package swarm.core.slots;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
@@ -57,6 +58,20 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     /// Returns the tasks that should still run or complete.
     public List<Task> wanted() {
         return tasks.stream().filter(Task::wanted).toList();
+    }
+
+    /// Returns the task whose restart policy counts, in a slot with tasks. It is the newest, except
+    /// that a task which has outlasted a failed update goes before the replacements of that update.
+    /// After its end the record names its spec version.
+    public Task last() {
+        Optional<Version> counted = record.restarts().map(SlotRecord.Restarts::specVersion);
+        return newest(task -> task.wanted() || task.specVersion().equals(service.specVersion()))
+                .or(() -> counted.flatMap(spec -> newest(task -> task.specVersion().equals(spec))))
+                .orElse(tasks.getLast());
+    }
+
+    private Optional<Task> newest(Predicate<Task> matches) {
+        return tasks.reversed().stream().filter(matches).findFirst();
     }
 
     public Storage storage(Task task) {

@@ -156,7 +156,7 @@ final class SlotTransition {
         if (slot.tasks().isEmpty()) {
             return Optional.empty();
         }
-        Task last = slot.tasks().getLast();
+        Task last = slot.last();
         RestartPolicy policy = last.spec().restart();
         Restarts none = new Restarts(last.specVersion(), 0, 0, 0, false, 0);
         Restarts old = slot.record().restarts()
@@ -172,13 +172,14 @@ final class SlotTransition {
         }
         return Optional.of(new Restarts(last.specVersion(), attempts, lastTask, old.expired(),
                         hasFinished(slot, attempts - old.expired()), old.delayLeftMs()))
-                .filter(restarts -> !restarts.equals(none) || policy.hasLongDelay());
+                .filter(restarts -> !restarts.equals(none) || policy.hasLongDelay()
+                        || last != slot.tasks().getLast());
     }
 
     /// A job's slot has finished once a task has completed. Any slot has if its last task is not to
     /// be restarted, except that a slot on a node is filled again after a drain.
     private static boolean hasFinished(SlotState slot, long attempts) {
-        Task last = slot.tasks().getLast();
+        Task last = slot.last();
         return last.jobIteration().isPresent()
                 && slot.tasks().stream().anyMatch(task -> task.state() == TaskState.COMPLETE)
                 || last.shouldStop() && slot.wanted().isEmpty()
