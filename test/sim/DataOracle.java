@@ -56,7 +56,8 @@ final class DataOracle {
     private final TreeMap<Long, Settled> slots = new TreeMap<>();
     /// The slots as they were before the update that has set a constraint.
     private final TreeMap<Long, Settled> origins = new TreeMap<>();
-    /// The tasks that were seen with a node.
+    /// The tasks that were seen with a node. With shared data one may be prepared anywhere, and
+    /// counts when it may start.
     private final TreeSet<TaskId> placed = new TreeSet<>();
     /// The tasks that were seen running although they should stop.
     private final TreeSet<TaskId> stopped = new TreeSet<>();
@@ -116,7 +117,8 @@ final class DataOracle {
         origins.values().forEach(slot -> follow(slot, tasks, view));
         followConstraint(service);
         for (Task task : tasks) {
-            if (task.nodeId().isPresent() && placed.add(task.id())) {
+            boolean mayStart = task.desiredState() == TaskState.RUNNING;
+            if (task.nodeId().isPresent() && (mayStart || !shared()) && placed.add(task.id())) {
                 checkPlacement(task, view);
             }
         }
@@ -198,6 +200,7 @@ final class DataOracle {
         boolean proved = later.stream().anyMatch(other -> proofs.contains(place(other)));
         // A stop-first update begins again if it has lost the node of its new task.
         boolean elsewhere = later.stream().anyMatch(other -> wanted(other)
+                && !isPreparedInPlaceOf(slot, other)
                 && (plan.overlaps() || last.nodeOf(other).filter(Node::down).isEmpty())
                 && other.nodeId().isPresent() && !other.nodeId().equals(task.nodeId())
                 && (shared() ? slot.node.down() : !other.nodeId().equals(
@@ -205,6 +208,12 @@ final class DataOracle {
         boolean asked = !task.spec().equals(service.spec().taskTemplate()) && !elsewhere;
         Violation.unless(proved || asked,
                 task.containerName() + " was shut down, and no replacement has proved itself");
+    }
+
+    /// Returns whether a stop-first update has excluded a slot's node, and prepared this task.
+    private boolean isPreparedInPlaceOf(Settled slot, Task task) {
+        return !plan.overlaps() && task.state() == TaskState.READY
+                && !task.spec().allows(slot.node);
     }
 
     private void checkLocation(long slot, View view) {
