@@ -61,7 +61,8 @@ final class SlotReconciler {
     }
 
     /// A task that already has a successor is only shut down. One that ends before its start is
-    /// replaced after its delay, which prevents a busy loop.
+    /// replaced after its delay, which prevents a busy loop. If the oldest task has done the
+    /// slot's work, its replacements are not needed.
     private List<Change> restart() {
         List<Change> changes = new ArrayList<>();
         for (Task task : wanted) {
@@ -69,6 +70,10 @@ final class SlotReconciler {
                 changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));
                 if (task == wanted.getLast() && slot.mayRestart(task)) {
                     changes.add(restarter.successor(slot, task, moment));
+                } else if (task.state() == TaskState.COMPLETE && !slot.mayRestart(task)
+                        && task == wanted.getFirst() && !handover.isOutdated(task)) {
+                    wanted.stream().skip(1).map(SlotReconciler::remove).forEach(changes::add);
+                    break;
                 }
             }
         }

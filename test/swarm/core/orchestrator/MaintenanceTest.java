@@ -100,6 +100,17 @@ final class MaintenanceTest {
         assertEquals(db.first, db.assertRunsOn(db.home));
     }
 
+    @Test void taskThatCompletesWhileItsReplacementWaitsDoesNotRunAgain() {
+        DataFixture db = new DataFixture("'RestartPolicy':{'Condition':'on-failure'},"
+                + "'Placement':{'Constraints':['node.labels.a!=b']}", "");
+        db.leader.label(db.spare, "a", "b");
+        db.leader.label(db.home, "a", "b");
+        db.leader.report(db.first, TaskState.COMPLETE);
+        db.leader.label(db.home, "a", "c");
+        db.run(10_000);
+        assertEquals(List.of(), db.leader.desired(DB));
+    }
+
     @Test void updateOfAllSlotsAtOnceFillsANewNodeEvenly() {
         leader.service("web", 4, "'ContainerSpec':{'Image':'i'}," + memory(1));
         leader.runAgents();
