@@ -1,12 +1,12 @@
 package swarm.net.kernel;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Writes the rules that spread new connections over the tasks of a service.
 ///
@@ -25,24 +25,25 @@ final class Balancer {
     /// The zones in `before`, by address or port.
     private final TreeMap<String, Integer> zones = new TreeMap<>();
 
-    /// Adds to `rules`. `before` is what the kernel has, with the zones in the chain `block` of
-    /// `raw`. Earlier releases have no blocks, and keep them in the chain `owner`.
-    Balancer(Ruleset before, String owner, String block, Ruleset rules) {
+    /// `rules` are the new ones. `before` is what the kernel has, with the zones in the chain
+    /// `block` of `raw`.
+    Balancer(Ruleset before, String block, Ruleset rules) {
         this.before = before;
         this.rules = rules;
-        Stream.of(owner, block).flatMap(chain -> before.rules("raw", chain).stream())
-                .map(ZONE::matcher).filter(Matcher::find)
+        before.rules("raw", block).stream().map(ZONE::matcher).filter(Matcher::find)
                 .forEach(rule -> zones.put(rule.group(1), Integer.valueOf(rule.group(2))));
     }
 
-    /// Adds one rule for each target to a chain of `nat`, which choose the targets in turn. A rule
+    /// Returns one rule of `nat` for each target, the last first, which choose them in turn. A rule
     /// counts the connections that those before it have left: every third, every second, the rest.
-    void choose(String chain, String match, List<String> targets) {
+    static List<String> turns(String match, List<String> targets) {
+        List<String> turns = new ArrayList<>();
         for (int left = targets.size(); left > 0; left--) {
             String turn =
                     left == 1 ? "" : "-m statistic --mode nth --packet 0 --every " + left + " ";
-            rules.chain("nat", chain).add(match + turn + "-j " + targets.get(left - 1));
+            turns.add(match + turn + "-j " + targets.get(left - 1));
         }
+        return turns;
     }
 
     /// Returns the target that sets the zone of an address or port, whose chain has been written.

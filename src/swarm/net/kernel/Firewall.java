@@ -3,10 +3,12 @@ package swarm.net.kernel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Our rules in this machine's firewall. They are read again every ten seconds and after a failure,
@@ -24,6 +26,11 @@ final class Firewall {
     private List<String> beforeUser = List.of();
     /// The user's rules, as last read.
     private UserRules user = new UserRules("");
+    /// The rules that are still to be written, by owner. The new jumps of a later owner come before
+    /// those of an earlier one.
+    private final Map<String, Staged> staged = new LinkedHashMap<>();
+
+    private record Staged(String purpose, UnaryOperator<Ruleset> rules) { }
 
     /// Has the rules read again when they are needed next.
     void forget() {
@@ -54,37 +61,61 @@ final class Firewall {
         return known.get().getOrDefault(owner, new Ruleset());
     }
 
-    /// Replaces the rules of an owner. With `afterUser`, forwarded packets enter them only when
-    /// they have passed DOCKER-USER.
-    Command.Result write(String owner, Ruleset wanted, boolean afterUser) throws IOException {
-        if (afterUser) {
-            removeJumpsBeforeUser(owner);
+    /// Has the next `commit` replace the rules of an owner. `rules` makes them from those that the
+    /// kernel has. `purpose` is for the message of a failure.
+    void stage(String owner, String purpose, UnaryOperator<Ruleset> rules) {
+        staged.put(owner, new Staged(purpose, rules));
+    }
+
+    /// Whether the kernel has taken the rules that were staged for an owner.
+    boolean isCommitted(String owner) {
+        return !staged.containsKey(owner);
+    }
+
+    /// Writes the staged rules with one transaction for each table: the kernel checks the whole
+    /// table each time, which takes 15 ms with 20,000 rules. Returns false if that has failed. Each
+    /// owner was then written alone, and the refused ones stay staged and are in `failures`.
+    boolean commit(List<String> failures) {
+        List<String> owners = List.copyOf(staged.keySet());
+        if (owners.isEmpty() || attempt(owners).isEmpty()) {
+            return true;
         }
-        String changes = wanted.changes(rules(owner), 1);
-        if (afterUser && changes.contains("-I FORWARD ")) {
+        owners.forEach(owner -> attempt(List.of(owner)).ifPresent(failures::add));
+        return false;
+    }
+
+    /// Writes the staged rules of some owners. Returns the failure, if there is one.
+    private Optional<String> attempt(List<String> owners) {
+        String purpose = staged.get(owners.getFirst()).purpose();
+        try {
+            Map<String, Ruleset> wanted = new LinkedHashMap<>();
+            for (String owner : owners) {
+                wanted.put(owner, staged.get(owner).rules().apply(rules(owner)));
+            }
+            write(wanted).orFail("cannot write the firewall rules for " + purpose);
+            owners.forEach(staged::remove);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Replaces the rules of an owner at once, for a caller that expects a refusal.
+    Command.Result write(String owner, Ruleset wanted) throws IOException {
+        staged.remove(owner);
+        return write(Collections.singletonMap(owner, wanted));
+    }
+
+    private Command.Result write(Map<String, Ruleset> wanted) throws IOException {
+        if (wanted.containsKey(PortRules.OWNER)) {
+            removeJumpsBeforeUser(PortRules.OWNER);
+        }
+        String changes = changes(wanted);
+        if (changes.contains(" -j " + Ruleset.AFTER_USER)) {
             // Positions have moved since they were read.
             forget();
-            Ruleset before = rules(owner);
-            changes = wanted.changes(before, forward);
+            changes = changes(wanted);
         }
-        return restore(changes, Collections.singletonMap(owner, wanted));
-    }
-
-    /// Replaces the rules of several owners with one transaction for each table. The kernel checks
-    /// the whole table each time, which takes 15 ms with 20,000 rules. Returns false if it refuses
-    /// them, or if they need a new jump from FORWARD, whose position only [#write] finds.
-    boolean writeTogether(Map<String, Ruleset> wanted) throws IOException {
-        List<Ruleset> before = new ArrayList<>();
-        for (String owner : wanted.keySet()) {
-            before.add(rules(owner));
-        }
-        String changes = Ruleset.union(wanted.values()).changes(Ruleset.union(before), 1);
-        return wanted.isEmpty()
-                || !changes.contains("-I FORWARD ") && restore(changes, wanted).succeeded();
-    }
-
-    private Command.Result restore(String changes, Map<String, Ruleset> wanted)
-            throws IOException {
         TreeMap<String, Ruleset> all = known.orElseThrow();
         forget();
         Command.Result done = iptables.restore(changes);
@@ -93,6 +124,14 @@ final class Firewall {
             known = Optional.of(all);
         }
         return done;
+    }
+
+    private String changes(Map<String, Ruleset> wanted) throws IOException {
+        List<Ruleset> before = new ArrayList<>();
+        for (String owner : wanted.keySet()) {
+            before.add(rules(owner));
+        }
+        return Ruleset.union(wanted.values()).changes(Ruleset.union(before), forward);
     }
 
     /// Removes an owner's jumps that come before DOCKER-USER. A release that could not read the

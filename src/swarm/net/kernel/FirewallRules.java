@@ -8,6 +8,7 @@ import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.TaskNetwork;
 import swarm.core.routes.NetworkTable;
+import swarm.net.dns.DnsServer;
 
 /// The iptables rules of a network, in chains of its own.
 ///
@@ -41,38 +42,64 @@ record FirewallRules(Network network, long port, boolean closed) {
     /// what the kernel has.
     Ruleset of(NetworkTable table, Predicate<NetworkEndpoint> local, Ruleset before) {
         String chain = chain(Tunnel.device(network));
-        String from = "-i " + network.bridge();
         Ruleset rules = new Ruleset();
-        rules.enter("filter", "INPUT", from, chain);
-        rules.enter("filter", "FORWARD", from, chain).add("-o " + network.bridge() + " -j ACCEPT");
-        List<String> nat = rules.enter("nat", "PREROUTING", from, chain);
-        List<String> raw = rules.enter("raw", "PREROUTING", from + " -p udp", chain);
-        NameRules.add(rules, chain, table);
+        List<String> blocks = new ArrayList<>();
         table.blocks().groups().forEach((first, tasks) -> {
             String block = chain + "-" + hexadecimal(first).substring(0, BLOCK_DIGITS);
-            nat.add("-d " + first + "/24 -j " + block);
-            raw.add("-d " + first + "/24 -j " + block);
+            blocks.add("-d " + first + "/24 -j " + block);
             rules.block(block, tasks, before, last -> services(chain, block, tasks.values(), last));
         });
-        List<String> sources =
-                rules.enter("nat", "POSTROUTING", "-o " + network.bridge(), chain + "-SELF");
+        String from = "-i " + network.bridge();
+        rules.enter("raw", "PREROUTING", from + " -p udp", chain).addAll(blocks);
+        if (network.spec().internal()) {
+            rules.enter("mangle", "PREROUTING", from, chain).addAll(guardHost());
+        }
+        rules.enter("nat", "PREROUTING", from, chain).addAll(destinations(blocks));
+        rules.enter("filter", "INPUT", from, chain);
+        rules.enter("filter", "FORWARD", from, chain).addAll(admitted());
+        if (closed) {
+            rules.enter("filter", "INPUT", "! -i lo -p udp -m udp --dport " + port,
+                    chain + "-HOSTS").add("-j DROP");
+        }
+        rules.enter("nat", "POSTROUTING", "-o " + network.bridge(), chain + "-SELF")
+                .addAll(sources(table, local));
+        return rules;
+    }
+
+    private List<String> guardHost() {
+        return List.of(toGateway("udp", 53) + " -j RETURN", toGateway("tcp", 53) + " -j RETURN",
+                "-m conntrack --ctstate NEW -m addrtype --dst-type LOCAL -j DROP");
+    }
+
+    private List<String> destinations(List<String> blocks) {
+        String toDaemon = " -m mark ! --mark " + NameRules.DIVERTED + " -j DNAT --to-destination "
+                + network.gateway() + ":" + DnsServer.PORT;
+        List<String> chain = new ArrayList<>();
+        chain.add(toGateway("udp", 53) + toDaemon);
+        chain.add(toGateway("tcp", 53) + toDaemon);
+        chain.addAll(blocks);
+        return chain;
+    }
+
+    private List<String> admitted() {
+        return List.of("-o " + network.bridge() + " -j ACCEPT",
+                toGateway("udp", DnsServer.PORT) + " -j ACCEPT",
+                toGateway("tcp", DnsServer.PORT) + " -j ACCEPT");
+    }
+
+    private String toGateway(String protocol, int number) {
+        return "-d " + network.gateway() + " -p " + protocol + " --dport " + number;
+    }
+
+    private List<String> sources(NetworkTable table, Predicate<NetworkEndpoint> local) {
+        List<String> sources = new ArrayList<>();
         sources.addAll(table.places().select(local).stream().filter(table::holdsAddress)
                 .map(NetworkEndpoint::address).sorted()
                 .map(address -> "-s " + address + " -d " + address + " -j SNAT --to-source "
                         + network.gateway()).toList());
         // Every node has the gateway's address, so a reply to that would not come back.
         sources.add("-s " + network.subnet() + " " + SharedSubnets.IS_UNMARKED + " -j ACCEPT");
-        if (network.spec().internal()) {
-            rules.enter("mangle", "PREROUTING", from, chain).addAll(List.of(
-                    "-d " + network.gateway() + " -p udp --dport 53 -j RETURN",
-                    "-d " + network.gateway() + " -p tcp --dport 53 -j RETURN",
-                    "-m conntrack --ctstate NEW -m addrtype --dst-type LOCAL -j DROP"));
-        }
-        if (closed) {
-            rules.enter("filter", "INPUT", "! -i lo -p udp -m udp --dport " + port,
-                    chain + "-HOSTS").add("-j DROP");
-        }
-        return rules;
+        return sources;
     }
 
     /// Returns the chains of a block of virtual addresses, behind which these tasks are.
@@ -82,11 +109,11 @@ record FirewallRules(Network network, long port, boolean closed) {
         tasks.forEach(task -> targets.computeIfAbsent(task.virtualIp(), _ -> new ArrayList<>())
                 .add("DNAT --to-destination " + task.address()));
         Ruleset rules = new Ruleset();
-        Balancer balancer = new Balancer(before, chain, block, rules);
+        Balancer balancer = new Balancer(before, block, rules);
         targets.forEach((address, its) -> {
             String service = chain + "-" + hexadecimal(address);
             rules.chain("nat", block).add("-d " + address + " -j " + service);
-            balancer.choose(service, "", its);
+            rules.chain("nat", service).addAll(Balancer.turns("", its));
             rules.chain("raw", block).add(
                     "-d " + address + " -j " + balancer.zone(address, service));
         });

@@ -22,9 +22,18 @@ final class HostRouting implements AutoCloseable {
         this.firewall = firewall;
     }
 
-    /// Applies the tables. With `check` the kernel is compared even if they are the same.
-    void apply(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
-        List<NetworkTable> present = KernelNetworks.present(tables, interfaces);
+    /// Writes the routes, and stages the rules that set the marks.
+    void write(Pass pass) throws IOException {
+        if (pass.devices()) {
+            writeRoutes(pass.tables(), pass.networks(), pass.check());
+        }
+        SharedSubnets shared = written.orElseThrow().shared();
+        firewall.stage(SharedSubnets.OWNER, "networks",
+                before -> shared.rules(pass.networks(), pass.local(), before));
+    }
+
+    private void writeRoutes(RouteTables tables, List<NetworkTable> present, boolean check)
+            throws IOException {
         List<Network> networks = present.stream().map(NetworkTable::network).toList();
         SharedSubnets shared = written.filter(last -> !check && last.networks().equals(networks))
                 .isPresent() ? written.get().shared() : SharedSubnets.parse(
@@ -37,14 +46,6 @@ final class HostRouting implements AutoCloseable {
             shared.write();
             written = Optional.of(new Written(networks, shared));
         }
-        firewall.write(SharedSubnets.OWNER, rules(tables, interfaces), false)
-                .orFail("cannot write the firewall rules for networks");
-    }
-
-    /// Returns the firewall's rules, for the routes that `apply` has found.
-    Ruleset rules(RouteTables tables, Interfaces interfaces) throws IOException {
-        return written.orElseThrow().shared().rules(KernelNetworks.present(tables, interfaces),
-                KernelNetworks.local(tables, interfaces), firewall.rules(SharedSubnets.OWNER));
     }
 
     /// @throws IOException if a routing rule of others keeps replies out of the tunnel

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import swarm.core.routes.RouteTables;
@@ -15,6 +14,12 @@ import swarm.runtime.Time;
 /// Configures this machine's kernel according to the tables. It compares with what the kernel has,
 /// so it does not matter what was there before: after a restart of the daemon, traffic goes on
 /// while it looks. Every ten seconds it compares again, and repairs what others have changed.
+///
+/// Every change takes the same three steps, so that no packet is sent where nothing awaits it:
+///
+/// 1. the ways: routes, and the tunnels of networks;
+/// 2. the firewall's rules, which choose among these ways, in one transaction;
+/// 3. what attracts traffic: the tunnel for published ports, and the names.
 ///
 /// Owned by one thread, but for [#checkNext].
 final class Kernel implements AutoCloseable {
@@ -34,6 +39,8 @@ final class Kernel implements AutoCloseable {
 
     /// The last tables, with the interfaces that were read for them; empty if they have failed.
     private Optional<Applied> last = Optional.empty();
+    /// The failures of the last `write`, each in one sentence.
+    private final List<String> failures = new ArrayList<>();
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
@@ -52,14 +59,11 @@ final class Kernel implements AutoCloseable {
         if (!wanted && !used && !hasDevice()) {
             return "";
         }
-        boolean onlyTasks = !look && Time.now() < checkAt && !names.waits()
-                && last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isPresent();
-        List<String> failures = new ArrayList<>();
-        if (!onlyTasks || !applyTasks(tables, last.get().interfaces())) {
-            attempt(failures, () -> applyAll(tables, failures));
-        }
-        if (!failures.isEmpty()) {
-            last = Optional.empty();
+        boolean trusted = last.isPresent();
+        if (!write(tables, look) && trusted) {
+            // Another program may have changed the kernel since it was read.
+            checkNext();
+            write(tables, true);
         }
         used = wanted || !failures.isEmpty() || hasDevice();
         failures.add(firewall.problem());
@@ -73,44 +77,70 @@ final class Kernel implements AutoCloseable {
         checkAt = 0;
     }
 
-    /// Applies the changed tasks, with all their rules in one transaction. Returns false if that
-    /// has failed; then `applyAll` compares with the kernel, and finds the part that fails.
-    private boolean applyTasks(RouteTables tables, Interfaces interfaces) {
+    /// Takes the three steps. Returns whether the kernel has accepted all at the first attempt.
+    private boolean write(RouteTables tables, boolean look) {
+        failures.clear();
         try {
-            TreeMap<String, Ruleset> rules = networks.writeTunnels(tables, interfaces);
-            if (tables.owner()) {
-                rules.put(SharedSubnets.OWNER, routing.rules(tables, interfaces));
-                rules.put(PortRules.OWNER, node.rules(tables, bound.get()));
-            }
-            if (firewall.writeTogether(rules)) {
-                networks.publishNames(tables, interfaces);
-                last = Optional.of(new Applied(tables, interfaces));
-                return true;
-            }
-        } catch (IOException foundAgain) {
-            // The comparison reports it, if it lasts.
+            Pass pass = begin(tables, look);
+            writeWays(pass);
+            boolean accepted = firewall.commit(failures);
+            attract(pass);
+            last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
+                    : Optional.empty();
+            return accepted && failures.isEmpty();
+        } catch (IOException e) {
+            failures.add(String.valueOf(e.getMessage()));
+            last = Optional.empty();
+            return false;
         }
-        checkNext();
-        return false;
     }
 
-    private void applyAll(RouteTables tables, List<String> failures) throws IOException {
+    private Pass begin(RouteTables tables, boolean look) throws IOException {
         boolean check = Time.now() >= checkAt;
-        Interfaces interfaces = Interfaces.read();
+        boolean devices = look || check || names.waits()
+                || last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isEmpty();
+        Interfaces interfaces = devices ? Interfaces.read() : last.orElseThrow().interfaces();
         if (check) {
             checkAt = Time.now() + Firewall.CHECK_MS;
             firewall.forget();
         }
-        last = Optional.of(new Applied(tables, interfaces));
-        if (tables.owner()) {
-            attempt(failures, () -> routing.apply(tables, interfaces, check));
-            attempt(failures, () -> node.applyRelay(tables, interfaces, check));
-            attempt(failures, () -> node.applyPorts(tables, interfaces, bound.get(), check));
-            attempt(failures, () -> routing.checkReplies(tables));
+        return new Pass(tables, interfaces, devices, check);
+    }
+
+    /// Each part writes its ways and stages its rules. One that fails does not stop the others.
+    private void writeWays(Pass pass) {
+        if (pass.tables().owner()) {
+            attempt(() -> routing.write(pass));
+            attempt(() -> node.writeRelay(pass));
+            node.stageRules(pass, bound.get());
+            if (pass.devices() && !hasDevice()) {
+                // The first tunnel opens a port, which these rules close to strangers.
+                firewall.commit(failures);
+            }
         }
-        networks.apply(tables, interfaces, check);
+        attempt(() -> networks.removeGone(pass));
+        pass.networks().forEach(table -> attempt(() -> networks.write(table, pass)));
+        if (pass.devices()) {
+            attempt(() -> networks.updateInterfaces(pass.interfaces()));
+        }
+    }
+
+    private void attract(Pass pass) throws IOException {
+        RouteTables tables = pass.tables();
+        if (pass.devices()) {
+            if (tables.owner()) {
+                attempt(() -> node.writeTunnel(pass));
+                attempt(() -> routing.checkReplies(tables));
+            }
+            pass.networks().forEach(table -> attempt(() -> networks.serve(table.network(), pass)));
+        }
+        names.publish(pass.networks());
+        names.writeRules(firewall, pass.local(), pass.check());
+        if (!names.problem().isEmpty()) {
+            failures.add(names.problem());
+        }
         if (tables.owner() && !isWanted(tables)) {
-            node.removeRelay(interfaces);
+            node.removeRelay(pass.interfaces());
         }
     }
 
@@ -118,7 +148,7 @@ final class Kernel implements AutoCloseable {
         return !tables.networks().isEmpty() || tables.forwarding().isPresent();
     }
 
-    private static void attempt(List<String> failures, IoAction part) {
+    private void attempt(IoAction part) {
         try {
             part.run();
         } catch (IOException e) {

@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
-import swarm.core.routes.RouteTables;
 import swarm.core.store.SharedMap;
 
 /// Configures the kernel for each network whose bridge the engine has created. Several daemons of a
@@ -38,9 +38,32 @@ final class KernelNetworks {
     private final TreeSet<String> reflecting = new TreeSet<>();
     private final NameService names;
 
-    /// A network's tunnel, with its source address and entries, and what these depend on.
-    private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers,
-            List<String> ownHosts, String from, Tunnel tunnel) { }
+    /// What a network's tunnel follows from. `from` is its source address. `way` gives the host for
+    /// each container that needs one, and depends only on `peers` and `ownHosts`.
+    private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers, List<String> ownHosts,
+            String from, Function<NetworkEndpoint, Optional<String>> way) {
+        static Written of(NetworkTable table, Pass pass) {
+            Network network = table.network();
+            Predicate<NetworkEndpoint> local = pass.local();
+            List<String> own = table.places().samples().stream().filter(local)
+                    .map(NetworkEndpoint::host).distinct().toList();
+            String from = own.stream().filter(host -> !network.encrypted()
+                    && pass.interfaces().isOwn(host) && !IpAddress.isLoopback(host))
+                    .findFirst().orElse("");
+            return new Written(table, pass.tables().peers(), own, from,
+                    to -> local.test(to) ? Optional.empty() : pass.tables().way(network, to));
+        }
+
+        /// Returns the containers whose entries may differ from those of an earlier tunnel.
+        List<NetworkEndpoint> since(Written before) {
+            if (peers.equals(before.peers) && ownHosts.equals(before.ownHosts)) {
+                return table.endpoints().since(before.table.endpoints()).stream()
+                        .flatMap(SharedMap.Difference::values).toList();
+            }
+            return Stream.of(before.table, table)
+                    .flatMap(its -> its.endpoints().values().stream()).toList();
+        }
+    }
 
     KernelNetworks(Firewall firewall, NameService names) {
         this.firewall = firewall;
@@ -52,15 +75,16 @@ final class KernelNetworks {
         return Interfaces.any(Tunnel::isDevice);
     }
 
-    /// Applies the tables. With `check`, also those that have not changed. If the kernel refuses
-    /// one network, the others are configured all the same.
-    ///
-    /// @throws IOException with a one-sentence message if the kernel refuses something
-    void apply(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
-        List<NetworkTable> present = present(tables, interfaces);
+    /// Removes the networks whose bridges are gone, or were created again.
+    void removeGone(Pass pass) throws IOException {
+        if (!pass.devices()) {
+            return;
+        }
+        List<NetworkTable> present = pass.networks();
         TreeMap<String, Integer> bridges = new TreeMap<>();
         present.stream().map(table -> table.network().bridge())
-                .forEach(bridge -> bridges.put(bridge, interfaces.index(bridge)));
+                .forEach(bridge -> bridges.put(bridge, pass.interfaces().index(bridge)));
+        written.keySet().removeIf(device -> pass.interfaces().index(device) == 0);
         if (configured.isEmpty()) {
             // After a restart the rules exist, and containers may ask as soon as a server listens.
             names.publish(present);
@@ -74,125 +98,55 @@ final class KernelNetworks {
             }
         }
         // Another daemon of a test lab may have written the rules of a network that is new here.
-        if (written.size() < present.size() && tables.self().filter(Peer::tunnel).isEmpty()) {
+        if (written.size() < present.size()
+                && pass.tables().self().filter(Peer::tunnel).isEmpty()) {
             firewall.forget();
         }
-        String failure = "";
-        for (NetworkTable table : present) {
-            try {
-                configure(table, tables, interfaces, check);
-            } catch (IOException e) {
-                failure = failure.isEmpty() ? String.valueOf(e.getMessage()) : failure;
-            }
-        }
-        names.publish(present);
-        updateInterfaces(interfaces);
-        names.writeRules(firewall, local(tables, interfaces), check);
-        failure = failure.isEmpty() ? names.problem() : failure;
-        if (!failure.isEmpty()) {
-            throw new IOException(failure);
-        }
     }
 
-    /// Writes the tunnels for tables that differ only in their tasks from those that were applied
-    /// last, with success and on the same interfaces. Returns the rules of the changed networks by
-    /// owner, which the caller has to write before [#publishNames].
-    TreeMap<String, Ruleset> writeTunnels(RouteTables tables, Interfaces interfaces)
-            throws IOException {
-        TreeMap<String, Ruleset> rules = new TreeMap<>();
-        for (NetworkTable table : present(tables, interfaces)) {
-            String device = Tunnel.device(table.network());
-            if (!written.get(device).table().equals(table)) {
-                written.put(device, writeTunnel(table, tables, interfaces,
-                        Optional.of(written.remove(device))));
-                rules.put(FirewallRules.chain(device), rules(table, tables, interfaces));
-            }
-        }
-        return rules;
-    }
-
-    void publishNames(RouteTables tables, Interfaces interfaces) throws IOException {
-        names.publish(present(tables, interfaces));
-        names.writeRules(firewall, local(tables, interfaces), false);
-    }
-
-    static List<NetworkTable> present(RouteTables tables, Interfaces interfaces) {
-        return tables.networks().stream()
-                .filter(table -> interfaces.index(table.network().bridge()) > 0).toList();
-    }
-
-    /// Returns the test for containers on this machine. Behind a NAT, a host elsewhere may have the
-    /// same address.
-    static Predicate<NetworkEndpoint> local(RouteTables tables, Interfaces interfaces) {
-        boolean relayed = tables.isRelayed();
-        return its -> its.node().equals(tables.node()) || !relayed && interfaces.isOwn(its.host());
-    }
-
-    private void configure(NetworkTable table, RouteTables tables, Interfaces interfaces,
-            boolean check) throws IOException {
-        int bridge = interfaces.index(table.network().bridge());
-        String device = Tunnel.device(table.network());
-        configured.putIfAbsent(device, bridge);
-        Optional<Written> last = Optional.ofNullable(written.get(device));
-        if (check || last.filter(its -> its.table().equals(table)
-                && its.peers().equals(tables.peers())).isEmpty()) {
-            written.remove(device);
-            Written tunnel = writeTunnel(table, tables, interfaces,
-                    interfaces.index(device) > 0 ? last : Optional.empty());
-            firewall.write(FirewallRules.chain(device), rules(table, tables, interfaces), false)
-                    .orFail("cannot write the firewall rules for networks");
-            written.put(device, tunnel);
-        }
-        Mtu.set(interfaces, table.network().bridge(), tables.mtu(table.network()));
-        names.serve(table.network());
-    }
-
-    private Ruleset rules(NetworkTable table, RouteTables tables, Interfaces interfaces)
-            throws IOException {
-        Network network = table.network();
-        boolean closed = network.encrypted() || table.places().samples().stream()
-                .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
-        Ruleset before = firewall.rules(FirewallRules.chain(Tunnel.device(network)));
-        return new FirewallRules(network, tables.port(network), closed)
-                .of(table, local(tables, interfaces), before);
-    }
-
-    /// Changes the tunnel of a network, which is as in `last` or, if that is empty, unknown.
-    private static Written writeTunnel(NetworkTable table, RouteTables tables,
-            Interfaces interfaces, Optional<Written> last) throws IOException {
+    /// Writes the tunnel of a network and stages its rules, if they may have changed.
+    void write(NetworkTable table, Pass pass) throws IOException {
         Network network = table.network();
         String device = Tunnel.device(network);
-        Predicate<NetworkEndpoint> local = local(tables, interfaces);
-        List<String> own = table.places().samples().stream().filter(local)
-                .map(NetworkEndpoint::host).distinct().toList();
-        String from = own.stream().filter(host -> !network.encrypted() && interfaces.isOwn(host)
-                && !IpAddress.isLoopback(host)).findFirst().orElse("");
-        Optional<Written> before = last.filter(its -> its.from().equals(from));
-        if (before.isEmpty()) {
-            createTunnel(network, from, tables.port(network));
+        long port = pass.tables().port(network);
+        configured.putIfAbsent(device, pass.interfaces().index(network.bridge()));
+        Optional<Written> last = Optional.ofNullable(written.get(device));
+        if (!pass.check() && last.filter(its -> its.table().equals(table)
+                && its.peers().equals(pass.tables().peers())).isPresent()) {
+            return;
         }
-        Function<NetworkEndpoint, Optional<String>> way =
-                to -> local.test(to) ? Optional.empty() : tables.way(network, to);
-        // While all other tasks keep their ways, only the entries of the changed ones are compared.
-        Optional<List<NetworkEndpoint>> changed = before
-                .filter(its -> its.peers().equals(tables.peers()) && its.ownHosts().equals(own))
-                .map(its -> table.endpoints().since(its.table().endpoints()).stream()
-                        .flatMap(SharedMap.Difference::values).toList());
-        Tunnel all = before.isPresent() ? before.get().tunnel() : read(device);
-        Tunnel there = changed.map(all::take).orElse(all);
-        Tunnel wanted = changed.map(some -> Tunnel.of(table, some, way))
-                .orElseGet(() -> Tunnel.of(table, way));
-        for (Command.Result done : List.of(
-                Command.batch("ip", wanted.neighbourChanges(there, device)),
-                Command.batch("bridge", wanted.hostChanges(there, device)))) {
-            if (!done.succeeded() && before.isPresent()) {
-                // Somebody else has changed the entries.
-                return writeTunnel(table, tables, interfaces, Optional.empty());
-            }
-            done.orFail("cannot set up the tunnel of network " + network.name());
+        written.remove(device);
+        Written now = Written.of(table, pass);
+        if (last.isPresent() && last.get().from().equals(now.from())) {
+            List<NetworkEndpoint> changed = now.since(last.get());
+            writeEntries(network, Tunnel.of(last.get().table(), changed, last.get().way()),
+                    Tunnel.of(table, changed, now.way()));
+        } else {
+            createTunnel(network, now.from(), port);
+            writeEntries(network, read(device), Tunnel.of(table, now.way()));
         }
-        return new Written(table, tables.peers(), own, from,
-                changed.isPresent() ? all.add(wanted) : wanted);
+        written.put(device, now);
+        boolean closed = network.encrypted() || table.places().samples().stream()
+                .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
+        firewall.stage(FirewallRules.chain(device), "networks",
+                before -> new FirewallRules(network, port, closed).of(table, pass.local(), before));
+    }
+
+    /// Sets the MTU of a network and opens its name server, if it has its tunnel and its rules.
+    void serve(Network network, Pass pass) throws IOException {
+        String device = Tunnel.device(network);
+        if (written.containsKey(device) && firewall.isCommitted(FirewallRules.chain(device))) {
+            Mtu.set(pass.interfaces(), network.bridge(), pass.tables().mtu(network));
+            names.serve(network);
+        }
+    }
+
+    private static void writeEntries(Network network, Tunnel there, Tunnel wanted)
+            throws IOException {
+        String device = Tunnel.device(network);
+        String failure = "cannot set up the tunnel of network " + network.name();
+        Command.batch("ip", wanted.neighbourChanges(there, device)).orFail(failure);
+        Command.batch("bridge", wanted.hostChanges(there, device)).orFail(failure);
     }
 
     private static Tunnel read(String device) throws IOException {
@@ -234,7 +188,7 @@ final class KernelNetworks {
     /// of a test lab, all stays until the tunnel has no bridge.
     private void remove(String device) throws IOException {
         firewall.forget();
-        if (firewall.write(FirewallRules.chain(device), new Ruleset(), false).succeeded()) {
+        if (firewall.write(FirewallRules.chain(device), new Ruleset()).succeeded()) {
             Command.run("", "ip", "link", "del", device);
         }
     }
@@ -243,7 +197,7 @@ final class KernelNetworks {
     /// its own service may be routed to itself. Removes tunnels without a bridge: their networks
     /// were removed while no daemon ran, or by a daemon that was killed. An interface without
     /// chains is somebody else's.
-    private void updateInterfaces(Interfaces interfaces) throws IOException {
+    void updateInterfaces(Interfaces interfaces) throws IOException {
         for (String name : interfaces.names()) {
             if (Tunnel.isDevice(name) && interfaces.value(name, "master").isEmpty()
                     && !written.containsKey(name)

@@ -21,7 +21,7 @@ final class KernelNode {
     /// The tunnel's settings that were written last; empty if they have to be compared.
     private Optional<List<Object>> written = Optional.empty();
 
-    /// This machine as of the last `applyPorts`; empty before the first.
+    /// This machine when its interfaces were last read; empty before the first pass.
     private Optional<PortRules.Host> host = Optional.empty();
 
     KernelNode(Firewall firewall) {
@@ -30,9 +30,9 @@ final class KernelNode {
 
     /// Creates the relay's device if it is needed. It outlives the daemon, so that nothing for the
     /// relay leaves the host meanwhile.
-    void applyRelay(RouteTables tables, Interfaces interfaces, boolean check) throws IOException {
-        boolean there = interfaces.index(RELAY) > 0;
-        if (tables.needsRelay() && (check || !there)) {
+    void writeRelay(Pass pass) throws IOException {
+        boolean there = pass.interfaces().index(RELAY) > 0;
+        if (pass.devices() && pass.tables().needsRelay() && (pass.check() || !there)) {
             Command.batch("ip", "route replace" + BLACKHOLE + " proto kernel\n"
                     + (there ? "" : "tuntap add " + RELAY + " mode tun\n")
                     + "link set " + RELAY + " mtu 65535 txqueuelen 1000 up\n"
@@ -48,14 +48,24 @@ final class KernelNode {
         }
     }
 
-    /// Writes the rules, and then the tunnel: other nodes send to it as soon as it answers their
-    /// probes. With `check` the tunnel is compared even if the tables are the same.
-    void applyPorts(RouteTables tables, Interfaces interfaces, Set<String> bound, boolean check)
-            throws IOException {
-        host = Optional.of(interfaces.host());
-        firewall.write(PortRules.OWNER, rules(tables, bound), true)
-                .orFail("cannot write the firewall rules for published ports (they need none after "
-                        + "`swarm update --port-forwarding proxy`)");
+    /// Stages the rules, with those of the published ports that are `bound`.
+    void stageRules(Pass pass, Set<String> bound) {
+        if (pass.devices()) {
+            host = Optional.of(pass.interfaces().host());
+        }
+        firewall.stage(PortRules.OWNER,
+                "published ports (they need none after `swarm update --port-forwarding proxy`)",
+                before -> PortRules.of(pass.tables(), host.orElseThrow(), bound, before));
+    }
+
+    /// Writes the tunnel if the kernel has the rules: other nodes send to it as soon as it answers
+    /// their probes.
+    void writeTunnel(Pass pass) throws IOException {
+        if (!firewall.isCommitted(PortRules.OWNER)) {
+            return;
+        }
+        RouteTables tables = pass.tables();
+        Interfaces interfaces = pass.interfaces();
         boolean there = interfaces.index(PortTunnel.DEVICE) > 0;
         if (tables.forwarding().isPresent()) {
             PortTunnel tunnel = new PortTunnel(tables, tables.self().orElseThrow());
@@ -63,7 +73,7 @@ final class KernelNode {
                     ? "" : tunnel.self().address();
             Optional<List<Object>> wanted = Optional.of(
                     List.of(tunnel.creation(from), tunnel.activation(), tunnel.entries()));
-            if (check || !there || !wanted.equals(written)) {
+            if (pass.check() || !there || !wanted.equals(written)) {
                 written = Optional.empty();
                 write(tunnel, from, interfaces.link(PortTunnel.DEVICE));
                 written = wanted;
@@ -71,11 +81,6 @@ final class KernelNode {
         } else if (there) {
             Command.batch("ip", "link del " + PortTunnel.DEVICE + "\n");
         }
-    }
-
-    /// Returns the firewall's rules, for the host as `applyPorts` has found it.
-    Ruleset rules(RouteTables tables, Set<String> bound) throws IOException {
-        return PortRules.of(tables, host.orElseThrow(), bound, firewall.rules(PortRules.OWNER));
     }
 
     private static void write(PortTunnel tunnel, String from, String link) throws IOException {

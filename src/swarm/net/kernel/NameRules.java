@@ -10,13 +10,12 @@ import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Subnet;
-import swarm.core.routes.NetworkTable;
 import swarm.net.dns.DnsMessage;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
 
-/// The iptables rules that route the DNS queries of containers to the daemon, and that stand in for
-/// it while it is away. Then a query that may be about the swarm is dropped, so that its client
+/// The iptables rules that stand in for the daemon's name server, to which [FirewallRules] lead,
+/// while it is away. Then a query that may be about the swarm is dropped, so that its client
 /// waits and repeats it, and the kernel forwards the other datagrams to the upstream server.
 ///
 /// Only a packet that is already translated shows whether the daemon has its socket. So the first
@@ -33,6 +32,8 @@ final class NameRules {
     static final String CHAIN = "SWARM-0";
     /// The name of the flag's list in `/proc/net/xt_recent`.
     static final String FLAG = "swarm-away";
+    /// The mark of a query that the kernel forwards upstream.
+    static final String DIVERTED = "0x53000036";
 
     private static final String FROM_BRIDGES = "-i br-vx+";
     /// All packets share one entry. It expires in case no daemon clears it.
@@ -42,7 +43,6 @@ final class NameRules {
     /// servers, after 4 s and after 8 s, also if the daemon is back.
     private static final String DROPPED = "-m recent --mask 0.0.0.0 --name swarm-dropped";
     private static final String OUTSIDE = "0x53000035";
-    private static final String DIVERTED = "0x53000036";
     /// Skips the IP header and, 20 bytes after it, the first label of the question.
     /// (iptables-extensions(8), u32)
     private static final String AFTER_LABEL = "-m u32 --u32 0>>22&0x3C@20>>24@21>>24";
@@ -53,27 +53,20 @@ final class NameRules {
 
     private NameRules() { }
 
-    /// Adds the rules to the chains `chain` of `nat` and `filter`, which packets from the bridge
-    /// enter.
-    static void add(Ruleset rules, String chain, NetworkTable table) {
-        String gateway = table.network().gateway();
-        for (String protocol : List.of("udp", "tcp")) {
-            String query = "-d " + gateway + " -p " + protocol + " --dport ";
-            rules.chain("nat", chain).add(query + "53 -m mark ! --mark " + DIVERTED
-                    + " -j DNAT --to-destination " + gateway + ":" + DnsServer.PORT);
-            rules.chain("filter", chain).add(query + DnsServer.PORT + " -j ACCEPT");
-        }
-    }
-
     /// Returns the rules by which all queries wait for the daemon.
     static Ruleset waiting() {
+        return whileAway(List.of("-m socket -j RETURN", "-j DROP"));
+    }
+
+    /// Returns the rules that send the queries for the daemon through a chain.
+    private static Ruleset whileAway(List<String> chain) {
         Ruleset rules = new Ruleset();
         for (String protocol : List.of("udp", "tcp")) {
             rules.chain("mangle", CHAIN).add("-p " + protocol + " --dport " + DnsServer.PORT
                     + " -m conntrack --ctorigdstport 53 -j " + CHAIN + "-AWAY");
         }
         rules.enter("mangle", "INPUT", FROM_BRIDGES, CHAIN);
-        rules.chain("mangle", CHAIN + "-AWAY").addAll(List.of("-m socket -j RETURN", "-j DROP"));
+        rules.chain("mangle", CHAIN + "-AWAY").addAll(chain);
         return rules;
     }
 
@@ -84,16 +77,15 @@ final class NameRules {
     /// engine repeats it at once. Diverted queries have a zone of their own: a later query from the
     /// same port must not follow their connection.
     static Ruleset diverting(Names names, List<String> upstream, Predicate<NetworkEndpoint> local) {
-        Ruleset rules = waiting();
         if (names.zones().stream().anyMatch(its -> its.dotted().groups().size() > PATTERNS_MAX)) {
-            return rules;
+            return waiting();
         }
         List<String> patterns = patterns(names);
         if (patterns.size() > PATTERNS_MAX) {
-            return rules;
+            return waiting();
         }
-        rules.chain("mangle", CHAIN + "-AWAY").addAll(1, List.of("-p udp " + AWAY + " --set",
-                "-m mark --mark " + OUTSIDE + " -j RETURN", DROPPED + " --set"));
+        Ruleset rules = whileAway(List.of("-m socket -j RETURN", "-p udp " + AWAY + " --set",
+                "-m mark --mark " + OUTSIDE + " -j RETURN", DROPPED + " --set", "-j DROP"));
         String queries = FROM_BRIDGES + " -p udp -m udp --dport 53";
         List<String> raw = rules.enter("raw", "PREROUTING", queries, CHAIN);
         rules.enter("nat", "PREROUTING", queries, CHAIN);

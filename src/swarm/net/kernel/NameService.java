@@ -88,14 +88,14 @@ final class NameService implements AutoCloseable {
             throws IOException {
         if (known.isEmpty()) {
             if (!KernelNetworks.anyTunnel()) {
-                firewall.write(NameRules.CHAIN, new Ruleset(), false);
+                firewall.write(NameRules.CHAIN, new Ruleset());
             }
         } else if (again || !written) {
             upstream.refresh();
             Command.Result done = firewall.write(NameRules.CHAIN,
-                    NameRules.diverting(names, upstream.forContainers(), local), false);
+                    NameRules.diverting(names, upstream.forContainers(), local));
             if (!done.succeeded()) {
-                firewall.write(NameRules.CHAIN, NameRules.waiting(), false);
+                firewall.write(NameRules.CHAIN, NameRules.waiting());
                 if (refusal.isEmpty()) {
                     log.accept("names will not work while this daemon is away: " + done.errors());
                 }

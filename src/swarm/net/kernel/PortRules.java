@@ -23,22 +23,9 @@ import swarm.core.routes.RouteTables;
 /// address and marks the connection, so that replies go back through the tunnel. Without the tunnel
 /// the destination is the node's own address, and the source is changed too.
 ///
-/// | table | `SWARM-NODE…` | purpose |
-/// |---|---|---|
-/// | nat | | finds the block of a published port |
-/// | nat | `-PORTS-tcp8064` | finds the chain of a port among 64 |
-/// | nat | `-tcp8080` | chooses a task |
-/// | nat | `-INSIDE` | marks connections of this host and its containers |
-/// | nat | `-TASKS`, `-TASK-tcp40001` | forwards an engine's port to its container |
-/// | nat | `-MASQ` | replaces a client's address that means something else on the task's node |
-/// | nat | `-DIRECT` | replaces a client's address on the way without the tunnel |
-/// | mangle | `-ROUTED` | drops the connections that other hosts route to a task's own address |
-/// | mangle | `-NEW`, `-FROM` | marks the caller; closes the engine's ports |
-/// | mangle | `-MARK`, `-OUT` | routes replies by the mark; limits TCP's segments |
-/// | raw | and `-PORTS-udp8064` | sets the zone of UDP clients, see [Balancer] |
-/// | mangle | `-FORGED` | keeps containers from the tunnel's port of other nodes |
-/// | filter | `-HOSTS` | admits only members to the tunnel's port |
-/// | filter | `-IN`, `-FORWARD` | lets the tunnel reach tasks, and nothing else |
+/// Each chain is made by one method. The methods are in the order in which a packet meets them:
+/// PREROUTING (raw, mangle, nat), then INPUT or FORWARD, then POSTROUTING. Only of two chains that
+/// one built-in chain enters, the later one is in front.
 ///
 /// Nothing is accepted into a bridge from outside; the engine's own rule for the port does that. So
 /// an outdated rule here does not publish the next container with that address.
@@ -51,6 +38,7 @@ final class PortRules {
     /// The mark of a connection that goes to another node without the tunnel.
     private static final String DIRECT = "0x53000002";
     private static final String IS_DIRECT = "-m connmark --mark " + DIRECT;
+    private static final String HAS_CALLER = "-m connmark --mark " + PortTunnel.MARKS;
     private static final String TUNNEL = PortTunnel.DEVICE;
     private static final String LOOPBACK = "127.0.0.0/8";
     private static final String NEW = "-m conntrack --ctstate NEW";
@@ -75,6 +63,35 @@ final class PortRules {
     record Host(List<String> addresses, List<String> inside, List<String> outside,
             Predicate<PortAddresses> proxied) { }
 
+    /// The published ports of one protocol among the 64 numbers from `first` on.
+    private record Block(String protocol, long first, List<RouteTables.Port> ports) {
+        static List<Block> of(List<RouteTables.Port> ports, Set<String> bound) {
+            TreeMap<String, TreeMap<Long, Block>> blocks = new TreeMap<>();
+            for (RouteTables.Port port : ports) {
+                if (bound.contains(port.name())) {
+                    blocks.computeIfAbsent(port.protocol(), _ -> new TreeMap<>())
+                            .computeIfAbsent(port.number() - port.number() % BLOCK_PORTS,
+                                    first -> new Block(port.protocol(), first, new ArrayList<>()))
+                            .ports().add(port);
+                }
+            }
+            return blocks.values().stream().flatMap(its -> its.values().stream()).toList();
+        }
+
+        boolean isUdp() {
+            return protocol.equals("udp");
+        }
+
+        String name() {
+            return OWNER + "-PORTS-" + protocol + first;
+        }
+
+        String jump() {
+            return "-p " + protocol + " --dport " + first + ":" + (first + BLOCK_PORTS - 1) + " -j "
+                    + name();
+        }
+    }
+
     private PortRules(RouteTables tables, Host host) {
         this.tables = tables;
         this.host = host;
@@ -90,180 +107,157 @@ final class PortRules {
     static Ruleset of(RouteTables tables, Host host, Set<String> bound, Ruleset before) {
         PortRules node = new PortRules(tables, host);
         if (tables.forwarding().isPresent() || !tables.networks().isEmpty()) {
+            node.guardRelay();
             node.admitMembers();
-            node.refuseRouted();
+            node.dropForged();
+            node.dropRouted();
         }
-        tables.forwarding().ifPresent(forwarding -> {
-            Peer self = tables.self().orElseThrow();
-            node.guardTunnel();
-            node.routeReplies(self);
-            forwarding.tasks().forEach(node::addTask);
-            forwarding.closed().forEach(node::close);
-            node.addPorts(self, forwarding.ports().stream()
-                    .filter(port -> bound.contains(port.name())).toList(), before);
-        });
+        tables.forwarding().ifPresent(forwarding -> node.forward(forwarding,
+                Block.of(forwarding.ports(), bound), before));
         return node.rules;
     }
 
-    /// A container's packet to another node's tunnel would get this node's address on its way, so
-    /// it is dropped here.
-    private void admitMembers() {
-        String port = "-p udp -m udp --dport " + tables.port();
-        List<String> input = rules.enter("filter", "INPUT", port, OWNER + "-HOSTS");
-        List<String> forged = rules.enter("mangle", "FORWARD", port, OWNER + "-FORGED");
-        input.add("-i lo -j ACCEPT");
-        for (String member : members) {
-            input.add("-s " + member + " -j ACCEPT");
-            forged.add("-s " + member + " -j RETURN");
-        }
-        input.add("-j DROP");
-        members.forEach(member -> forged.add("-d " + member + " -j DROP"));
+    private void forward(RouteTables.Forwarding forwarding, List<Block> blocks, Ruleset before) {
+        guardLoopback();
+        findZone(blocks);
+        markPackets();
+        sortNew(forwarding.closed());
+        markCaller();
+        findBlock(blocks);
+        blocks.forEach(block -> addBlock(block, before));
+        markInside();
+        findTask(forwarding.tasks());
+        guardHost();
+        admitInside();
+        admitForwarded();
+        markOwnReplies();
+        enterTunnel();
+        masqueradeInTunnel();
+        masqueradeDirect();
+    }
+
+    // The chains of a node with any tunnel.
+
+    /// Only this host's tunnels send into the relay.
+    private void guardRelay() {
         if (tables.needsRelay()) {
             rules.enter("raw", "PREROUTING", "-d " + Peer.RELAY, OWNER + "-RELAY").add("-j DROP");
         }
     }
 
-    /// The engine leaves these to the policy of FORWARD, and accepts those to a published port. Its
-    /// own bridges have other containers too, so there only the tasks with ports are closed.
-    private void refuseRouted() {
-        String tasks = OWNER + "-ROUTED-TASKS";
+    private void admitMembers() {
+        List<String> chain = rules.enter("filter", "INPUT", toTunnelPort(), OWNER + "-HOSTS");
+        chain.add("-i lo -j ACCEPT");
+        members.forEach(member -> chain.add("-s " + member + " -j ACCEPT"));
+        chain.add("-j DROP");
+    }
+
+    /// A container's packet to another node's tunnel would get this node's address on its way.
+    private void dropForged() {
+        List<String> chain = rules.enter("mangle", "FORWARD", toTunnelPort(), OWNER + "-FORGED");
+        members.forEach(member -> chain.add("-s " + member + " -j RETURN"));
+        members.forEach(member -> chain.add("-d " + member + " -j DROP"));
+    }
+
+    private String toTunnelPort() {
+        return "-p udp -m udp --dport " + tables.port();
+    }
+
+    /// Drops the connections that other hosts route to a task's own address. The engine leaves
+    /// these to the policy of FORWARD, and accepts those to a published port.
+    private void dropRouted() {
+        String tasks = dropRoutedToTasks();
         List<String> chain = rules.enter("mangle", "FORWARD",
                 "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT", OWNER + "-ROUTED");
         chain.add("! -i br-vx+ -o br-vx+ -j DROP");
         host.outside().forEach(match -> chain.add(match + " -j " + tasks));
         host.inside().forEach(match -> chain.add(match + " -j RETURN"));
         chain.add("-j " + tasks);
-        rules.chain("mangle", tasks);
     }
 
-    /// A connection from the tunnel that no task takes is reset, which is also the answer to a
-    /// probe.
-    private void guardTunnel() {
-        rules.enter("filter", "INPUT", "-i " + TUNNEL, OWNER + "-IN").addAll(List.of(
-                "-m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT",
-                "-p tcp " + NEW + " -j REJECT --reject-with tcp-reset", "-j DROP"));
-        rules.enter("filter", "INPUT", IS_INSIDE, OWNER + "-INSIDE").add("-j ACCEPT");
-        rules.enter("filter", "FORWARD", "", OWNER + "-FORWARD").addAll(List.of(
-                "-m conntrack --ctstate DNAT --ctreplsrc " + Peer.PAIRS + " -j ACCEPT",
-                "-i " + TUNNEL + " -m conntrack ! --ctstate DNAT -j DROP",
-                IS_INSIDE + " -j ACCEPT", IS_DIRECT + " -j ACCEPT"));
+    /// Returns the chain for the engine's own bridges. They have other containers too, so there
+    /// only the tasks with ports are closed.
+    private String dropRoutedToTasks() {
+        String name = OWNER + "-ROUTED-TASKS";
+        List<String> chain = rules.chain("mangle", name);
+        tables.forwarding().ifPresent(forwarding -> forwarding.tasks()
+                .forEach(task -> chain.add("-d " + task.addresses().container() + " -j DROP")));
+        return name;
+    }
+
+    // The chains of published ports: PREROUTING, and OUTPUT for this host's own clients.
+
+    private void guardLoopback() {
         rules.enter("raw", "PREROUTING", "-d " + LOOPBACK + " -i " + TUNNEL, OWNER + "-IN")
                 .add("-j DROP");
     }
 
-    private void routeReplies(Peer self) {
-        List<String> from = rules.chain("mangle", OWNER + "-FROM");
-        List<String> masquerade = rules.enter("nat", "POSTROUTING", "-o " + TUNNEL,
-                OWNER + "-MASQ");
-        masquerade.add(IS_INSIDE + " -j MASQUERADE");
-        rules.enter("nat", "POSTROUTING", IS_DIRECT, OWNER + "-DIRECT").add("-j MASQUERADE");
-        for (Peer peer : tables.tunnelPeers()) {
-            from.add("-d " + self.calledBy(peer.number()) + " -j CONNMARK --set-mark "
-                    + PortTunnel.mark(peer));
-            peer.addresses().stream().filter(IpAddress::isV4).forEach(address -> masquerade.add(
-                    "-s " + address + " -d " + peer.calledBy(self.number()) + " -j MASQUERADE"));
+    /// Sends UDP clients to the block that sets their zone, see [Balancer].
+    private void findZone(List<Block> blocks) {
+        List<String> jumps = blocks.stream().filter(Block::isUdp).map(Block::jump).toList();
+        if (!jumps.isEmpty()) {
+            rules.enter("raw", "OUTPUT", "-p udp " + TO_HOST, OWNER);
+            rules.enter("raw", "PREROUTING", "! -i " + TUNNEL + " -p udp " + TO_HOST, OWNER)
+                    .addAll(jumps);
         }
-        rules.chain("mangle", OWNER + "-NEW").addAll(
-                List.of("-i " + TUNNEL + " -g " + OWNER + "-FROM", "-i lo -j RETURN"));
+    }
+
+    /// Gives packets the mark of their connection's caller, by which replies are routed.
+    private void markPackets() {
         rules.enter("mangle", "PREROUTING", "", OWNER + "-MARK").addAll(List.of(
                 NEW + " " + TO_HOST + " -j " + OWNER + "-NEW",
-                "-m connmark --mark " + PortTunnel.MARKS + " -j CONNMARK --restore-mark"));
-        rules.enter("mangle", "OUTPUT", "-m connmark --mark " + PortTunnel.MARKS, OWNER + "-REPLY")
-                .add("-j CONNMARK --restore-mark");
-        // Without the first rule the tunnel's own packet would be routed by the mark too.
-        long segment = Math.min(Network.ETHERNET_MTU, tables.mtu().orElse(Integer.MAX_VALUE))
-                - Network.TUNNEL_BYTES - HEADER_BYTES;
-        rules.enter("mangle", "POSTROUTING", "-o " + TUNNEL, OWNER + "-OUT").addAll(List.of(
-                "-j MARK --set-mark 0",
-                "-p tcp --tcp-flags SYN,RST SYN -j TCPMSS --set-mss " + segment));
+                HAS_CALLER + " -j CONNMARK --restore-mark"));
     }
 
-    /// This host and its containers reach a local task as they reach any port of the engine,
-    /// through docker-proxy. Without that, clients on loopback are left to the daemon's proxy.
-    private void addTask(RouteTables.LocalTask task) {
-        String bound = task.addresses().host();
-        rules.chain("mangle", OWNER + "-ROUTED-TASKS")
-                .add("-d " + task.addresses().container() + " -j DROP");
-        for (PortConfig port : task.ports()) {
-            String protocol = "-p " + port.protocolOrTcp() + " ";
-            String chain = taskChain(port.protocolOrTcp(), port.publishedPort());
-            String match = protocol + "--dport " + port.publishedPort();
-            rules.chain("nat", OWNER + "-TASKS").add(match + " -j " + chain);
-            rules.chain("nat", chain).addAll(List.of(
-                    !host.proxied().test(task.addresses()) ? "-s " + LOOPBACK + " -j ACCEPT"
-                            : protocol + IS_INSIDE + (host.addresses().contains(bound)
-                                    ? " -j DNAT --to-destination " + bound + ":"
-                                    : " -j REDIRECT --to-ports ") + port.publishedPort(),
-                    protocol + "-j DNAT --to-destination " + task.addresses().container() + ":"
-                            + port.targetPort()));
+    /// A new connection from the tunnel gets its mark. Of the others, only members reach the
+    /// engine's ports that are `closed`.
+    private void sortNew(List<PortConfig> closed) {
+        List<String> chain = rules.chain("mangle", OWNER + "-NEW");
+        chain.add("-i " + TUNNEL + " -g " + OWNER + "-FROM");
+        chain.add("-i lo -j RETURN");
+        if (!closed.isEmpty()) {
+            String strangers = dropStrangers();
+            closed.forEach(port -> chain.add(to(port) + " -j " + strangers));
         }
     }
 
-    private void close(PortConfig port) {
-        rules.chain("mangle", OWNER + "-NEW").add("-p " + port.protocolOrTcp() + " --dport "
-                + port.publishedPort() + " -j " + membersOnly());
+    private String dropStrangers() {
+        String name = OWNER + "-HOSTS";
+        List<String> chain = rules.chain("mangle", name);
+        members.forEach(member -> chain.add("-s " + member + " -j RETURN"));
+        chain.add("-j DROP");
+        return name;
     }
 
-    private static String taskChain(String protocol, long port) {
-        return OWNER + "-TASK-" + protocol + port;
+    private void markCaller() {
+        List<String> chain = rules.chain("mangle", OWNER + "-FROM");
+        tables.tunnelPeers().forEach(peer -> chain.add("-d " + self().calledBy(peer.number())
+                + " -j CONNMARK --set-mark " + PortTunnel.mark(peer)));
     }
 
-    /// Returns the chain that drops the packets of strangers.
-    private String membersOnly() {
-        List<String> chain = rules.chain("mangle", OWNER + "-HOSTS");
-        if (chain.isEmpty()) {
-            members.forEach(member -> chain.add("-s " + member + " -j RETURN"));
-            chain.add("-j DROP");
-        }
-        return OWNER + "-HOSTS";
-    }
-
-    private void addPorts(Peer self, List<RouteTables.Port> ports, Ruleset before) {
-        rules.chain("nat", OWNER + "-TASKS");
+    private void findBlock(List<Block> blocks) {
         rules.enter("nat", "OUTPUT", TO_HOST, OWNER);
-        List<String> all = rules.enter("nat", "PREROUTING", TO_HOST, OWNER);
-        all.add("-i " + TUNNEL + " -g " + OWNER + "-TASKS");
+        List<String> chain = rules.enter("nat", "PREROUTING", TO_HOST, OWNER);
+        chain.add("-i " + TUNNEL + " -g " + OWNER + "-TASKS");
         // The kernel refuses such a packet only after it has translated the address.
-        all.add("-d " + LOOPBACK + " -m addrtype ! --src-type LOCAL -j RETURN");
-        markInside();
-        TreeMap<String, TreeMap<Long, List<RouteTables.Port>>> blocks = new TreeMap<>();
-        for (RouteTables.Port port : ports) {
-            blocks.computeIfAbsent(port.protocol(), _ -> new TreeMap<>()).computeIfAbsent(
-                    port.number() - port.number() % BLOCK_PORTS, _ -> new ArrayList<>()).add(port);
-        }
-        blocks.values().forEach(ofProtocol ->
-                ofProtocol.forEach((first, its) -> addBlock(self, first, its, before)));
+        chain.add("-d " + LOOPBACK + " -m addrtype ! --src-type LOCAL -j RETURN");
+        blocks.forEach(block -> chain.add(block.jump()));
     }
 
-    /// Adds ports of one protocol whose numbers are in the block that begins with `first`.
-    private void addBlock(Peer self, long first, List<RouteTables.Port> ports, Ruleset before) {
-        String protocol = ports.getFirst().protocol();
-        String block = OWNER + "-PORTS-" + protocol + first;
-        String jump = "-p " + protocol + " --dport " + first + ":" + (first + BLOCK_PORTS - 1)
-                + " -j " + block;
-        rules.chain("nat", OWNER).add(jump);
-        if (protocol.equals("udp")) {
-            zones().add(jump);
-        }
-        List<String> gateways = first > DNS_PORT ? List.of()
-                : tables.networks().stream().map(table -> table.network().gateway()).toList();
-        rules.block(block, List.of(ports, tables.peers(), gateways), before, last -> {
+    /// Adds a block, which finds the chain of a port, and in `raw` its zone.
+    private void addBlock(Block block, Ruleset before) {
+        List<String> gateways = block.first() > DNS_PORT ? List.of() : gateways();
+        rules.block(block.name(), List.of(block, tables.peers(), gateways), before, last -> {
             Ruleset chains = new Ruleset();
-            Balancer balancer = new Balancer(last, OWNER, block, chains);
-            for (RouteTables.Port port : ports) {
-                String match = "-p " + protocol + " --dport " + port.number();
-                String chain = OWNER + "-" + protocol + port.number();
-                chains.chain("nat", block).add(port.subnet().map(its -> "-d " + its + " ")
+            Balancer balancer = new Balancer(last, block.name(), chains);
+            for (RouteTables.Port port : block.ports()) {
+                String match = "-p " + port.protocol() + " --dport " + port.number();
+                String chain = OWNER + "-" + port.protocol() + port.number();
+                chains.chain("nat", block.name()).add(port.subnet().map(its -> "-d " + its + " ")
                         .orElse("") + match + " -j " + chain);
-                if (port.number() == DNS_PORT) {
-                    gateways.forEach(its -> chains.chain("nat", chain)
-                            .add("-d " + its + " -j RETURN"));
-                }
-                chains.chain("nat", chain).add("-j " + OWNER + "-INSIDE");
-                balancer.choose(chain, "-p " + protocol + " ", targets(self, port));
-                markDirect(port, chains.chain("nat", chain));
-                if (protocol.equals("udp")) {
-                    chains.chain("raw", block)
+                chains.chain("nat", chain).addAll(chooseTask(port));
+                if (block.isUdp()) {
+                    chains.chain("raw", block.name())
                             .add(match + " -j " + balancer.zone("" + port.number(), chain));
                 }
             }
@@ -271,45 +265,139 @@ final class PortRules {
         });
     }
 
-    /// Returns the targets of a port. Those without the tunnel come first, so their rules are last.
-    private List<String> targets(Peer self, RouteTables.Port port) {
-        return port.destinations().stream()
-                .sorted(Comparator.comparing(to -> to.direct().isEmpty()))
-                .map(to -> target(self, port.protocol(), to)).toList();
+    /// Returns the chain of a port. The tasks that are reached without the tunnel come last, behind
+    /// a mark. A packet from loopback cannot leave that way, so the proxy gets those clients.
+    private List<String> chooseTask(RouteTables.Port port) {
+        List<String> turns = Balancer.turns("-p " + port.protocol() + " ", port.destinations()
+                .stream().sorted(Comparator.comparing(to -> to.direct().isEmpty()))
+                .map(to -> target(port.protocol(), to)).toList());
+        int usual = (int) port.destinations().stream().filter(to -> to.direct().isEmpty()).count();
+        List<String> direct = turns.subList(usual, turns.size());
+        List<String> chain = new ArrayList<>();
+        if (!direct.isEmpty()) {
+            chain.add("-s " + LOOPBACK + " -j RETURN");
+        }
+        if (port.number() == DNS_PORT) {
+            gateways().forEach(gateway -> chain.add("-d " + gateway + " -j RETURN"));
+        }
+        chain.add("-j " + OWNER + "-INSIDE");
+        chain.addAll(turns.subList(0, usual));
+        if (!direct.isEmpty()) {
+            chain.add("-j CONNMARK --set-mark " + DIRECT);
+            chain.addAll(direct);
+        }
+        return chain;
     }
 
-    private String target(Peer self, String protocol, RouteTables.Destination to) {
-        if (to.direct().isEmpty() && to.node().equals(self.node())) {
+    private String target(String protocol, RouteTables.Destination to) {
+        if (to.direct().isEmpty() && to.node().equals(tables.node())) {
             return taskChain(protocol, to.port());
         }
         return "DNAT --to-destination " + to.direct().orElseGet(
-                () -> tables.peers().get(to.node()).calledBy(self.number())) + ":" + to.port();
-    }
-
-    /// Marks the connections that reach the rules for destinations without the tunnel. A packet
-    /// from loopback cannot leave that way, so those clients are left to the proxy.
-    private static void markDirect(RouteTables.Port port, List<String> chain) {
-        int direct = port.destinations().stream().filter(to -> to.direct().isPresent()).toList()
-                .size();
-        if (direct > 0) {
-            chain.add(chain.size() - direct, "-j CONNMARK --set-mark " + DIRECT);
-            chain.addFirst("-s " + LOOPBACK + " -j RETURN");
-        }
-    }
-
-    /// Returns the chain for UDP packets to this host.
-    private List<String> zones() {
-        if (rules.rules("raw", OWNER).isEmpty()) {
-            rules.enter("raw", "OUTPUT", "-p udp " + TO_HOST, OWNER);
-            rules.enter("raw", "PREROUTING", "! -i " + TUNNEL + " -p udp " + TO_HOST, OWNER);
-        }
-        return rules.chain("raw", OWNER);
+                () -> tables.peers().get(to.node()).calledBy(self().number())) + ":" + to.port();
     }
 
     private void markInside() {
         List<String> chain = rules.chain("nat", OWNER + "-INSIDE");
         host.outside().forEach(match -> chain.add(match + " -j RETURN"));
-        Stream.concat(Stream.of("-m addrtype --src-type LOCAL"), host.inside().stream())
-                .forEach(match -> chain.add(match + " -j CONNMARK --set-mark " + INSIDE));
+        chain.add("-m addrtype --src-type LOCAL -j CONNMARK --set-mark " + INSIDE);
+        host.inside().forEach(match -> chain.add(match + " -j CONNMARK --set-mark " + INSIDE));
+    }
+
+    private void findTask(List<RouteTables.LocalTask> tasks) {
+        List<String> chain = rules.chain("nat", OWNER + "-TASKS");
+        tasks.forEach(task -> task.ports().forEach(
+                port -> chain.add(to(port) + " -j " + reachTask(task.addresses(), port))));
+    }
+
+    /// Returns the chain that forwards an engine's port to its container. This host and its
+    /// containers reach that as they reach any port of the engine, through docker-proxy. Without
+    /// docker-proxy, clients on loopback are left to the daemon's proxy.
+    private String reachTask(PortAddresses task, PortConfig port) {
+        String name = taskChain(port.protocolOrTcp(), port.publishedPort());
+        String protocol = "-p " + port.protocolOrTcp() + " ";
+        List<String> chain = rules.chain("nat", name);
+        if (!host.proxied().test(task)) {
+            chain.add("-s " + LOOPBACK + " -j ACCEPT");
+        } else if (host.addresses().contains(task.host())) {
+            chain.add(protocol + IS_INSIDE + " -j DNAT --to-destination " + task.host() + ":"
+                    + port.publishedPort());
+        } else {
+            chain.add(protocol + IS_INSIDE + " -j REDIRECT --to-ports " + port.publishedPort());
+        }
+        chain.add(protocol + "-j DNAT --to-destination " + task.container() + ":"
+                + port.targetPort());
+        return name;
+    }
+
+    // INPUT, FORWARD and OUTPUT.
+
+    /// A connection from the tunnel that no task takes is reset, which is also the answer to a
+    /// probe.
+    private void guardHost() {
+        List<String> chain = rules.enter("filter", "INPUT", "-i " + TUNNEL, OWNER + "-IN");
+        chain.add("-m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT");
+        chain.add("-p tcp " + NEW + " -j REJECT --reject-with tcp-reset");
+        chain.add("-j DROP");
+    }
+
+    private void admitInside() {
+        rules.enter("filter", "INPUT", IS_INSIDE, OWNER + "-INSIDE").add("-j ACCEPT");
+    }
+
+    /// Lets the tunnel reach tasks, and nothing else.
+    private void admitForwarded() {
+        rules.enter("filter", "FORWARD", "", Ruleset.AFTER_USER).addAll(List.of(
+                "-m conntrack --ctstate DNAT --ctreplsrc " + Peer.PAIRS + " -j ACCEPT",
+                "-i " + TUNNEL + " -m conntrack ! --ctstate DNAT -j DROP",
+                IS_INSIDE + " -j ACCEPT",
+                IS_DIRECT + " -j ACCEPT"));
+    }
+
+    private void markOwnReplies() {
+        rules.enter("mangle", "OUTPUT", HAS_CALLER, OWNER + "-REPLY")
+                .add("-j CONNMARK --restore-mark");
+    }
+
+    // POSTROUTING.
+
+    /// Clears the mark, which would route the tunnel's own packet too, and limits TCP's segments.
+    private void enterTunnel() {
+        long segment = Math.min(Network.ETHERNET_MTU, tables.mtu().orElse(Integer.MAX_VALUE))
+                - Network.TUNNEL_BYTES - HEADER_BYTES;
+        rules.enter("mangle", "POSTROUTING", "-o " + TUNNEL, OWNER + "-OUT").addAll(List.of(
+                "-j MARK --set-mark 0",
+                "-p tcp --tcp-flags SYN,RST SYN -j TCPMSS --set-mss " + segment));
+    }
+
+    /// Replaces a client's address that means something else on the task's node.
+    private void masqueradeInTunnel() {
+        List<String> chain = rules.enter("nat", "POSTROUTING", "-o " + TUNNEL, OWNER + "-MASQ");
+        chain.add(IS_INSIDE + " -j MASQUERADE");
+        for (Peer peer : tables.tunnelPeers()) {
+            peer.addresses().stream().filter(IpAddress::isV4).forEach(address -> chain.add(
+                    "-s " + address + " -d " + peer.calledBy(self().number()) + " -j MASQUERADE"));
+        }
+    }
+
+    private void masqueradeDirect() {
+        rules.enter("nat", "POSTROUTING", IS_DIRECT, OWNER + "-DIRECT").add("-j MASQUERADE");
+    }
+
+    private Peer self() {
+        return tables.self().orElseThrow();
+    }
+
+    /// Returns the addresses at which port 53 belongs to the swarm's name server.
+    private List<String> gateways() {
+        return tables.networks().stream().map(table -> table.network().gateway()).toList();
+    }
+
+    private static String to(PortConfig port) {
+        return "-p " + port.protocolOrTcp() + " --dport " + port.publishedPort();
+    }
+
+    private static String taskChain(String protocol, long port) {
+        return OWNER + "-TASK-" + protocol + port;
     }
 }

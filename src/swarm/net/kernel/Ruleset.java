@@ -27,6 +27,8 @@ final class Ruleset {
     /// In the order of writing: a packet is admitted before it is translated, and translated by the
     /// new rules before its zone changes.
     static final List<String> TABLES = List.of("filter", "mangle", "nat", "raw");
+    /// The chain that forwarded packets enter only when they have passed DOCKER-USER.
+    static final String AFTER_USER = "SWARM-NODE-FORWARD";
     /// The name of one of our chains. Its beginning names the owner: a network, or a part of the
     /// node.
     private static final String NAME = "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN))[^ ]*)";
@@ -50,6 +52,10 @@ final class Ruleset {
 
     /// A rule of a built-in chain. `match` is written as `iptables-save` prints it.
     private record Jump(String from, String match, Chain to) {
+        boolean isAfterUser() {
+            return to.name().equals(AFTER_USER);
+        }
+
         String text(String position) {
             return from + position + (match.isEmpty() ? "" : " " + match) + " -j " + to.name();
         }
@@ -118,7 +124,7 @@ final class Ruleset {
 
     /// Returns the input of `iptables-restore --noflush` that changes the rules from `before` to
     /// these. New jumps come first in their chains, before those of the engine and of the host's
-    /// firewall. Only in `filter FORWARD` they get the position `forward`.
+    /// firewall. Only that to [#AFTER_USER] gets the position `forward`, before others shift it.
     String changes(Ruleset before, int forward) {
         return without(before).changesOfChains(before.without(this), forward);
     }
@@ -147,8 +153,11 @@ final class Ruleset {
             Stream.concat(changed.stream(), gone.stream())
                     .forEach(chain -> lines.add(":" + chain.name() + " -"));
             changed.forEach(chain -> append(chain, lines));
-            jumpsBeyond(before, table).forEach(jump -> lines.add("-I " + jump.text(
-                    table.equals("filter") && jump.from().equals("FORWARD") ? " " + forward : "")));
+            List<Jump> added = jumpsBeyond(before, table).toList();
+            added.stream().filter(Jump::isAfterUser)
+                    .forEach(jump -> lines.add("-I " + jump.text(" " + forward)));
+            added.stream().filter(jump -> !jump.isAfterUser())
+                    .forEach(jump -> lines.add("-I " + jump.text("")));
             before.jumpsBeyond(this, table).forEach(jump -> lines.add("-D " + jump.text("")));
             gone.forEach(chain -> lines.add("-X " + chain.name()));
             if (!lines.isEmpty()) {

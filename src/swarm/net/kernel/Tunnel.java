@@ -52,25 +52,6 @@ record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> ho
                 .filter(address -> !address.isEmpty()).distinct().toList();
     }
 
-    /// Removes the entries for the addresses of some endpoints, and returns them.
-    Tunnel take(List<NetworkEndpoint> some) {
-        Tunnel taken = new Tunnel(new TreeMap<>(), new TreeMap<>());
-        for (String address : addresses(some)) {
-            String mac = TaskNetwork.macAddress(address);
-            Optional.ofNullable(neighbours.remove(address))
-                    .ifPresent(its -> taken.neighbours.put(address, its));
-            Optional.ofNullable(hosts.remove(mac)).ifPresent(its -> taken.hosts.put(mac, its));
-        }
-        return taken;
-    }
-
-    /// Adds the entries of another tunnel to this one, and returns this one.
-    Tunnel add(Tunnel more) {
-        neighbours.putAll(more.neighbours);
-        hosts.putAll(more.hosts);
-        return this;
-    }
-
     /// Returns the entries that the kernel has, as `ip neigh show` and `bridge fdb show` list them:
     ///
     /// ```

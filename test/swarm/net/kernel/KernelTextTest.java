@@ -145,16 +145,4 @@ final class KernelTextTest {
         assertNotEquals(written(first).rules("raw", BLOCK),
                 written(rules(table, added)).rules("raw", BLOCK));
     }
-
-    @Test void udpClientsKeepTheirZoneFromAReleaseWithoutBlocks() {
-        Ruleset earlier = new Ruleset();
-        earlier.chain("nat", "SWARM-4097-0a000102").add("-j DNAT --to-destination 10.0.1.11");
-        earlier.chain("raw", "SWARM-4097").add("-d 10.0.1.2/32 -j CT --zone-orig 77");
-        assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 77"),
-                written(rules(table, earlier)).rules("raw", BLOCK));
-        earlier.chain("nat", "SWARM-4097-0a000102").clear();
-        assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 78"),
-                written(rules(table, earlier)).rules("raw", BLOCK),
-                        "but not if the rules were lost");
-    }
 }
