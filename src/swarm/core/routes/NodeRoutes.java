@@ -66,6 +66,8 @@ public final class NodeRoutes {
     /// kernel.
     public void observe(Task task, TaskStatus status, Optional<Container> inspected) {
         numbers.observe(task, status, inspected.filter(Container::alive).isPresent());
+        routes.onHostPorts(task.id(), status.state().terminal() ? List.of()
+                : inspected.map(Container::ports).orElse(status.portStatus().ports()));
         if (routes.observe(task, status.state(), inspected)) {
             kernel.await(task.id());
         }

@@ -119,7 +119,9 @@ final class Paths {
     private String cause(Peer self, Peer peer, long port) {
         if (filtered.contains(peer.node())) {
             return ": the tunnel is open, but a firewall or a routing rule drops its packets; "
-                    + "accept those from the interface swarm0, see swarm-net(7)";
+                    + "accept those from the interface swarm0, see swarm-net(7)"
+                    + (used.contains(peer.node())
+                            ? " (or its tasks have ended, and it reaches no leader)" : "");
         }
         if (self.relayed() || peer.relayed()) {
             return " through the relay; both nodes must reach one manager's port";

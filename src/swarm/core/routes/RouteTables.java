@@ -28,7 +28,19 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
 
     /// The ports that the kernel forwards, and the tasks on this node to which other nodes route.
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
-    public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed) { }
+    /// `hostUdp` are the UDP ports of mode host of the running tasks.
+    public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed,
+            List<Long> hostUdp, Probes probes) { }
+
+    /// What this node does with the probes of the others, which send it clients while it answers.
+    public enum Probes {
+        ANSWER,
+        /// All tasks that the others expect here have ended.
+        IGNORE,
+        /// The engine has yet to show these tasks. A kernel that answers continues, as after a
+        /// restart of the daemon. After a boot it does not begin.
+        AS_BEFORE
+    }
 
     /// A published port. With a subnet it is open only at the host's addresses in that.
     public record Port(long number, String protocol, Optional<Subnet> subnet,

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.model.DataPath;
@@ -42,6 +43,10 @@ public final class Routes {
 
     /// The running containers on this node that have ports for other nodes.
     private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
+    /// Those of them that are only known from the saved tables.
+    private final Set<TaskId> unseen = new TreeSet<>();
+    /// The UDP ports of mode host, for each running task that has any.
+    private final SortedMap<TaskId, List<Long>> hostUdp = new TreeMap<>();
     /// The containers that are about to start. They have no address yet.
     private final SortedMap<TaskId, RouteTables.LocalTask> planned = new TreeMap<>();
 
@@ -70,6 +75,7 @@ public final class Routes {
         onNetworks(saved.networks());
         saved.local().forEach(task -> local.put(task.task(), task));
         local.keySet().retainAll(tasks);
+        unseen.addAll(local.keySet());
         paths.restore(saved.answered());
     }
 
@@ -171,6 +177,7 @@ public final class Routes {
                     new RouteTables.LocalTask(task.id(), addresses, container.ports(), closed));
         }
         tablesDue |= (now.isPresent() || state.terminal()) && planned.keySet().remove(task.id());
+        tablesDue |= inspected.isPresent() && unseen.remove(task.id());
         if (!now.equals(before)) {
             now.ifPresentOrElse(found -> local.put(task.id(), found),
                     () -> local.remove(task.id()));
@@ -179,12 +186,22 @@ public final class Routes {
         return !now.equals(before);
     }
 
+    /// Follows the ports that a task's container has open on this host.
+    void onHostPorts(TaskId task, List<PortConfig> open) {
+        List<Long> udp = open.stream().filter(port -> port.onHost()
+                && port.protocol().equals("udp")).map(PortConfig::publishedPort).toList();
+        tablesDue |= udp.isEmpty() ? hostUdp.keySet().remove(task)
+                : !udp.equals(hostUdp.put(task, udp));
+    }
+
     /// Whether this node binds a port, such as `8080/tcp`, for the swarm.
     boolean isPublished(String port) {
         return ports.contains(port);
     }
 
     void onTaskRemoved(TaskId task) {
+        onHostPorts(task, List.of());
+        unseen.remove(task);
         tablesDue |= planned.keySet().remove(task);
         if (local.keySet().remove(task)) {
             onLocalChange(task);
@@ -277,7 +294,8 @@ public final class Routes {
         List<PortConfig> closed = Stream.concat(local.values().stream(), planned.values().stream())
                 .filter(task -> task.closed() || known.forwarding())
                 .flatMap(task -> task.ports().stream()).filter(port -> !port.onHost()).toList();
-        boolean needed = tunnelled || !known.networks().isEmpty() || !closed.isEmpty();
+        boolean needed = tunnelled || !known.networks().isEmpty() || !closed.isEmpty()
+                || !hostUdp.isEmpty();
         if (self().isEmpty() || !needed && now >= tunnelUntil) {
             tunnelUntil = 0;
         } else if (needed) {
@@ -293,10 +311,21 @@ public final class Routes {
                         .filter(port -> !port.onHost()).toList(), task.closed())).toList();
         List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
         Optional<RouteTables.Forwarding> forwarding = tunnelUntil > 0
-                ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed))
+                ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed,
+                        hostUdp.values().stream().flatMap(List::stream).toList(), probes()))
                 : Optional.empty();
         return new RouteTables(node, known.port(), isOwner(), known.peers(), forwarding,
                 List.copyOf(known.networks().values()));
+    }
+
+    /// Only the leader withdraws a task, and it may not have heard that the task has ended.
+    private RouteTables.Probes probes() {
+        List<TaskId> serving = local.keySet().stream()
+                .filter(task -> known.backends().find(task).isPresent()).toList();
+        if (!ports.nodes().contains(node) || !unseen.containsAll(serving)) {
+            return RouteTables.Probes.ANSWER;
+        }
+        return serving.isEmpty() ? RouteTables.Probes.IGNORE : RouteTables.Probes.AS_BEFORE;
     }
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 
@@ -23,6 +24,7 @@ final class Interfaces {
     /// The beginnings of the lines for a link and for an address.
     private static final Pattern LINK = Pattern.compile("[0-9]+: ([^\\s@]+)(@\\S*)?: <");
     private static final Pattern ADDRESS = Pattern.compile("[0-9]+: (\\S+)\\s+inet6? ([^\\s/]+)");
+    private static final Pattern WILDCARD = Pattern.compile(" *[0-9]+: 0{8}:([0-9A-F]{4})");
 
     /// The line of `ip -d -o link` for each interface, by name.
     private final TreeMap<String, String> links = new TreeMap<>();
@@ -118,7 +120,18 @@ final class Interfaces {
         }
         boolean proxy = bridges.keySet().stream().noneMatch(Interfaces::routesLoopback);
         return new PortRules.Host(List.copyOf(addresses.keySet()), List.copyOf(inside), outside,
-                bound -> proxy && (isOwn(bound.host()) || bound.host().equals("0.0.0.0")));
+                bound -> proxy && (isOwn(bound.host()) || bound.host().equals("0.0.0.0")),
+                proxy ? Interfaces::wildcardUdp : Set::of);
+    }
+
+    /// Returns the UDP ports that are bound at 0.0.0.0 now. (proc_net(5))
+    private static Set<Long> wildcardUdp() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/self/net/udp"))) {
+            return lines.map(WILDCARD::matcher).filter(Matcher::lookingAt)
+                    .map(socket -> Long.valueOf(socket.group(1), 16)).collect(Collectors.toSet());
+        } catch (IOException noLinux) {
+            return Set.of();
+        }
     }
 
     /// An engine sets this for its bridges if it runs no docker-proxy.

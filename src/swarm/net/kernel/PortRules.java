@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Network;
@@ -60,8 +61,9 @@ final class PortRules {
     /// @param inside    the beginnings of rules that match packets from containers
     /// @param outside   those that `inside` matches wrongly
     /// @param proxied   the bound addresses at which the engine serves this host and its containers
+    /// @param wildcardUdp gives the UDP ports that docker-proxy may have bound at all addresses
     record Host(List<String> addresses, List<String> inside, List<String> outside,
-            Predicate<PortAddresses> proxied) { }
+            Predicate<PortAddresses> proxied, Supplier<Set<Long>> wildcardUdp) { }
 
     /// The published ports of one protocol among the 64 numbers from `first` on.
     private record Block(String protocol, long first, List<RouteTables.Port> ports) {
@@ -123,11 +125,11 @@ final class PortRules {
         markPackets();
         sortNew(forwarding.closed());
         markCaller();
-        findBlock(blocks);
+        findBlock(blocks, forwarding.hostUdp());
         blocks.forEach(block -> addBlock(block, before));
         markInside();
         findTask(forwarding.tasks());
-        guardHost();
+        guardHost(forwarding.probes(), before);
         admitInside();
         admitForwarded();
         markOwnReplies();
@@ -235,13 +237,31 @@ final class PortRules {
                 + " -j CONNMARK --set-mark " + PortTunnel.mark(peer)));
     }
 
-    private void findBlock(List<Block> blocks) {
+    private void findBlock(List<Block> blocks, List<Long> hostUdp) {
         rules.enter("nat", "OUTPUT", TO_HOST, OWNER);
         List<String> chain = rules.enter("nat", "PREROUTING", TO_HOST, OWNER);
         chain.add("-i " + TUNNEL + " -g " + OWNER + "-TASKS");
         // The kernel refuses such a packet only after it has translated the address.
         chain.add("-d " + LOOPBACK + " -m addrtype ! --src-type LOCAL -j RETURN");
         blocks.forEach(block -> chain.add(block.jump()));
+        if (!hostUdp.isEmpty()) {
+            String redirect = redirectToGateway();
+            hostUdp.stream().filter(host.wildcardUdp().get()::contains)
+                    .forEach(port -> chain.add("-p udp --dport " + port + " -j " + redirect));
+        }
+    }
+
+    /// Returns the chain for UDP ports of mode host. Containers reach them through docker-proxy,
+    /// which replies from their gateway's address, whichever they have sent to. So they are
+    /// redirected to that address, and the kernel gives the reply the one that they expect.
+    private String redirectToGateway() {
+        String name = OWNER + "-GATEWAY";
+        List<String> chain = rules.chain("nat", name);
+        chain.add("-m addrtype --src-type LOCAL -j RETURN");
+        gateways().forEach(gateway -> chain.add("-d " + gateway + " -j RETURN"));
+        chain.add("-j " + OWNER + "-INSIDE");
+        chain.add(IS_INSIDE + " -j REDIRECT");
+        return name;
     }
 
     /// Adds a block, which finds the chain of a port, and in `raw` its zone.
@@ -334,10 +354,17 @@ final class PortRules {
 
     /// A connection from the tunnel that no task takes is reset, which is also the answer to a
     /// probe.
-    private void guardHost() {
+    private void guardHost(RouteTables.Probes probes, Ruleset before) {
+        boolean answers = switch (probes) {
+            case ANSWER -> true;
+            case IGNORE -> false;
+            case AS_BEFORE -> before.rules("filter", OWNER + "-IN").stream()
+                    .anyMatch(rule -> rule.contains("REJECT") && !rule.contains("--dport"));
+        };
         List<String> chain = rules.enter("filter", "INPUT", "-i " + TUNNEL, OWNER + "-IN");
         chain.add("-m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT");
-        chain.add("-p tcp " + NEW + " -j REJECT --reject-with tcp-reset");
+        chain.add("-p tcp " + (answers ? "" : "! --dport " + Prober.PORT + " ") + NEW
+                + " -j REJECT --reject-with tcp-reset");
         chain.add("-j DROP");
     }
 

@@ -22,7 +22,7 @@ import swarm.runtime.Time;
 /// A node that stays silent is also asked by ARP, which passes neither the firewall nor the routing
 /// rules inside the tunnel. If it answers that, the tunnel's port is not the cause.
 public final class Prober {
-    private static final int PORT = 1;
+    static final int PORT = 1;
     /// How long to wait after each attempt. TCP itself would repeat only after a second.
     private static final List<Long> WAITS_MS = List.of(200L, 300L, 500L);
 

@@ -16,9 +16,11 @@ import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
+import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.json.JsonException;
 
@@ -199,5 +201,26 @@ class RoutesTest {
         routes.onBackends(new AgentMessage.PortBackends(true, List.of(backend(1)), List.of()));
         pass(1);
         assertEquals(List.of("127.0.0.1"), inProxy());
+    }
+
+    private RouteTables.Probes probes() {
+        pass(1);
+        return set.orElseThrow().tables().forwarding().orElseThrow().probes();
+    }
+
+    @Test void nodeIgnoresProbesUntilItsDeadTasksAreWithdrawn() {
+        Task task = TestObjects.task("t1", "n1");
+        send(true, TestObjects.peer(3, false));
+        routes.onBackends(new AgentMessage.PortBackends(false, List.of(backend(1)), List.of()));
+        pass(1);
+        routes = routes();
+        routes.restore(set.orElseThrow().known().withObserved(List.of(new RouteTables.LocalTask(
+                task.id(), new PortAddresses("10.77.0.1", "172.17.0.2"), List.of(), false)),
+                List.of()).saved(), Set.of(task.id()));
+        assertEquals(RouteTables.Probes.AS_BEFORE, probes());
+        routes.observe(task, TaskState.FAILED, Optional.empty());
+        assertEquals(RouteTables.Probes.IGNORE, probes());
+        routes.onBackends(new AgentMessage.PortBackends(false, List.of(), List.of(task.id())));
+        assertEquals(RouteTables.Probes.ANSWER, probes());
     }
 }

@@ -145,4 +145,11 @@ final class KernelTextTest {
         assertNotEquals(written(first).rules("raw", BLOCK),
                 written(rules(table, added)).rules("raw", BLOCK));
     }
+
+    @Test void udpClientsGetAnotherZoneIfTheRulesWereLost() {
+        Ruleset flushed = new Ruleset();
+        flushed.chain("raw", BLOCK).add("-d 10.0.1.2/32 -j CT --zone-orig 77");
+        assertEquals(List.of("-d 10.0.1.2 -j CT --zone-orig 78"),
+                written(rules(table, flushed)).rules("raw", BLOCK));
+    }
 }

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import sim.Allocation;
 import sim.SiteRoutes;
+import sim.TestObjects;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
+import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.NodeRoutes;
 import swarm.core.routes.RouteOutput;
@@ -23,7 +27,7 @@ import swarm.net.dns.Names;
 /// The way from a node's messages to its rules and names, when one task of a site is replaced.
 class SiteRulesTest {
     private static final PortRules.Host HOST =
-            new PortRules.Host(List.of("10.77.0.1"), List.of(), List.of(), _ -> true);
+            new PortRules.Host(List.of("10.77.0.1"), List.of(), List.of(), _ -> true, Set::of);
 
     /// A node without a kernel. It keeps the rules of its ports and of the shared network.
     private static final class Node {
@@ -98,5 +102,22 @@ class SiteRulesTest {
         assertEquals("", changed.ports.changes(fresh.ports, 1));
         assertEquals("", changed.shared.changes(fresh.shared, 1)
                 .replaceFirst("(?s)\\*raw.*", ""), "only the zones depend on the history");
+    }
+
+    @Test void savedTasksAreAnsweredForAfterARestartButNotAfterABoot() {
+        Ruleset answering = rules(RouteTables.Probes.ANSWER, new Ruleset());
+        Ruleset silent = rules(RouteTables.Probes.IGNORE, answering);
+        assertTrue(silent.changes(answering, 1).contains("! --dport 1 "));
+        assertEquals("", rules(RouteTables.Probes.AS_BEFORE, answering).changes(answering, 1));
+        assertEquals("", rules(RouteTables.Probes.AS_BEFORE, silent).changes(silent, 1));
+        assertEquals("", rules(RouteTables.Probes.AS_BEFORE, new Ruleset()).changes(silent, 1));
+    }
+
+    private static Ruleset rules(RouteTables.Probes probes, Ruleset before) {
+        Peer self = TestObjects.peer(1, false);
+        return PortRules.of(new RouteTables(self.node(), 4_789, true,
+                new TreeMap<>(Map.of(self.node(), self)), Optional.of(new RouteTables.Forwarding(
+                        List.of(), List.of(), List.of(), List.of(), probes)), List.of()),
+                HOST, Set.of(), before);
     }
 }
