@@ -35,6 +35,13 @@ final class IngressNetwork {
 
     private IngressNetwork() { }
 
+    /// Returns the answer to either step of Docker's recipe, which replaces the network.
+    static ApiResponse irreplaceable() {
+        return ApiResponse.error(501, "cannot replace the ingress network: published ports use no "
+                + "network here; to lower their MTU, create any overlay network with --opt "
+                + Network.MTU_OPTION + "=N");
+    }
+
     /// Returns the network as it is listed, while a service is on it.
     static Optional<Json.Obj> listed(View view) {
         return view.servicesThatOnlyPublish().stream().filter(service -> has(view, service))

@@ -58,7 +58,9 @@ final class NetworkApi {
                         GrpcCode.FAILED_PRECONDITION.error("network " + network.id()
                                 + " is in use by " + user)))
                 .orElseGet(() -> new WriteResult.Propose(List.of(Change.Delete.of(network)),
-                        ApiResponse.empty(204))), WriteResult.Refuse::new));
+                        ApiResponse.empty(204))),
+                missed -> new WriteResult.Refuse(IngressNetwork.find(latestView, id).isPresent()
+                        ? IngressNetwork.irreplaceable() : missed)));
     }
 
     /// Returns a service, a task or a container on the network. The tasks of a service that was

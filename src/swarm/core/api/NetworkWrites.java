@@ -114,6 +114,7 @@ final class NetworkWrites {
         return ServiceValidation.name(wanted.name())
                 .or(() -> when(wanted.name().isEmpty(), "name must be provided"))
                 .map(GrpcCode.INVALID_ARGUMENT::error)
+                .or(() -> when(wanted.ingress(), IngressNetwork.irreplaceable()))
                 .or(() -> unsupported(wanted).map(Messages::notCarried))
                 .or(() -> when(!wanted.enableIPv4().orElse(true), ApiResponse.error(400,
                         "IPv4 cannot be disabled in a Swarm scoped network")))
@@ -136,7 +137,6 @@ final class NetworkWrites {
                 "a network of the swarm with the driver \"" + wanted.driver() + "\"")
                 .or(() -> when(wanted.isOverlay() && !wanted.source().isEmpty(),
                         "an overlay network with --config-from"))
-                .or(() -> when(wanted.ingress(), "an ingress network (--ingress)"))
                 .or(() -> when(wanted.enableIPv6(), "IPv6 on a network of the swarm (--ipv6)"))
                 .or(() -> when(wanted.ipam().filter(given -> given.config().size() > 1).isPresent(),
                         "a network of the swarm with several subnets"))

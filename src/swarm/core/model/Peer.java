@@ -2,6 +2,7 @@ package swarm.core.model;
 
 import java.util.List;
 import java.util.stream.Stream;
+import swarm.json.Since;
 
 /// A node as the data paths of the others know it.
 ///
@@ -13,8 +14,10 @@ import java.util.stream.Stream;
 /// @param relayed   true if it is behind a NAT, so that its packets pass a manager
 /// @param tunnel    true if it can have the tunnel for published ports
 /// @param ready     true while the managers hear from its daemon
+/// @param pathMtu   the smallest MTU between the hosts that a network's option gives; 0 for none
 public record Peer(NodeId node, String name, long number, String address, String source,
-        List<String> addresses, long mtu, boolean relayed, boolean tunnel, boolean ready) {
+        List<String> addresses, long mtu, boolean relayed, boolean tunnel, boolean ready,
+        @Since(5) long pathMtu) {
     public static final int NUMBER_MAX = 4_095;
     /// The addresses inside the tunnel for published ports, one for each pair of nodes. The block
     /// is reserved, so no network in use has it. (RFC 1112, section 4)

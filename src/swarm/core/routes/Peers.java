@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 import swarm.core.model.Cluster;
 import swarm.core.model.DataPath;
 import swarm.core.model.IpAddress;
+import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
@@ -32,6 +33,9 @@ public final class Peers {
     private AgentMessage.Peers change = new AgentMessage.Peers(true, List.of(), List.of(), false);
     /// The services with a port on all nodes.
     private final TreeSet<ServiceId> publishing = new TreeSet<>();
+    /// The number of networks for each value of the MTU option, and these values by network.
+    private final TreeMap<Long, Integer> mtuCounts = new TreeMap<>();
+    private final TreeMap<String, Long> mtus = new TreeMap<>();
 
     /// What has to be computed again.
     private boolean nodesChanged = true;
@@ -44,6 +48,8 @@ public final class Peers {
             case Service service when event instanceof StoreEvent.Deleted ->
                 portsChanged |= publishing.remove(service.id());
             case Service service -> onService(service);
+            case Network network when event instanceof StoreEvent.Deleted -> onRemoved(network);
+            case Network network -> onNetwork(network);
             case StoredObject _ -> { }
         }
     }
@@ -51,6 +57,24 @@ public final class Peers {
     void onService(Service service) {
         portsChanged |= service.endpoint().ports().stream().allMatch(PortConfig::onHost)
                 ? publishing.remove(service.id()) : publishing.add(service.id());
+    }
+
+    /// Takes a network's MTU option, which never changes.
+    void onNetwork(Network network) {
+        if (network.spec().nodeLocal().isEmpty() && !mtus.containsKey(network.id())
+                && network.spec().driverConfiguration().options().containsKey(Network.MTU_OPTION)) {
+            long mtu = network.mtu() + Network.TUNNEL_BYTES;
+            mtus.put(network.id(), mtu);
+            nodesChanged |= mtuCounts.merge(mtu, 1, Integer::sum) == 1;
+        }
+    }
+
+    private void onRemoved(Network network) {
+        if (mtus.containsKey(network.id())) {
+            long mtu = mtus.remove(network.id());
+            mtuCounts.merge(mtu, -1, Integer::sum);
+            nodesChanged |= mtuCounts.remove(mtu, 0);
+        }
     }
 
     boolean mayHaveChanged() {
@@ -101,7 +125,7 @@ public final class Peers {
 
     /// Returns the peers; none in a swarm in which no node could use them. Nodes that share a
     /// machine cannot each have the tunnel.
-    private static SortedMap<NodeId, Peer> of(View view) {
+    private SortedMap<NodeId, Peer> of(View view) {
         TreeMap<NodeId, Peer> peers = new TreeMap<>();
         if (view.nodes().stream().allMatch(node -> node.number() == 0)) {
             return peers;
@@ -114,14 +138,15 @@ public final class Peers {
         return peers;
     }
 
-    private static Peer of(Node node, boolean alone) {
+    private Peer of(Node node, boolean alone) {
         Optional<DataPath> path =
                 node.number() > 0 ? node.description().dataPath() : Optional.empty();
         return new Peer(node.id(), node.description().hostname(),
                 path.isPresent() ? node.number() : 0, node.dataAddress(), node.status().addr(),
                 path.map(DataPath::addresses).orElse(List.of()), path.map(DataPath::mtu).orElse(0L),
                 node.relayed(), path.filter(DataPath::tunnel).isPresent() && alone
-                        && IpAddress.isV4(node.host()), node.status().state() == Node.State.READY);
+                        && IpAddress.isV4(node.host()), node.status().state() == Node.State.READY,
+                mtuCounts.isEmpty() ? 0 : mtuCounts.firstKey());
     }
 
     /// Gives numbers to the nodes of one transaction.

@@ -85,7 +85,10 @@ public final class RoutePublisher {
     private void readFirstView(View committed) {
         switch (unread.getFirst().next()) {
             case Service service -> committed.service(service.id()).ifPresent(peers::onService);
-            case Network network -> endpoints.onStart(network);
+            case Network network -> {
+                endpoints.onStart(network);
+                committed.network(network.id()).ifPresent(peers::onNetwork);
+            }
             case Task task -> refresh(task, committed).ifPresent(withdrawals::onStart);
             case StoredObject _ -> { }
         }

@@ -25,6 +25,8 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
         Optional<Forwarding> forwarding, List<NetworkTable> networks) {
     /// The device through which the kernel hands packets to the relay.
     public static final String RELAY_DEVICE = "swarm1";
+    /// Every host takes datagrams of 576 bytes (RFC 791), so no option narrows ports further.
+    private static final long PATH_MTU_MIN = 576 + Network.TUNNEL_BYTES;
 
     /// The ports that the kernel forwards, and the tasks on this node to which other nodes route.
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
@@ -115,8 +117,15 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     }
 
     /// Returns the smallest MTU of the nodes; empty if none is known.
-    public OptionalLong mtu() {
+    private OptionalLong mtu() {
         return peers.values().stream().mapToLong(Peer::mtu).filter(mtu -> mtu > 0).min();
+    }
+
+    /// Returns the MTU between the hosts for published ports, at most that of Ethernet.
+    public long portsMtu() {
+        long links = Math.min(Network.ETHERNET_MTU, mtu().orElse(Network.ETHERNET_MTU));
+        long path = self().map(Peer::pathMtu).orElse(0L);
+        return path == 0 ? links : Math.min(links, Math.max(PATH_MTU_MIN, path));
     }
 
     /// Returns the size of the largest packet on a network.

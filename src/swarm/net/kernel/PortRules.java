@@ -390,8 +390,7 @@ final class PortRules {
 
     /// Clears the mark, which would route the tunnel's own packet too, and limits TCP's segments.
     private void enterTunnel() {
-        long segment = Math.min(Network.ETHERNET_MTU, tables.mtu().orElse(Integer.MAX_VALUE))
-                - Network.TUNNEL_BYTES - HEADER_BYTES;
+        long segment = tables.portsMtu() - Network.TUNNEL_BYTES - HEADER_BYTES;
         rules.enter("mangle", "POSTROUTING", "-o " + TUNNEL, OWNER + "-OUT").addAll(List.of(
                 "-j MARK --set-mark 0",
                 "-p tcp --tcp-flags SYN,RST SYN -j TCPMSS --set-mss " + segment));

@@ -38,7 +38,7 @@ record PortTunnel(RouteTables tables, Peer self) {
     /// Returns the commands for `ip` that set the device up. With links of the usual size, larger
     /// datagrams pass too: the tunnel's packets are split, and TCP is kept below that.
     String activation() {
-        long links = tables.mtu().orElse(Network.ETHERNET_MTU);
+        long links = tables.portsMtu();
         return "link set " + DEVICE + " mtu " + (links < Network.ETHERNET_MTU
                 ? links - Network.TUNNEL_BYTES : Network.ETHERNET_MTU) + " up\n"
                 + "address replace " + self.calledBy(0) + "/" + Peer.PAIRS.bits() + " dev "
