@@ -12,10 +12,12 @@ import swarm.core.store.Transaction;
 record EncodedCommand(Command command, byte[] bytes) {
     /// The largest entry that raft accepts, in bytes.
     static final int BYTES_MAX = RaftConfig.STANDARD.limits().appendBytesMax();
-    /// The largest write of a client, in bytes: a config of 1,000 KiB in base 64. Control loops
+    /// The largest write of a client, in bytes: an update with 5,000 ports. Control loops
     /// derive larger entries from an object, such as a task of a service or the progress of an
     /// update. These are hardly larger than the object and must also fit into `BYTES_MAX`.
-    static final int CLIENT_BYTES_MAX = 1_400_000;
+    static final int CLIENT_BYTES_MAX = 1_800_000;
+    /// The same while a manager of release 4 may become the leader, whose entries are smaller.
+    static final int RELEASE_4_CLIENT_BYTES_MAX = 1_400_000;
 
     static EncodedCommand of(Command command) {
         return new EncodedCommand(command, command.toBytes());

@@ -162,8 +162,8 @@ final class Leadership {
                 WriteAnswers.text(decided.answer()));
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
-        Optional<ApiResponse> refusal =
-                WriteAnswers.tooLarge(encoded).or(() -> releases.refusal(latestView, transaction));
+        Optional<ApiResponse> refusal = WriteAnswers.tooLarge(encoded, releases.common(latestView))
+                .or(() -> releases.refusal(latestView, transaction));
         if (refusal.isPresent()) {
             return refusal;
         }

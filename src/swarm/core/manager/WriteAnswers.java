@@ -4,8 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Phrases;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceSpec;
 import swarm.core.raft.RaftOutput;
+import swarm.core.store.Change;
 import swarm.core.store.Outcome;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// The answers to clients' writes. The log stores them as text: status, a space, the body. Answers
 /// without an entry in the log are created here too.
@@ -17,11 +22,37 @@ public final class WriteAnswers {
 
     private WriteAnswers() { }
 
-    /// Returns the refusal of a write that is larger than a client's write may be.
-    static Optional<ApiResponse> tooLarge(EncodedCommand write) {
-        return write.bytes().length <= EncodedCommand.CLIENT_BYTES_MAX ? Optional.empty()
-                : Optional.of(ApiResponse.error(413, "the request is too large: what it writes "
-                        + "must not be more than " + EncodedCommand.CLIENT_BYTES_MAX + " bytes"));
+    /// Returns the refusal of a write that is larger than a client's write may be, or whose
+    /// service would be at its next update. `release` is the one that all managers read.
+    static Optional<ApiResponse> tooLarge(EncodedCommand write, int release) {
+        int bytes = write.bytes().length;
+        int limit = release > 4 ? EncodedCommand.CLIENT_BYTES_MAX
+                : EncodedCommand.RELEASE_4_CLIENT_BYTES_MAX;
+        if (bytes <= limit / 2
+                || bytes <= limit && bytes + growth(write) <= EncodedCommand.CLIENT_BYTES_MAX) {
+            return Optional.empty();
+        }
+        return Optional.of(ApiResponse.error(413, "the request is too large: what it writes must "
+                + "not be more than " + limit + " bytes, and a service's spec counts twice; "
+                + (release > 4 ? "make it smaller" : "make it smaller, or upgrade all managers")));
+    }
+
+    /// Returns the bytes that a write's services gain when their specs are the previous ones too.
+    private static int growth(EncodedCommand write) {
+        int bytes = 0;
+        for (Change change : write.command().transactions().getFirst().changes()) {
+            bytes += switch (change) {
+                case Change.Create(Service service) -> bytes(service.spec());
+                case Change.Update(Service service) -> bytes(service.spec())
+                        - service.previousSpec().map(WriteAnswers::bytes).orElse(0);
+                case Change _ -> 0;
+            };
+        }
+        return bytes;
+    }
+
+    private static int bytes(ServiceSpec spec) {
+        return RecordCodec.toBytes(spec, JsonView.LOG).length;
     }
 
     /// Returns the answer to a write that may have been applied or may still be. Adds the current

@@ -37,7 +37,7 @@ public record RaftConfig(Timing timing, Limits limits, boolean fullChecks) {
     public record Limits(int appendBytesMax, int appendsInFlightMax, long uncommittedBytesMax,
                          int chunkBytes) {
         /// Every message fits into a frame of 4 MiB.
-        public static final Limits STANDARD = new Limits(3 << 19, 16, 64L << 20, 1 << 18);
+        public static final Limits STANDARD = new Limits(15 << 17, 16, 64L << 20, 1 << 18);
 
         public Limits {
             Invariant.check(appendBytesMax > 0 && appendsInFlightMax > 0 && chunkBytes > 0,

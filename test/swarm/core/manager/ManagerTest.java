@@ -268,11 +268,11 @@ final class ManagerTest {
     }
 
     @Test void writeAboveTheEntryLimitIsRefusedWithTheLimit() {
-        singleManager.write(1, "r1", create("web", spec("web", 1, 1_400_000)));
+        singleManager.write(1, "r1", create("web", spec("web", 1, 1_800_000)));
         assertEquals(413, status(1));
         assertTrue(singleManager.answer(1).map(ManagerTest::body).orElse("")
-                .contains("1400000 bytes"));
-        singleManager.write(2, "r2", create("web", spec("web", 3, 1_300_000)));
+                .contains("1800000 bytes"));
+        singleManager.write(2, "r2", create("web", spec("web", 3, 850_000)));
         assertEquals(201, status(2));
         assertEquals(3, singleManager.manager.committed().tasks().size());
     }
