@@ -17,7 +17,8 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
     /// Delivers the image on a separate thread, or runs `absent` if this node does not have it.
     public void send(AgentMessage.SendImage request, Runnable absent) {
         streams.execute(() -> find(request.image()).ifPresentOrElse(id -> streams.deliver(
-                request.addr(), request.stream(), link -> write(id, link)), absent));
+                request.addr(), request.stream(), link -> write(request.image(), id, link)),
+                absent));
     }
 
     private Optional<String> find(String image) {
@@ -30,9 +31,9 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
     }
 
     /// Pauses before each part, for the reason given at [ImageForwarder#next].
-    private void write(String id, Link link) throws IOException {
+    private void write(String image, String id, Link link) throws IOException {
         link.send(id.getBytes(StandardCharsets.US_ASCII));
-        images.orElseThrow().save(id, part -> {
+        images.orElseThrow().save(image.contains("@") ? image : id, part -> {
             Time.pause(1);
             link.send(part);
         });

@@ -88,12 +88,26 @@ public final class DockerImages {
     }
 
     /// Returns the digest with which another node can verify the image: the one in its name,
-    /// otherwise its id. Empty if this node cannot supply it. The classic store keeps nothing that
-    /// proves a registry's digest.
+    /// otherwise its id. Empty if this node cannot supply it.
     public Optional<String> offer(String image) throws IOException {
-        return !image.contains("@") ? inspect(image).map(found -> found.str("Id"))
-                : withDigest(digest(image)).status() == 200 ? Optional.of(digest(image))
-                : Optional.empty();
+        Optional<String> id = inspect(image).map(found -> found.str("Id"));
+        if (id.isEmpty() || !image.contains("@")) {
+            return id;
+        }
+        return chain(digest(image), id.get()).map(_ -> digest(image));
+    }
+
+    /// Returns the proof that the image with an id has a digest; empty if this node has none.
+    private Optional<byte[]> chain(String digest, String id) throws IOException {
+        ReceivedImages.Entry entry = new ReceivedImages.Entry(digest, id);
+        if (id.equals(digest)) {
+            return Optional.of(new byte[0]);
+        }
+        if (received.withDigest(digest).equals(Optional.of(entry))) {
+            return Optional.of(received.chain(entry));
+        }
+        return new PulledManifests(Path.of(api.info().object("ServerVersion").str("DockerRootDir")))
+                .chain(digest, id);
     }
 
     /// Returns the name that the engine itself has for an image that was found by its id;
@@ -119,11 +133,13 @@ public final class DockerImages {
         }
     }
 
-    /// Copies the image with an offered digest to the sink, as `docker save` writes it.
-    public void save(String digest, Sink sink) throws IOException {
-        String id = withDigest(digest).object("Id").str("Id");
-        byte[] chain = id.equals(digest) ? new byte[0]
-                : received.chain(new ReceivedImages.Entry(digest, id));
+    /// Copies an offered image to the sink, as `docker save` writes it. `image` is the offered
+    /// digest, or a name with it: the classic store finds a registry's digest only by that.
+    public void save(String image, Sink sink) throws IOException {
+        String digest = digest(image);
+        String id = (image.contains("@") ? find(image) : withDigest(digest)).object("Id").str("Id");
+        byte[] chain = chain(digest, id)
+                .orElseThrow(() -> new IOException("the manifest of " + image + " is gone"));
         if (chain.length > 0) {
             sink.put(chain);
         }

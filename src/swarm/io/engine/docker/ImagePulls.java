@@ -178,7 +178,10 @@ final class ImagePulls {
         /// by the reason why the image could not be pulled.
         private EngineAnswer refused(String why) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
-                    "No such image: " + wanted.image() + " (" + why.replace('\n', ' ') + ")");
+                    "No such image: " + wanted.image() + " (" + why.replace('\n', ' ') + ")"
+                            + (wanted.image().contains("@")
+                                    ? "; no other node can supply it with proof of its digest"
+                                    : ""));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import swarm.ca.SigningKey;
 import swarm.http.HttpClient;
 import swarm.json.Json;
@@ -113,7 +114,8 @@ final class VerifiedArchive implements HttpClient.Parts {
         in.transferTo(OutputStream.nullOutputStream());
         for (Json image : document(MANIFEST).asArr()) {
             String config = "sha256:" + image.asObj().str("Config").replaceAll(".*/|\\.json$", "");
-            chain = chain(digest, config);
+            chain = chain(digest, config, key -> Optional.ofNullable(documents.get(key)))
+                    .filter(_ -> documents.containsKey(config));
             if (chain.isPresent()) {
                 Json only = Json.obj().with("Config", CONFIG)
                         .with("Layers", new Json.Arr(image.asObj().arr("Layers")));
@@ -126,20 +128,22 @@ final class VerifiedArchive implements HttpClient.Parts {
     }
 
     /// Returns the entries that lead from a digest to the config; empty if none do.
-    private Optional<byte[]> chain(String from, String config) {
-        if (!documents.containsKey(from)) {
-            return Optional.empty();
-        }
+    static Optional<byte[]> chain(String from, String config,
+            Function<String, Optional<byte[]>> documents) {
         if (from.equals(config)) {
             return Optional.of(new byte[0]);
         }
-        Json.Obj document = document(from).asObj();
+        Optional<byte[]> content = documents.apply(from);
+        if (content.isEmpty()) {
+            return Optional.empty();
+        }
+        Json.Obj document = Json.parseOrNull(content.get()).asObj();
         List<Json> children = new ArrayList<>(document.arr("manifests"));
         children.add(document.obj("config"));
         return children.stream()
-                .flatMap(child -> chain(child.asObj().str("digest"), config).stream()).findFirst()
-                .map(rest -> joined(List.of(
-                        TarHeader.file(from.replace(':', '-'), documents.get(from)), rest)));
+                .flatMap(child -> chain(child.asObj().str("digest"), config, documents).stream())
+                .findFirst().map(rest -> joined(List.of(
+                        TarHeader.file(from.replace(':', '-'), content.get()), rest)));
     }
 
     /// Returns the files with which the containerd store loads the image under the same id; none if
