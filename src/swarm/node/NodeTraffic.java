@@ -49,6 +49,8 @@ final class NodeTraffic implements AutoCloseable {
         mesh.onMissingRule(overlay::repair);
         relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY, problem));
+        DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
+                .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET, problem)));
         engineRules = DockerEngine.of(host.engine()).filter(_ -> overlay.usable())
                 .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
     }

@@ -52,6 +52,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         RELAY,
         /// Tasks cannot have their secrets and configs.
         FILES,
+        /// Tasks have lost the daemon's socket.
+        SOCKET("Run `swarm service update --force` for their services."),
         /// The tunnel does not reach other nodes.
         TUNNEL,
 

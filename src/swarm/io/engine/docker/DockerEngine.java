@@ -44,6 +44,7 @@ public final class DockerEngine implements Engine {
     private final ImagePulls pulls;
     private final DockerNetworks networks;
     private final SharedSocket socket;
+    private final SocketMounts socketMounts;
     private final ContainerProcesses processes;
     private final IdLabels ids;
     /// The file access that the engine needs, from its last description. Absent before the
@@ -55,6 +56,7 @@ public final class DockerEngine implements Engine {
     /// those on the machine. `socket` is the daemon's own, for containers that mount the engine's.
     public DockerEngine(Endpoint endpoint, String label, Path home, Path socket) {
         this.socket = new SharedSocket(socket, endpoint.path());
+        this.socketMounts = new SocketMounts(socket);
         this.files = new TmpfsFiles(home);
         this.api = new DockerApi(endpoint);
         this.images = new DockerImages(api, home.resolveSibling("images"));
@@ -148,6 +150,10 @@ public final class DockerEngine implements Engine {
         return networks;
     }
 
+    public SocketMounts socketMounts() {
+        return socketMounts;
+    }
+
     public IdLabels idLabels() {
         return ids;
     }
@@ -217,6 +223,9 @@ public final class DockerEngine implements Engine {
                 }
             }
         }
+        if (list.label().equals(label)) {
+            socketMounts.onListed(all.stream().map(Container::name).toList());
+        }
         return new EngineAnswer.Listed(all);
     }
 
@@ -237,6 +246,9 @@ public final class DockerEngine implements Engine {
         }
         Container inspected = ids.inspected(found.object("Id"));
         processes.onInspected(inspected);
+        if (local()) {
+            socketMounts.onInspected(found.object("Id"));
+        }
         return new EngineAnswer.Inspected(inspected);
     }
 

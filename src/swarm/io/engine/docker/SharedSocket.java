@@ -96,8 +96,8 @@ public record SharedSocket(Path socket, String engine) {
     }
 
     /// Returns the body of the container's create with the daemon's socket in place of the
-    /// engine's. A place without a link gets the socket itself, which is lost when the daemon
-    /// restarts. All these mounts are read-only: a task can connect, but not change who may.
+    /// engine's. A place without a link gets the socket itself, which [SocketMounts]
+    /// renews. All these mounts are read-only: a task can connect, but not change who may.
     Json.Obj mounted(Json.Obj body, ContainerSpec spec) throws IOException {
         List<String> wanted = wanted(spec);
         List<String> places = Stream.concat(wanted.stream(), inDirectories(spec).stream()
