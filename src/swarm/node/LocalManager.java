@@ -115,7 +115,8 @@ public final class LocalManager implements AutoCloseable {
                 }, log::info);
         agents = new AgentLinks(input -> onAgent(input, mailbox));
         loop = new ManagerLoop(manager, opened.wal(), mailbox, new ManagerLoop.Context(node, agents,
-                raft, new SnapshotTransfer(snapshots, mailbox::put, raft::send)));
+                raft, new SnapshotTransfer(snapshots, mailbox::put, raft::send),
+                new DataKeyRenewal(host, opened.wal(), snapshots)));
         streams = new StreamBroker(this::addr, agents, host.random());
         taskLogs = context.taskLogs();
         relay = context.relay();

@@ -48,7 +48,8 @@ final class ManagerLoop implements AutoCloseable {
 
     /// The environment of the loop: the node, the links to agents and to members of raft, and the
     /// snapshots.
-    record Context(Membership node, AgentLinks agents, RaftLinks raft, SnapshotTransfer snapshots) {
+    record Context(Membership node, AgentLinks agents, RaftLinks raft, SnapshotTransfer snapshots,
+            DataKeyRenewal renewal) {
         EventLog log() {
             return node.host.log();
         }
@@ -200,7 +201,7 @@ final class ManagerLoop implements AutoCloseable {
                     finished = hasRoom(() -> round.finish(Time.now(), Time.wall()));
                 }
                 publish();
-                untended = wal.maintain();
+                untended = wal.maintain() || context.renewal().step(inBackground);
                 roundSince = Deadline.NEVER;
             }
             wal.close();
@@ -269,7 +270,7 @@ final class ManagerLoop implements AutoCloseable {
         credentialFiles.run(() -> {
             if (status.view().cluster().isPresent()) {
                 context.node().credentials.updateFrom(status.view().cluster().get(),
-                        known().current());
+                        known().current(), context.node().host.random());
             }
         });
     }

@@ -2,10 +2,12 @@ package swarm.io.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -13,8 +15,9 @@ import javax.crypto.spec.SecretKeySpec;
 /// Autolock: encrypts the node's two keys in one file that only the swarm's unlock key opens.
 ///
 /// `locked.keys` has the data key and the node's own key, wrapped. Their own files are deleted, and
-/// after an unlock the process reads the keys from memory. Files sealed with the data key do not
-/// change: locking, unlocking for good and changing the unlock key only replace small files. The
+/// after an unlock the process reads the keys from memory. Locking puts a new data key in front of
+/// the old ones, which were on the disk in clear. These are kept, so no crash can leave a file
+/// without its key; they open nothing once all files are sealed again ([Seal#renew]). The
 /// node is locked if `locked.keys` exists and a key's own file does not.
 ///
 /// The swarm's unlock key is stored in `Cluster`.
@@ -36,6 +39,8 @@ public final class AutoLock {
     private byte[] keys = {};
     /// The unlock key of the file. Empty in the same cases.
     private byte[] unlockKey = {};
+    /// The number of data keys that this process has drawn.
+    private int rotations;
 
     AutoLock(StateFiles files) {
         this.files = files;
@@ -65,29 +70,43 @@ public final class AutoLock {
 
     /// Adopts the swarm's unlock key. From now on a start requires it, or no
     /// key if the swarm has none.
-    public void follow(Optional<byte[]> swarms) throws IOException {
+    public void follow(Optional<byte[]> swarms, RandomGenerator random) throws IOException {
         if (swarms.isEmpty()) {
             open(DATA_KEY, NODE_KEY);
         } else if (!Arrays.equals(swarms.get(), unlockKey)) {
-            byte[] node = files.read(NODE_KEY).orElseThrow();
-            byte[] both = ByteBuffer.allocate(Seal.KEY_BYTES + node.length)
-                    .put(files.read(DATA_KEY).orElseThrow()).put(node).array();
+            byte[] old =
+                    joined(files.read(DATA_KEY).orElseThrow(), files.read(NODE_KEY).orElseThrow());
+            byte[] drawn = new byte[unlockKey.length == 0 ? Seal.KEY_BYTES : 0];
+            random.nextBytes(drawn);
+            byte[] both = joined(drawn, old);
             try {
                 files.replace(FILE, cipher(Cipher.WRAP_MODE, swarms.get())
                         .wrap(new SecretKeySpec(both, "")));
             } catch (GeneralSecurityException missing) {
                 throw new IllegalStateException("this Java has no AES key wrap", missing);
             }
+            // The new key must not be used while a start may still take the keys' own files.
+            keys = old;
             hold(both, swarms.get());
+            rotations += drawn.length / Seal.KEY_BYTES;
         }
+    }
+
+    /// Returns a number that grows with each new data key.
+    public int rotations() {
+        return rotations;
+    }
+
+    private static byte[] joined(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
     }
 
     /// Keeps the keys in memory and in the locked file, and deletes their own files.
     /// If this fails, `follow` repeats it.
     private void hold(byte[] both, byte[] with) throws IOException {
-        keys = both;
         files.remove(DATA_KEY);
         files.remove(NODE_KEY);
+        keys = both;
         unlockKey = with;
     }
 
@@ -107,10 +126,16 @@ public final class AutoLock {
     /// Returns a key that is held in memory.
     Optional<byte[]> key(String name) {
         return keys.length == 0 ? Optional.empty() : switch (name) {
-            case DATA_KEY -> Optional.of(Arrays.copyOf(keys, Seal.KEY_BYTES));
-            case NODE_KEY -> Optional.of(Arrays.copyOfRange(keys, Seal.KEY_BYTES, keys.length));
+            case DATA_KEY -> Optional.of(Arrays.copyOf(keys, nodeKeyAt()));
+            case NODE_KEY -> Optional.of(Arrays.copyOfRange(keys, nodeKeyAt(), keys.length));
             default -> Optional.empty();
         };
+    }
+
+    /// The node's key is in PEM, and follows at least one data key.
+    private int nodeKeyAt() {
+        return Math.max(Seal.KEY_BYTES,
+                new String(keys, StandardCharsets.ISO_8859_1).indexOf("-----BEGIN"));
     }
 
     private static Cipher cipher(int mode, byte[] key) throws GeneralSecurityException {

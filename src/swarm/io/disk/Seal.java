@@ -1,5 +1,6 @@
 package swarm.io.disk;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -34,14 +35,19 @@ public final class Seal {
 
     private static final int NONCE_BYTES = 12;
 
-    private final byte[] dataKey;
+    private final byte[] dataKeys;
     private final RandomGenerator random;
 
-    /// Seals with `dataKey`. Salts come from `random`, which is a SecureRandom in a daemon.
-    public Seal(byte[] dataKey, RandomGenerator random) {
-        Invariant.check(dataKey.length == KEY_BYTES, "a data key has 32 bytes");
-        this.dataKey = dataKey.clone();
+    /// Seals with the first of the `dataKeys`, and opens with any. Salts come from `random`, which
+    /// is a SecureRandom in a daemon.
+    public Seal(byte[] dataKeys, RandomGenerator random) {
+        Invariant.check(areKeys(dataKeys), "a data key has 32 bytes");
+        this.dataKeys = dataKeys.clone();
         this.random = random;
+    }
+
+    static boolean areKeys(byte[] bytes) {
+        return bytes.length > 0 && bytes.length % KEY_BYTES == 0;
     }
 
     /// Returns the key of a new file, with a new salt.
@@ -53,7 +59,7 @@ public final class Seal {
 
     /// Returns the key of a new file with this salt.
     FileKey begin(FileHeader.Kind kind, int fileBytes, long number, byte[] salt) {
-        byte[] derived = derive(salt, FileHeader.about(kind, fileBytes, number));
+        byte[] derived = derive(0, salt, FileHeader.about(kind, fileBytes, number));
         return new FileKey(
                 new FileHeader(kind, fileBytes, number, salt, check(derived)), derived);
     }
@@ -67,16 +73,64 @@ public final class Seal {
 
     /// Returns the key of the file with this header; empty if another data key sealed the file.
     Optional<FileKey> key(FileHeader header) {
-        FileKey key = begin(header.kind(), header.fileBytes(), header.number(), header.salt());
-        return Arrays.equals(key.header.keyCheck(), header.keyCheck()) ? Optional.of(key)
-                : Optional.empty();
+        for (int at = 0; at < dataKeys.length; at += KEY_BYTES) {
+            byte[] derived = derive(at, header.salt(), header.about());
+            if (Arrays.equals(check(derived), header.keyCheck())) {
+                return Optional.of(new FileKey(header, derived));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Whether the file with this header was sealed with the first data key.
+    boolean isCurrent(FileHeader header) {
+        return Arrays.equals(check(derive(0, header.salt(), header.about())), header.keyCheck());
+    }
+
+    /// Seals a finished file with the first data key, if it has another; returns whether it had.
+    /// Each record keeps its place. The copy is written as `aside`, and then replaces the file.
+    boolean renew(Disk disk, FileHeader.Kind kind, String name, String aside) throws IOException {
+        String place = disk.pathOf(name);
+        try (Disk.DiskFile file = disk.open(name)) {
+            if (isCurrent(FileHeader.decode(kind, place, file.read(0, FileHeader.BYTES)))) {
+                return false;
+            }
+        }
+        byte[] bytes = disk.read(name);
+        sealAgain(open(kind, place, bytes), place, bytes);
+        Disk.DiskFile copy = disk.create(aside);
+        try (copy) {
+            for (int at = 0; at < bytes.length; at += PreparedSegment.SLICE_BYTES) {
+                copy.write(at, ByteBuffer.wrap(bytes, at,
+                        Math.min(PreparedSegment.SLICE_BYTES, bytes.length - at)).slice());
+            }
+            copy.sync();
+        } catch (IOException failure) {
+            disk.delete(aside);
+            throw failure;
+        }
+        disk.rename(aside, name);
+        disk.syncDirectory();
+        return true;
+    }
+
+    private void sealAgain(FileKey old, String place, byte[] bytes) throws CorruptLogException {
+        FileKey key = begin(old.header.kind(), old.header.fileBytes(), old.header.number());
+        ByteBuffer out = ByteBuffer.wrap(bytes).put(key.header.encode());
+        for (var next = RecordHeader.at(bytes, out.position()); next.isPresent();
+                next = RecordHeader.at(bytes, out.position())) {
+            byte[] plain = next.get().plain(old, bytes, out.position()).orElseThrow(
+                    () -> new CorruptLogException(place, out.position(), "a record is damaged"));
+            RecordHeader.write(out, key, next.get().number(), next.get().batch(), plain);
+        }
     }
 
     private static byte[] check(byte[] derived) {
         return Arrays.copyOfRange(derived, KEY_BYTES, derived.length);
     }
 
-    private byte[] derive(byte[] salt, byte[] about) {
+    private byte[] derive(int keyAt, byte[] salt, byte[] about) {
+        byte[] dataKey = Arrays.copyOfRange(dataKeys, keyAt, keyAt + KEY_BYTES);
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(
                     HKDFParameterSpec.ofExtract().addIKM(dataKey).addSalt(salt)

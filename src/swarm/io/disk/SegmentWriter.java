@@ -82,6 +82,10 @@ final class SegmentWriter {
         return out.offset() + placedBytes;
     }
 
+    FileHeader header() {
+        return key.header();
+    }
+
     long number() {
         return key.header().number();
     }

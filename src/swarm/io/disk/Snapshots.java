@@ -22,7 +22,7 @@ import swarm.core.raft.SnapshotMeta;
 ///
 /// The store defines the content; the manager decides when to take a snapshot.
 ///
-/// Threads: any thread may use it, because it has no state except disk and key.
+/// Threads: used by one thread at a time.
 /// Source: Raft §7; rename(2).
 public final class Snapshots {
     private static final byte META = 1;
@@ -35,7 +35,8 @@ public final class Snapshots {
     private static final int NAME_DIGITS = 16;
 
     private final Disk disk;
-    private final Seal seal;
+    /// Replaced by `renew`.
+    private Seal seal;
 
     /// A snapshot that was read from the disk.
     public record Loaded(SnapshotMeta meta, List<byte[]> parts) { }
@@ -83,6 +84,14 @@ public final class Snapshots {
         List<String> names = names();
         for (String old : names.subList(0, names.size() - 1)) {
             disk.delete(old);
+        }
+    }
+
+    /// Seals the snapshots, and all later ones, with the first key of `newer`.
+    public void renew(Seal newer) throws IOException {
+        seal = newer;
+        for (String name : names()) {
+            seal.renew(disk, FileHeader.Kind.SNAPSHOT, name, name + ASIDE);
         }
     }
 

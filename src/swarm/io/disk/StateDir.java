@@ -252,7 +252,7 @@ public final class StateDir implements AutoCloseable {
             files.replace(DATA_KEY, drawn);
             return drawn;
         }
-        if (there.isEmpty() || there.get().length != Seal.KEY_BYTES) {
+        if (there.isEmpty() || !Seal.areKeys(there.get())) {
             throw new CorruptLogException(path(DATA_KEY).toString(),
                     "the data key is missing or cut short,"
                     + " and without it " + path(RAFT) + " cannot be read");

@@ -35,7 +35,8 @@ public final class Wal implements AutoCloseable {
     public static final int SEGMENT_BYTES = 4 << 20;
 
     private final Disk disk;
-    private final Seal seal;
+    /// Seals new segments. Replaced by `renew`.
+    private Seal seal;
     private final PreparedSegment next;
     /// Records that are not placed in a segment yet.
     private final Deque<LogRecord> pending = new ArrayDeque<>();
@@ -224,6 +225,25 @@ public final class Wal implements AutoCloseable {
             return true;
         }
         return !next.ready() && next.step(PreparedSegment.SLICE_BYTES) && !next.ready();
+    }
+
+    /// Takes one step towards a log that only the first key of `newer` opens: begins a segment, or
+    /// seals an old one again. Returns whether more steps may be needed. Call it like `maintain`.
+    public boolean renew(Seal newer) throws IOException {
+        seal = newer;
+        sync();
+        if (!seal.isCurrent(current.orElseThrow().header())) {
+            roll();
+            flush();
+            return true;
+        }
+        for (String name : disk.list()) {
+            if (LogReader.number(name).filter(placed::needs).isPresent()
+                    && seal.renew(disk, FileHeader.Kind.LOG, name, "segment.tmp")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Returns the reason why there is no room for the log, or soon will be none. Empty if there is

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.Tls;
@@ -95,11 +96,12 @@ public final class Credentials {
     ///
     /// @throws IOException if something could not be saved. It is not used then; the next call
     /// tries again
-    public void updateFrom(Cluster cluster, boolean current) throws IOException {
+    public void updateFrom(Cluster cluster, boolean current, RandomGenerator random)
+            throws IOException {
         epochs.adoptOwn(cluster.epoch());
         if (current) {
             replaceRoot(cluster.tlsInfo().trustRoot());
-            files.lock().follow(UnlockKey.parse(cluster.unlockKey()));
+            files.lock().follow(UnlockKey.parse(cluster.unlockKey()), random);
         }
     }
 

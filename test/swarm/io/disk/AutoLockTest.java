@@ -3,18 +3,23 @@ package swarm.io.disk;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import sim.SimDisk;
+import swarm.core.raft.Entry;
+import swarm.core.raft.SnapshotMeta;
 
 /// At every moment a node's keys are locked with the old unlock key, with
 /// the new one, or not at all.
 class AutoLockTest {
+    private static final int SEGMENT_BYTES = 4_096;
     private static final byte[] DATA = key(1);
     private static final byte[] NODE = "-----BEGIN PRIVATE KEY-----".getBytes();
     private static final Optional<byte[]> NONE = Optional.empty();
@@ -33,12 +38,13 @@ class AutoLockTest {
         StateFiles files = new StateFiles(disk);
         files.replace(AutoLock.DATA_KEY, DATA);
         files.replace(AutoLock.NODE_KEY, NODE);
-        files.lock().follow(unlockKey);
+        files.lock().follow(unlockKey, new Random(1));
         return disk;
     }
 
     private static void assertWhole(StateFiles files) throws IOException {
-        assertArrayEquals(DATA, files.read(AutoLock.DATA_KEY).orElseThrow());
+        byte[] data = files.read(AutoLock.DATA_KEY).orElseThrow();
+        assertArrayEquals(DATA, Arrays.copyOfRange(data, data.length - DATA.length, data.length));
         assertArrayEquals(NODE, files.read(AutoLock.NODE_KEY).orElseThrow());
     }
 
@@ -89,7 +95,7 @@ class AutoLockTest {
         assertTrue(before.isEmpty() || files.lock().unlock(before.get()));
         disk.crashAfter(step);
         try {
-            files.lock().follow(after);
+            files.lock().follow(after, new Random(1));
             return true;
         } catch (SimDisk.Crashed cut) {
             return false;
@@ -108,9 +114,54 @@ class AutoLockTest {
         }
         assertFalse(files.lock().locked());
         assertWhole(files);
-        files.lock().follow(SECOND);
+        files.lock().follow(SECOND, new Random(1));
         assertWhole(files);
         assertTrue(disk.list().stream().allMatch(name -> name.startsWith(AutoLock.FILE)),
                 "a key lies open beside the lock: " + disk.list());
+    }
+
+    /// A crash at any step loses no entry, and the next start completes the work.
+    @Test void keyFromBeforeTheLockOpensNoFileAfterIt() throws IOException {
+        StateFiles files = new StateFiles(node(1, NONE));
+        files.lock().follow(FIRST, new Random(1));
+        Seal old = new Seal(DATA, new Random(2));
+        Seal seal = new Seal(files.read(AutoLock.DATA_KEY).orElseThrow(), new Random(3));
+        boolean finished = false;
+        for (int step = 0; !finished; step++) {
+            SimDisk disk = new SimDisk(step);
+            Wal wal = Wal.create(disk, old, SEGMENT_BYTES);
+            for (int index = 1; index <= 9; index++) {
+                wal.append(List.of(new Entry(index, 1, Entry.Kind.COMMAND, new byte[1_000])));
+                wal.sync();
+            }
+            new Snapshots(disk, old).write(new SnapshotMeta(1, 1, new byte[0]), List.of(NODE));
+            disk.crashAfter(step);
+            finished = renews(disk, wal, seal);
+            disk.crash();
+            assertTrue(finished || renews(disk, opened(disk, seal).wal(), seal));
+            for (String name : disk.list()) {
+                assertThrows(CorruptLogException.class, () -> old.open(name.startsWith("log-")
+                        ? FileHeader.Kind.LOG : FileHeader.Kind.SNAPSHOT, name, disk.read(name)));
+            }
+            assertEquals(9, opened(disk, seal).recovered().entries().size());
+        }
+    }
+
+    private static Wal.Opened opened(SimDisk disk, Seal seal) throws IOException {
+        Snapshots.Loaded snapshot = new Snapshots(disk, seal).newest();
+        assertArrayEquals(NODE, snapshot.parts().getFirst());
+        return Wal.open(disk, seal, SEGMENT_BYTES, snapshot.meta());
+    }
+
+    private static boolean renews(SimDisk disk, Wal wal, Seal seal) throws IOException {
+        try {
+            for (boolean more = true; more; ) {
+                more = wal.maintain() || wal.renew(seal);
+            }
+            new Snapshots(disk, seal).renew(seal);
+            return true;
+        } catch (SimDisk.Crashed cut) {
+            return false;
+        }
     }
 }
