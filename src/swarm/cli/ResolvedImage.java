@@ -1,5 +1,6 @@
 package swarm.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import swarm.http.Headers;
 import swarm.http.Request;
@@ -60,10 +61,15 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
                 "TaskTemplate.Placement.Platforms", new Json.Arr(platforms));
     }
 
-    /// Returns the daemon's answer to a create or update with the warning, unless it has its own.
+    /// Returns the daemon's answer to a create or update with the warning, unless it has its own
+    /// about the image.
     Json.Obj warned(Json.Obj answer) {
-        return warning.isEmpty() || !answer.arr("Warnings").isEmpty() ? answer
-                : answer.with("Warnings", Json.arr(List.of(warning)));
+        List<Json> all = new ArrayList<>(answer.arr("Warnings"));
+        if (warning.isEmpty() || all.stream().anyMatch(its -> its.asStr().contains("image "))) {
+            return answer;
+        }
+        all.addFirst(new Json.Str(warning));
+        return answer.with("Warnings", new Json.Arr(all));
     }
 
     private static String path(String image) {

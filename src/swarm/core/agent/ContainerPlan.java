@@ -23,7 +23,7 @@ import swarm.core.model.TemplateExpansion;
 /// The description of the container to create for a task: its name, its spec with expanded
 /// templates, Docker's labels and our own. (Docker's executor, as seen in the containers it makes)
 final class ContainerPlan {
-    /// The engine's default network, and its driver.
+    /// The engine's default network.
     private static final String BRIDGE = "bridge";
 
     private ContainerPlan() { }
@@ -94,17 +94,12 @@ final class ContainerPlan {
     /// `bridge`. (Docker puts it on `ingress`.)
     private static String ownNetwork(Task task, List<EngineCall.Endpoint> shared) {
         boolean inside = !shared.isEmpty()
-                && shared.stream().noneMatch(endpoint -> publishes(endpoint.network()))
+                && shared.stream().noneMatch(endpoint -> endpoint.network().publishes())
                 && !task.endpoint().orElse(EndpointSpec.DEFAULTS).bound().isEmpty();
         return task.spec().networks().stream().map(NetworkAttachment::target)
                 .filter(target -> shared.stream()
                         .noneMatch(endpoint -> endpoint.network().id().equals(target)))
                 .findFirst().orElse(inside ? BRIDGE : ContainerRequest.DEFAULT_NETWORK);
-    }
-
-    private static boolean publishes(Network network) {
-        return !network.spec().internal()
-                && (network.isOverlay() || network.driverState().name().equals(BRIDGE));
     }
 
     private static SortedMap<String, String> labels(Task task, long run, AgentConfig self) {

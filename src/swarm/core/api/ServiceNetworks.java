@@ -1,11 +1,14 @@
 package swarm.core.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
+import swarm.core.model.PortConfig;
 import swarm.core.model.ServiceSpec;
 import swarm.core.store.View;
+import swarm.json.Json;
 
 /// The networks that a service names. One of the swarm's is stored by its id, as with Docker. All
 /// other names mean networks that each node has by itself; only their names are the same
@@ -49,6 +52,33 @@ final class ServiceNetworks {
             return unsupported("the field DriverOpts, for a network of the nodes themselves,");
         }
         return Optional.empty();
+    }
+
+    /// Returns an answer with warnings about what the networks mean for the published ports.
+    static Json.Obj warned(Json.Obj answer, View latestView, ServiceSpec spec) {
+        List<PortConfig> ports = spec.endpoint().ports();
+        List<Network> networks = spec.taskTemplate().networks().stream()
+                .flatMap(attachment -> ofTheSwarm(latestView, attachment).stream()).toList();
+        List<String> warnings = new ArrayList<>();
+        if (!ports.stream().allMatch(PortConfig::onHost)
+                && networks.stream().anyMatch(Network::encrypted)) {
+            warnings.add("published ports do not use the encrypted network, and pass between the "
+                    + "nodes in clear; use TLS, or mode=host");
+        }
+        if (!ports.isEmpty()) {
+            defaultRouteWithoutPorts(networks).ifPresent(network -> warnings.add("published ports "
+                    + "will not work: network " + network.name() + " is the first by name, and "
+                    + "gets the default route; add an overlay network with an earlier name"));
+        }
+        return warnings.isEmpty() ? answer : answer.with("Warnings", Json.arr(warnings));
+    }
+
+    /// A task without a network that publishes is also on the engine's `bridge`.
+    private static Optional<Network> defaultRouteWithoutPorts(List<Network> networks) {
+        String publishing = networks.stream().filter(Network::publishes).map(Network::name)
+                .min(String::compareTo).orElse("bridge");
+        return networks.stream().filter(network -> !network.spec().internal()
+                && network.name().compareTo(publishing) < 0).findFirst();
     }
 
     private static Optional<ApiResponse> unsupported(String feature) {

@@ -58,7 +58,8 @@ final class ServiceWrites {
                                             moment.wallClock()));
                         }, Version.NONE);
         return published(latestView, service, Change.Create::new,
-                ApiResponse.json(201, Json.obj().with("ID", id.text())));
+                ApiResponse.json(201, ServiceNetworks.warned(Json.obj().with("ID", id.text()),
+                        latestView, named)));
     }
 
     /// Proposes a service with its published ports, or refuses it if a port is not available.
@@ -105,7 +106,8 @@ final class ServiceWrites {
                 .orElseGet(() -> published(latestView,
                         updated(service, update, moment).nextJobIteration(moment.wallClock()),
                         Change.Update::new,
-                        ApiResponse.json(200, Json.obj().with("Warnings", Json.NULL))));
+                        ApiResponse.json(200, ServiceNetworks.warned(Json.obj()
+                                .with("Warnings", Json.NULL), latestView, update.spec()))));
     }
 
     private static Optional<ApiResponse> rollbackError(Service service, UpdateRequest update,

@@ -159,6 +159,11 @@ Spec spec, Driver driverState, @JsonName("IPAMOptions") AddressRanges ipamOption
                 .getOrDefault(MTU_OPTION, Long.toString(ETHERNET_MTU))) - TUNNEL_BYTES);
     }
 
+    /// Whether the engine can publish a container's ports through this network.
+    public boolean publishes() {
+        return !spec.internal() && (isOverlay() || driverState.name().equals("bridge"));
+    }
+
     /// Whether nothing of the network may leave a host in clear.
     public boolean encrypted() {
         return spec.encrypted();

@@ -2,6 +2,7 @@ package swarm.node.images;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.api.ApiRequest;
@@ -28,8 +29,12 @@ public record ImageResolver(ImageOrigins origins, View view) {
     public record Revised(ApiRequest request, String warning) {
         /// Returns the leader's answer with the warning.
         public ApiResponse warned(ApiResponse answer) {
-            return warning.isEmpty() || answer.status() != 200 ? answer : ApiResponse.json(200,
-                    Json.obj().with("Warnings", Json.arr(List.of(warning))));
+            if (warning.isEmpty() || answer.status() != 200) {
+                return answer;
+            }
+            List<Json> all = new ArrayList<>(List.of(new Json.Str(warning)));
+            all.addAll(Json.parseOrNull(answer.body()).asObj().arr("Warnings"));
+            return ApiResponse.json(200, Json.obj().with("Warnings", new Json.Arr(all)));
         }
     }
 
