@@ -87,6 +87,7 @@ if [ "$1" = on ]; then
     check_engine
     systemctl --quiet is-active swarm.socket || without_daemon take
     echo "The swarm daemon listens on Docker's socket, $docker; the engine on $engine."
+    echo "Containers that mounted the socket before still reach the engine; create them again."
 else
     [ ! -e $units/swarm.socket ] || without_daemon give_back
     echo "The engine listens on $docker again; the swarm daemon on /run/swarm.sock."
