@@ -20,12 +20,15 @@ import javax.security.auth.x500.X500Principal;
 public final class Certificate {
     /// Index of the right to sign certificates in the JDK's array of key usages.
     private static final int SIGNS_CERTIFICATES = 5;
+    private static final String SUBJECT_KEY_ID = "2.5.29.14";
 
     private final X509Certificate x509;
 
     Certificate(X509Certificate x509) throws MalformedException {
+        if (!SigningKey.ofOurKind(x509.getPublicKey())) {
+            throw new MalformedException("the certificate's key is not ECDSA on P-256");
+        }
         if (!x509.getSigAlgOID().equals(SigningKey.SIGNATURE)
-                || !SigningKey.ofOurKind(x509.getPublicKey())
                 || x509.hasUnsupportedCriticalExtension()) {
             throw new MalformedException("expected a certificate of ECDSA with SHA-256 on P-256, "
                     + "without an unknown critical extension; found " + x509.getSigAlgName()
@@ -63,6 +66,14 @@ public final class Certificate {
 
     public PublicKey publicKey() {
         return x509.getPublicKey();
+    }
+
+    /// Returns the identifier of the key: the certificate's own, or else the usual one. OpenSSL
+    /// finds an issuer by it. (RFC 5280 §4.2.1.2)
+    byte[] keyId() {
+        return Optional.ofNullable(x509.getExtensionValue(SUBJECT_KEY_ID))
+                .flatMap(Der::content).flatMap(Der::content)
+                .orElseGet(() -> SigningKey.id(publicKey()));
     }
 
     /// Returns the PEM text. The API shows it as `TrustRoot`, and a join

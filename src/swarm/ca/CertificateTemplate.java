@@ -67,7 +67,7 @@ record CertificateTemplate(X500Principal issuer, X500Principal subject, Instant 
     static CertificateTemplate cross(Certificate signer, Certificate root) {
         return new CertificateTemplate(signer.subject(), root.subject(),
                 earlier(root.notAfter(), signer.notAfter()), root.publicKey(), Der.of(ROOT + SIGNER,
-                        SigningKey.id(root.publicKey()), SigningKey.id(signer.publicKey())));
+                        root.keyId(), signer.keyId()));
     }
 
     /// Returns a node's certificate. It expires no later than the signer's.
@@ -76,7 +76,7 @@ record CertificateTemplate(X500Principal issuer, X500Principal subject, Instant 
         byte[] third = name.manager() ? Der.of("82{?}", ascii(ROOT_NAME)) : new byte[0];
         return new CertificateTemplate(signer.subject(), name.principal(),
                 earlier(until, signer.notAfter()), key,
-                Der.of(NODE, SigningKey.id(key), SigningKey.id(signer.publicKey()),
+                Der.of(NODE, SigningKey.id(key), signer.keyId(),
                         ascii(name.role().unit()), ascii(name.nodeId()), third));
     }
 

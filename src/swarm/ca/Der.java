@@ -5,6 +5,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -61,6 +62,17 @@ public final class Der {
             return Arrays.copyOfRange(element, start, in.position());
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedException("malformed DER: an element ends too early");
+        }
+    }
+
+    /// Returns an element without its tag and length; empty if it ends before them.
+    static Optional<byte[]> content(byte[] element) {
+        ByteBuffer in = ByteBuffer.wrap(element);
+        try {
+            length(in);
+            return Optional.of(Arrays.copyOfRange(element, in.position(), element.length));
+        } catch (BufferUnderflowException e) {
+            return Optional.empty();
         }
     }
 

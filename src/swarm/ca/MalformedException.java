@@ -8,7 +8,7 @@ import java.security.cert.CertificateException;
 public final class MalformedException extends CertificateException {
     private static final long serialVersionUID = 1;
 
-    MalformedException(String message) {
+    public MalformedException(String message) {
         super(message);
     }
 }

@@ -13,6 +13,8 @@ import java.security.Signature;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
@@ -49,15 +51,49 @@ public record SigningKey(PrivateKey privateKey, PublicKey publicKey) {
     /// Decodes the stored form, which must not be encrypted.
     public static SigningKey fromPem(String pem) throws MalformedException {
         byte[] file = Pem.decode(Pem.KEY, pem);
-        byte[] open = Der.of("30{" + ALGORITHM + "03{00?} }", last(POINT_OCTETS, file));
         try {
             return new SigningKey(
                     KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(file)),
-                    readOpen(open));
+                    readOpen(publicKeyAtEnd(file)));
         } catch (GeneralSecurityException e) {
             throw new MalformedException("a private key of another kind than ECDSA on P-256, or "
                     + "without its public half, which `openssl pkey` adds");
         }
+    }
+
+    /// Decodes the key of a certificate from PKCS #8 or SEC 1. Only the secret number is read,
+    /// because curve and point are optional and have several forms. A signature shows that it fits.
+    public static SigningKey of(Certificate owner, String pem, SecureRandom random)
+            throws MalformedException {
+        if (pem.contains("ENCRYPTED")) {
+            throw new MalformedException("the key is encrypted; decrypt it with `openssl pkey`");
+        }
+        SigningKey key;
+        boolean fits;
+        try {
+            byte[] sec1 = pem.contains("EC " + Pem.KEY) ? Pem.decode("EC " + Pem.KEY, pem)
+                    : Der.part(Der.part(Pem.decode(Pem.KEY, pem), 2), 0);
+            BigInteger number = new BigInteger(1, Der.content(Der.part(sec1, 1)).orElseThrow());
+            ECParameterSpec curve = ((ECKey) owner.publicKey()).getParams();
+            if (number.signum() == 0 || number.compareTo(curve.getOrder()) >= 0) {
+                throw new MalformedException("a number outside the curve's range");
+            }
+            key = new SigningKey(KeyFactory.getInstance("EC")
+                    .generatePrivate(new ECPrivateKeySpec(number, curve)), owner.publicKey());
+            byte[] probe = Der.of("30{}");
+            fits = verifies(key.publicKey, probe, key.signed(probe, random));
+        } catch (GeneralSecurityException e) {
+            throw new MalformedException("the key is not a private key of ECDSA on P-256 in PEM");
+        }
+        if (!fits) {
+            throw new MalformedException("the key does not belong to the certificate");
+        }
+        return key;
+    }
+
+    /// Returns the SubjectPublicKeyInfo of the point with which the octets end.
+    private static byte[] publicKeyAtEnd(byte[] der) {
+        return Der.of("30{" + ALGORITHM + "03{00?} }", last(POINT_OCTETS, der));
     }
 
     /// Decodes a public key from a SubjectPublicKeyInfo.
@@ -65,10 +101,9 @@ public record SigningKey(PrivateKey privateKey, PublicKey publicKey) {
         return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(der));
     }
 
-    /// Whether a public key is on P-256, the only curve of this size that the JDK supports.
+    /// Whether a public key is on P-256.
     static boolean ofOurKind(PublicKey key) {
-        return key instanceof ECKey ec
-                && ec.getParams().getCurve().getField().getFieldSize() == NUMBER_BITS;
+        return Arrays.equals(key.getEncoded(), publicKeyAtEnd(key.getEncoded()));
     }
 
     /// Returns the usual identifier of a key, a digest of its point. It proves

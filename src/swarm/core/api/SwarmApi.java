@@ -3,6 +3,7 @@ package swarm.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import swarm.ca.MalformedException;
 import swarm.ca.UnlockKey;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
@@ -106,12 +107,16 @@ final class SwarmApi {
                 token(request.flag("rotateWorkerToken"), old.worker(), moment.random()),
                 token(request.flag("rotateManagerToken"), old.manager(), moment.random()));
         String unlockKey = request.flag("rotateManagerUnlockKey") ? "" : cluster.unlockKey();
-        Cluster wanted = cluster.withSpec(spec.after(cluster.spec())).withJoinTokens(tokens)
+        Cluster wanted = cluster.withJoinTokens(tokens)
                 .withUnlockKey(UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
                         moment.random()));
-        boolean rotates = spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
-        return new WriteResult.Propose(List.of(new Change.Update(
-                rotates ? ClusterCa.rotating(wanted, moment) : wanted)), ApiResponse.empty(200));
+        try {
+            return new WriteResult.Propose(List.of(new Change.Update(ClusterCa.updated(wanted,
+                    spec.after(cluster.spec()), moment))), ApiResponse.empty(200));
+        } catch (MalformedException e) {
+            return new WriteResult.Refuse(
+                    GrpcCode.INVALID_ARGUMENT.error(ClusterCa.UNUSABLE + e.getMessage()));
+        }
     }
 
     /// Returns a token, with a new secret if `rotates`. Its digest of the root certificate stays.

@@ -24,8 +24,7 @@ final class SwarmValidation {
     /// Returns the error for the settings of an update; empty if they are valid.
     static Optional<ApiResponse> validate(ClusterSpec spec) {
         return name(spec).map(text -> ApiResponse.error(400, text))
-                .or(() -> settings(spec).map(GrpcCode.INVALID_ARGUMENT::error))
-                .or(() -> notCarried(spec));
+                .or(() -> settings(spec).map(GrpcCode.INVALID_ARGUMENT::error));
     }
 
     /// Returns the error for an `init` request; empty if it is valid. Docker creates the swarm and
@@ -34,14 +33,14 @@ final class SwarmValidation {
     static Optional<ApiResponse> validate(Route.Init init) {
         return listenAddr(init.listenAddr())
                 .or(() -> init.spec().flatMap(SwarmValidation::name))
+                .or(() -> forcedRoot(init))
                 .map(text -> ApiResponse.error(400, text))
                 .or(() -> listenPort(init.listenAddr()).or(() -> dataPath(init))
                         .or(() -> pools(init))
                         .or(() -> init.spec().flatMap(SwarmValidation::settings)
                                 .map(text -> "error updating cluster settings: "
                                         + GrpcCode.INVALID_ARGUMENT.text(text)))
-                        .map(text -> ApiResponse.error(500, text)))
-                .or(() -> init.spec().flatMap(SwarmValidation::notCarried));
+                        .map(text -> ApiResponse.error(500, text)));
     }
 
     /// Returns the error for a `join` request; empty if it is valid.
@@ -74,10 +73,10 @@ final class SwarmValidation {
                         + "provided, the signing CA cert must also be provided"));
     }
 
-    private static Optional<ApiResponse> notCarried(ClusterSpec spec) {
-        ClusterSpec.CaConfig ca = spec.caConfig();
-        return when(!ca.signingCaCert().isEmpty(), "a custom root certificate (--ca-cert)")
-                .map(Messages::notCarried);
+    private static Optional<String> forcedRoot(Route.Init init) {
+        return init.spec().flatMap(spec -> when(init.forceNewCluster()
+                && !spec.caConfig().signingCaCert().isEmpty(), ClusterCa.UNUSABLE
+                + "ForceNewCluster keeps the swarm's root; run `swarm ca --rotate` afterwards"));
     }
 
     private static Optional<String> listenAddr(String addr) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import swarm.ca.MalformedException;
 import swarm.ca.NodeSubject;
 import swarm.ca.RootCa;
 import swarm.ca.SigningKey;
@@ -37,7 +38,7 @@ public record SwarmInit(SecureRandom random, Instant now) {
     /// Creates the swarm on an empty log. Returns the state of its node, which is at `addr`.
     public NodeState init(Route.Init wanted, HostPort addr, String listen, Wal wal,
             StateFiles files) throws IOException {
-        RootCa root = RootCa.generate(now, random);
+        RootCa root = root(wanted.spec().orElseGet(ClusterSpec::initial));
         SigningKey key = NodeState.key(files, random);
         SigningRequest request = SigningRequest.make(key, random);
         NodeState self = NodeState.firstManager(request, addr, listen, random)
@@ -50,6 +51,14 @@ public record SwarmInit(SecureRandom random, Instant now) {
         NodeState.certify(files, certificate, key);
         self.write(files);
         return self;
+    }
+
+    private RootCa root(ClusterSpec spec) throws IOException {
+        try {
+            return ClusterCa.newRoot(spec.caConfig(), now, random);
+        } catch (MalformedException e) {
+            throw new IOException(ClusterCa.UNUSABLE + e.getMessage(), e);
+        }
     }
 
     /// Returns the record of the swarm itself. The tokens with which workers and managers join

@@ -22,7 +22,9 @@ import swarm.core.model.ClusterSpec;
 import swarm.core.model.Epoch;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
+import swarm.core.store.Change;
 import swarm.core.store.Moment;
+import swarm.json.Json;
 
 /// Certificates during a root rotation: nodes that trust the old root, the new one, or
 /// the one before accept them.
@@ -43,7 +45,8 @@ class ClusterCaTest {
     }
 
     private Cluster rotating(Cluster cluster, long seed) {
-        return ClusterCa.rotating(cluster, new Moment(0, NOW, new Random(seed)));
+        return ClusterCa.rotating(cluster, RootCa.generate(NOW, new SeededRandom(seed)),
+                new Moment(0, NOW, new Random(seed)));
     }
 
     private static Cluster rotated(Cluster cluster) {
@@ -82,6 +85,42 @@ class ClusterCaTest {
         List<Certificate> chain = signed(rotating(second, 2));
         assertTrue(trusts(root(before), chain));
         assertTrue(trusts(root(second), chain));
+    }
+
+    private static Json settings(RootCa root, RootCa keyOwner) {
+        return Json.obj().with("CAConfig", Json.obj().with("SigningCAKey", keyOwner.key().pem())
+                .with("SigningCACert", root.certificate().pem()));
+    }
+
+    private static ApiResponse update(TestSwarm swarm, Json settings) {
+        return swarm.ask("POST", "/swarm/update?version=" + swarm.version("swarm"), "",
+                settings.text());
+    }
+
+    @Test
+    void customRootIsRotatedToOnceAndStaysOutOfTheSettings() throws MalformedException {
+        TestSwarm swarm = new TestSwarm();
+        swarm.apply(new Change.Update(swarm.view().cluster().orElseThrow()
+                .rotated(new Cluster.Rotation(before.tlsInfo(), first.key().pem(), "",
+                        before.joinTokens()))));
+        assertEquals(200, update(swarm, settings(first, first)).status());
+        assertFalse(swarm.view().cluster().orElseThrow().rootRotationInProgress());
+        RootCa own = RootCa.generate(NOW, random);
+        assertEquals(200, update(swarm, settings(own, own)).status());
+        Cluster during = swarm.view().cluster().orElseThrow();
+        assertEquals(own.certificate().pem(), root(rotated(during)).pem());
+        assertEquals(before.spec().caConfig(), during.spec().caConfig());
+        assertEquals(200, update(swarm, settings(own, own)).status());
+        assertEquals(400, update(swarm, settings(own, first)).status());
+        assertTrue(update(swarm, settings(first, first)).message().contains("use a new key"));
+        assertEquals(during.signer(), swarm.view().cluster().orElseThrow().signer());
+    }
+
+    @Test
+    void forcedManagerRefusesACustomRoot() {
+        assertTrue(new TestSwarm().ask("POST", "/swarm/init", "", Json.obj().with("ListenAddr", "h")
+                .with("ForceNewCluster", true).with("Spec", settings(first, first)).text())
+                .message().contains("ForceNewCluster keeps the swarm's root"));
     }
 
     @Test
