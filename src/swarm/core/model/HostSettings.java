@@ -26,6 +26,10 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
 
     private static final Pattern DEVICE =
             Pattern.compile("(/[^:\\s]+)(?::(/[^:\\s]+))?(?::(?!.*(.).*\\3)([rwm]{1,3}))?");
+    /// A qualified name of the Container Device Interface: VENDOR/CLASS=NAME.
+    private static final Pattern CDI_NAME = Pattern.compile(
+            "%1$s/%1$s=\\p{Alnum}([\\w.:-]*\\p{Alnum})?"
+                    .formatted("\\p{Alpha}([\\w.-]*\\p{Alnum})?"));
     /// The form of `docker run --shm-size`. Each unit is 1024 times the one before.
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?) ?(?:([kmgt])i?)?b?");
@@ -33,7 +37,25 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
     private static final String LOOPBACK = "127.0.0.0/8";
 
     /// A device of the host in a container. (Docker's `DeviceMapping`)
-    public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) { }
+    ///
+    /// A CDI name is kept in `pathOnHost`, with the other fields empty. A worker of release 4 then
+    /// fails the task, as its engine finds no such file. A new field would not be sent to that
+    /// worker, and the task would run without the device.
+    public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) {
+        boolean isCdi() {
+            return !pathOnHost.startsWith("/");
+        }
+    }
+
+    /// Returns the devices that are given by their paths.
+    public List<Device> deviceFiles() {
+        return devices.stream().filter(device -> !device.isCdi()).toList();
+    }
+
+    /// Returns the names that the engine looks up in its CDI files.
+    public List<String> cdiNames() {
+        return devices.stream().filter(Device::isCdi).map(Device::pathOnHost).toList();
+    }
 
     /// Returns the settings in a service's labels. An invalid value, which only an earlier release
     /// can have stored, is ignored.
@@ -47,8 +69,9 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
     /// Returns the form that a label's value must have, if this value is invalid.
     public static Optional<String> expected(String label, String value) {
         return Optional.of(switch (label) {
-            case DEVICES -> devices(value).isPresent() ? "" : "HOST-PATH[:CONTAINER-PATH][:rwm], "
-                    + "separated by commas, such as /dev/dri,/dev/ttyUSB0:/dev/modem:rw";
+            case DEVICES -> devices(value).isPresent() ? "" : "HOST-PATH[:CONTAINER-PATH][:rwm] "
+                    + "or a CDI name, separated by commas, such as "
+                    + "/dev/ttyUSB0:/dev/modem:rw,nvidia.com/gpu=all";
             case PRIVILEGED -> flag(value).isPresent() ? "" : "true or false";
             case SHM_SIZE -> size(value).isPresent() ? "" : "a size above 0, such as 256m or 1g";
             case PUBLISH_ADDR -> subnet(value).isPresent() ? ""
@@ -60,6 +83,10 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
     private static Optional<List<Device>> devices(String text) {
         List<Device> devices = new ArrayList<>();
         for (String each : text.split(",", -1)) {
+            if (CDI_NAME.matcher(each.strip()).matches()) {
+                devices.add(new Device(each.strip(), "", ""));
+                continue;
+            }
             Matcher parts = DEVICE.matcher(each.strip());
             if (!parts.matches()) {
                 return Optional.empty();

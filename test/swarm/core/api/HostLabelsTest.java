@@ -72,9 +72,18 @@ final class HostLabelsTest {
                 update("'swarm.publish-addr':'10.1.2.3/16'").spec().publishSubnet());
     }
 
+    /// Agents save their tasks with the fields of release 3.
+    @Test void cdiNamesReachEarlierWorkersAndSavedTasks() {
+        HostSettings host = settings("devices", "nvidia.com/gpu=all,/dev/a, a.b/c=1:0");
+        assertEquals(List.of("nvidia.com/gpu=all", "a.b/c=1:0"), host.cdiNames());
+        assertEquals(settings("devices", "/dev/a").devices(), host.deviceFiles());
+        assertTrue(RecordCodec.release(host) <= 3);
+    }
+
     @Test void invalidValueIsRefusedWithTheRightForm() {
         assertRefused("devices", "HOST-PATH[:CONTAINER-PATH][:rwm]", "", "dev/a", "/dev/a,",
-                "/dev/a:b", "/dev/a:/b:x", "/dev/a:/b:rr", "/dev/a /dev/b");
+                "/dev/a:b", "/dev/a:/b:x", "/dev/a:/b:rr", "/dev/a /dev/b", "gpu=all", "a.com/gpu=",
+                "a.com/gpu=0,1", "a.com/gpu=0:/dev/a");
         assertRefused("privileged", "true or false", "", "yes");
         assertRefused("shm-size", "a size above 0", "", "0", "-1m", "1x", "99999999999t");
         assertRefused("publish-addr", "an IPv4 subnet", "", "eth0", "10.0.0.0/33", "300.0.0.1");
