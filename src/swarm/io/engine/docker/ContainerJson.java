@@ -49,7 +49,7 @@ final class ContainerJson {
             SortedMap<String, List<Binding>> portBindings, long nanoCpus, long memory,
             long memorySwap, Optional<Long> memorySwappiness, long pidsLimit,
             Optional<LogConfig> logConfig, List<HostSettings.Device> devices, boolean privileged,
-            long shmSize, long oomScoreAdj) { }
+            long shmSize, long oomScoreAdj, List<CdiDevices.Request> deviceRequests) { }
 
     /// The value for a port that the container exposes. It has no fields.
     record Exposed() { }
@@ -107,8 +107,8 @@ final class ContainerJson {
                 request.resources().flatMap(ResourceRequirements::memorySwappiness),
                 Math.max(0, limit.pids()),
                 request.logDriver().map(to -> new LogConfig(to.name(), to.options())),
-                request.host().devices(), request.host().privileged(), request.host().shmBytes(),
-                spec.oomScoreAdj());
+                request.host().deviceFiles(), request.host().privileged(),
+                request.host().shmBytes(), spec.oomScoreAdj(), CdiDevices.requests(request.host()));
         return RecordCodec.toJson(new Body(spec.image(), request.labels(), spec.env(), spec.tty(),
                 spec.openStdin(), spec.hostname(), spec.user(), spec.dir(), spec.stopSignal(),
                 spec.command(), spec.args(), spec.healthcheck(), exposed, host), JsonView.API)

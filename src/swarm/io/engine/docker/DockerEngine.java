@@ -276,6 +276,10 @@ public final class DockerEngine implements Engine {
                     + "this node has no address in " + subnet.get() + " (label "
                     + HostSettings.PUBLISH_ADDR + "); add a constraint for nodes that have one");
         }
+        Optional<EngineAnswer> noCdi = CdiDevices.refusal(api, request.host());
+        if (noCdi.isPresent()) {
+            return noCdi.get();
+        }
         Json.Obj body = socket.mounted(networks.attached(
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
                 request.spec());
