@@ -99,18 +99,21 @@ final class Releases {
                 : Optional.of(refused(write, member, name(leader)));
     }
 
-    /// Returns the lowest release that obeys a write. An earlier leader would move a pinned slot.
+    /// Returns the lowest release that obeys a write. An earlier leader would move a pinned slot,
+    /// and drop CDI devices at the next update.
     private int needs(Transaction write) {
-        boolean pins = write.changes().stream().anyMatch(change -> switch (change) {
-            case Change.Create(Service service) -> pins(service);
-            case Change.Update(Service service) -> pins(service);
+        boolean labelled = write.changes().stream().anyMatch(change -> switch (change) {
+            case Change.Create(Service service) -> hasNewLabel(service);
+            case Change.Update(Service service) -> hasNewLabel(service);
             case Change _ -> false;
         });
-        return Math.max(needed.applyAsInt(write), pins ? 5 : 1);
+        return Math.max(needed.applyAsInt(write), labelled ? 5 : 1);
     }
 
-    private static boolean pins(Service service) {
-        return Storage.PINNED.equals(service.spec().labels().get(Storage.LABEL));
+    private static boolean hasNewLabel(Service service) {
+        return Storage.PINNED.equals(service.spec().labels().get(Storage.LABEL))
+                || service.spec().taskTemplate().host()
+                        .filter(host -> !host.cdiNames().isEmpty()).isPresent();
     }
 
     /// Returns the transactions of a control loop without the fields that some manager cannot read.

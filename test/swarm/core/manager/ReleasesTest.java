@@ -17,8 +17,10 @@ import swarm.core.api.ApiRouter;
 import swarm.core.api.Route;
 import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
+import swarm.core.model.HostSettings;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.ServiceSpec;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -103,6 +105,19 @@ class ReleasesTest {
         link(2, Since.RELEASE);
         link(3, 4);
         assertEquals(Optional.of("501 cannot update service db: manager n3 runs an older version; "
+                + "upgrade it first"),
+                refusal(ROWS, Transaction.update(leader.view.services().getFirst())));
+    }
+
+    @Test
+    void cdiDeviceIsRefusedWhileAManagerWouldDropIt() {
+        LeaderFixture leader = new LeaderFixture(List::of);
+        ServiceSpec spec = LeaderFixture.spec("ai", "'Labels':{'swarm.devices':'a.com/gpu=0'}");
+        leader.service("ai",
+                spec.withTemplate(spec.taskTemplate().withHost(HostSettings.of(spec.labels()))));
+        link(2, Since.RELEASE);
+        link(3, 4);
+        assertEquals(Optional.of("501 cannot update service ai: manager n3 runs an older version; "
                 + "upgrade it first"),
                 refusal(ROWS, Transaction.update(leader.view.services().getFirst())));
     }
