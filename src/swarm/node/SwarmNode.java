@@ -141,6 +141,7 @@ public final class SwarmNode implements AutoCloseable {
                 .map(Problem.Kind.SPLIT::of).stream(),
                 agent.refusal().map(Problem.Kind.REFUSED::of).stream(),
                 self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
+                self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
                 agent.current().stream().flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
     }

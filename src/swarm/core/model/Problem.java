@@ -27,6 +27,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         NO_MANAGER("Run `swarm status` on a manager, and check that this node reaches it."),
         /// A certificate is not valid by the clock of this node or of the subject.
         CERTIFICATE("Compare the clocks of the hosts, for example with `date -u`."),
+        ROOT_EXPIRY("Run `swarm ca --rotate` before then; afterwards nodes cannot connect."),
 
         /// The subject runs a release that is too old for this one.
         OUTDATED,

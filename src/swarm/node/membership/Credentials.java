@@ -2,6 +2,7 @@ package swarm.node.membership;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -26,6 +27,9 @@ import swarm.runtime.Time;
 /// TLS context is created on first use: a swarm of one node has no links, and TLS would take
 /// a good part of the start.
 public final class Credentials {
+    /// Leaves time for a rotation, which has to reach every node.
+    private static final Duration ROOT_NOTICE = Duration.ofDays(30);
+
     /// Replaced when the swarm has a new root.
     private volatile Certificate root;
     private final EpochTracker epochs;
@@ -76,6 +80,13 @@ public final class Credentials {
                 : Optional.of("this node's certificate is valid from " + own.notBefore() + " to "
                 + own.notAfter() + ", but its clock says "
                 + Time.wall().truncatedTo(ChronoUnit.MINUTES));
+    }
+
+    /// Returns a warning if the root expires soon. Nothing replaces a root unasked.
+    public Optional<String> rootExpiry(Instant now) {
+        return Optional.of(root.notAfter())
+                .filter(end -> now.isBefore(end) && now.plus(ROOT_NOTICE).isAfter(end))
+                .map(end -> "the swarm's root certificate expires at " + end);
     }
 
     /// Replaces the trusted root, also for the time after a restart. If it cannot be saved, the old
