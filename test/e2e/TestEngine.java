@@ -75,7 +75,8 @@ public final class TestEngine implements AutoCloseable {
         return start(Map.of("ENGINE_LIVE_RESTORE", "false"));
     }
 
-    private static TestEngine start(Map<String, String> settings) throws IOException {
+    /// Like `start()`, with the settings that `engine.sh` describes.
+    public static TestEngine start(Map<String, String> settings) throws IOException {
         boolean root = "root".equals(System.getProperty("user.name"));
         need(root && CommandResult.run("sh", "-c", "command -v dockerd docker busybox")
                 .status() == 0, "a real engine needs root, dockerd, docker and busybox");
