@@ -21,13 +21,24 @@ public final class DockerSwarm implements AutoCloseable {
     }
 
     public static DockerSwarm of(int workers) throws IOException {
+        return start(workers, true);
+    }
+
+    /// Like `of`, but the engines are not in a swarm yet.
+    public static DockerSwarm unformed(int workers) throws IOException {
+        return start(workers, false);
+    }
+
+    private static DockerSwarm start(int workers, boolean formed) throws IOException {
         DockerSwarm swarm = new DockerSwarm(TestNetwork.of(1 + workers));
         try {
             for (int host = 0; host <= workers; host++) {
                 swarm.engines.add(TempDirectory.make("swe"));
                 swarm.script("start", host);
             }
-            swarm.form();
+            if (formed) {
+                swarm.form();
+            }
             return swarm;
         } catch (IOException | AssertionError failed) {
             swarm.close();
@@ -56,6 +67,11 @@ public final class DockerSwarm implements AutoCloseable {
     /// The pid of a host's `dockerd`.
     public long pid(int host) throws IOException {
         return Long.parseLong(Files.readString(engines.get(host).resolve("pid")).strip());
+    }
+
+    /// Restarts a host's engine, which ends its containers.
+    public void restart(int host) throws IOException {
+        script("restart", host);
     }
 
     private String docker(int host, String... args) throws IOException {
