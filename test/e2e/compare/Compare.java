@@ -1,0 +1,68 @@
+package e2e.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import run.Argument;
+
+/// `make compare SEED=1 N=15`: plays N scripts on Docker's swarm, then on ours, and fails where
+/// ours does more harm. The seed reproduces the script, but not the timing of the machine.
+///
+/// `build/compare` has a log of each play. It also keeps Docker's harms for each script and version
+/// of the engine; remove it after changing what an operation does.
+public final class Compare {
+    private static final Path RESULTS = Path.of("build", "compare");
+    private static final long SCRIPTS_MAX = 10_000;
+
+    private Compare() { }
+
+    public static void main(String[] words) throws IOException {
+        long first = Argument.of("SEED", words, 0).seed();
+        long scripts = Argument.of("N", words, 1).number(1, SCRIPTS_MAX, 1);
+        Files.createDirectories(RESULTS);
+        int held = 0;
+        try (Hosts hosts = new Hosts()) {
+            List<List<Harm>> dockers = new ArrayList<>();
+            for (int i = 0; i < scripts; i++) {
+                dockers.add(dockersHarms(hosts, first + i));
+            }
+            hosts.startDaemons();
+            for (int i = 0; i < scripts; i++) {
+                held += holds(hosts, first + i, dockers.get(i)) ? 1 : 0;
+            }
+        }
+        System.out.println(held + " of " + scripts + " scripts hold; the logs are in " + RESULTS);
+        System.exit(held == scripts ? 0 : 1);
+    }
+
+    private static List<Harm> dockersHarms(Hosts hosts, long seed) throws IOException {
+        Path kept = RESULTS.resolve("%d-docker-%s-%08x.txt".formatted(seed,
+                hosts.engine(0, "version -f {{.Server.Version}}"),
+                (Script.of(seed) + " " + Workload.SERVICES).hashCode()));
+        if (!Files.exists(kept)) {
+            Files.write(kept, play(hosts, seed, "docker").stream().map(Harm::toString).toList());
+        }
+        return Files.readAllLines(kept).stream().map(Harm::parse).toList();
+    }
+
+    private static boolean holds(Hosts hosts, long seed, List<Harm> dockers) throws IOException {
+        Script script = Script.of(seed);
+        List<Harm> failures = Verdict.failures(script, dockers, play(hosts, seed, "swarm"));
+        for (Harm harm : failures) {
+            System.out.printf("  FAILED: step %s, by %s; repeat it: make compare SEED=%d%n", harm,
+                    script.steps().get(harm.step()), seed);
+        }
+        return failures.isEmpty();
+    }
+
+    private static List<Harm> play(Hosts hosts, long seed, String side) throws IOException {
+        Script script = Script.of(seed);
+        System.out.println("seed " + seed + " on " + side + ": " + script);
+        long begun = System.nanoTime();
+        List<Harm> harms = Player.play(hosts, script, RESULTS.resolve(seed + "-" + side + ".log"));
+        System.out.println("  " + (System.nanoTime() - begun) / 1_000_000_000 + " s: " + harms);
+        return harms;
+    }
+}

@@ -1,0 +1,157 @@
+package e2e.compare;
+
+import e2e.ApiClient;
+import e2e.CommandResult;
+import e2e.DockerSwarm;
+import e2e.Lab;
+import e2e.compare.Observation.Container;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import swarm.json.Json;
+
+/// Three hosts whose containers end with their engines. They form Docker's swarms until
+/// `startDaemons`, and ours afterwards. Host 0 is the manager.
+final class Hosts implements AutoCloseable {
+    static final int COUNT = 3;
+
+    private final DockerSwarm engines;
+    private final List<Lab> daemons = new ArrayList<>();
+
+    Hosts() throws IOException {
+        engines = DockerSwarm.unformed(COUNT - 1);
+    }
+
+    static String name(int host) {
+        return "node" + (host + 1);
+    }
+
+    void startDaemons() throws IOException {
+        for (int host = 0; host < COUNT; host++) {
+            daemons.add(Lab.ofContainers(engines.host(host)));
+            startDaemon(host);
+        }
+    }
+
+    void startDaemon(int host) throws IOException {
+        daemon(host).start(engines.net().on(host), "--hostname", name(host));
+    }
+
+    Lab daemon(int host) {
+        return daemons.get(host);
+    }
+
+    String address(int host) {
+        return engines.net().address(host);
+    }
+
+    /// Joins the other hosts to the swarm of host 0, each as a `worker` or a `manager`.
+    void join(String role) throws IOException {
+        String token = docker("swarm join-token -q " + role);
+        for (int host = 1; host < COUNT; host++) {
+            run(api(host), "swarm join --advertise-addr %s --token %s %s"
+                    .formatted(address(host), token, address(0)));
+        }
+        Lab.await("all nodes are ready", this::ready);
+    }
+
+    boolean ready() throws IOException {
+        return list("/nodes").stream()
+                .filter(node -> node.obj("Status").str("State").equals("ready")).count() == COUNT;
+    }
+
+    /// Ends the swarm, and removes its containers and volumes.
+    void clear() throws IOException {
+        docker("service ls -q | xargs -r docker service rm");
+        Lab.await("the tasks have ended", () -> containers().isEmpty());
+        for (int host = COUNT - 1; host >= 0; host--) {
+            run(api(host), "swarm leave --force");
+            engine(host, "container prune -f");
+            engine(host, "volume ls -q | xargs -r docker volume rm");
+        }
+    }
+
+    /// Restarts our daemon. Docker's swarm has none besides the engine, and is left alone.
+    void restartDaemon(int host) throws IOException {
+        if (!daemons.isEmpty()) {
+            daemon(host).stop();
+            startDaemon(host);
+        }
+    }
+
+    void restartEngine(int host) throws IOException {
+        engines.restart(host);
+    }
+
+    /// Drops the host's packets for a time. The engine's own firewall rules stay.
+    void disconnect(int host, Duration time) throws IOException {
+        String rules = "iptables -w %1$s INPUT -i eth0 -j DROP && "
+                + "iptables -w %1$s OUTPUT -o eth0 -j DROP";
+        engines.net().sh(host, rules.formatted("-I"));
+        Lab.pause(time);
+        engines.net().sh(host, rules.formatted("-D"));
+    }
+
+    /// Returns the running containers of all engines.
+    List<Container> containers() throws IOException {
+        List<Container> running = new ArrayList<>();
+        for (int host = 0; host < COUNT; host++) {
+            for (Json.Obj row : list(engines.host(host), "/containers/json")) {
+                running.add(new Container(row.obj("Labels").str("com.docker.swarm.service.name"),
+                        row.str("Id").substring(0, 12), host));
+            }
+        }
+        return running;
+    }
+
+    /// Returns a list of the manager's API.
+    List<Json.Obj> list(String path) throws IOException {
+        return list(api(0), path);
+    }
+
+    /// Runs the docker client against the manager. A shell reads the arguments.
+    String docker(String arguments) throws IOException {
+        return run(api(0), arguments);
+    }
+
+    /// Like `docker`, against a host's engine.
+    String engine(int host, String arguments) throws IOException {
+        return run(engines.host(host), arguments);
+    }
+
+    /// Returns the tasks and the daemons' last lines, to explain a failure.
+    String describe() throws IOException {
+        StringBuilder text = new StringBuilder(
+                docker("service ls -q | xargs -r docker service ps --no-trunc 2>&1 || true"));
+        for (int host = 0; host < daemons.size(); host++) {
+            text.append("\n").append(name(host)).append(":\n").append(daemon(host).logTail());
+        }
+        return text.toString();
+    }
+
+    private String api(int host) {
+        return daemons.isEmpty() ? engines.host(host) : daemon(host).host();
+    }
+
+    private static List<Json.Obj> list(String api, String path) throws IOException {
+        try (ApiClient client = new ApiClient(api)) {
+            return client.list(path);
+        }
+    }
+
+    private static String run(String api, String arguments) throws IOException {
+        return CommandResult.run(Map.of("DOCKER_HOST", api),
+                List.of("sh", "-ec", "docker " + arguments)).ok().text();
+    }
+
+    @Override public void close() throws IOException {
+        try (engines) {
+            for (Lab daemon : daemons) {
+                daemon.kill();
+                daemon.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package e2e.compare;
+
+import e2e.compare.Harm.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The containers that the engines run, and the journal of `program.sh`, at one moment. Neither
+/// depends on what a swarm reports about itself.
+record Observation(List<Container> running, List<String> journal) {
+    record Container(String service, String id, int host) { }
+
+    List<Container> of(String service) {
+        return running.stream().filter(each -> each.service().equals(service)).toList();
+    }
+
+    /// Returns the lines of the journal with this event of a service.
+    List<String> notes(String event, String service) {
+        return journal.stream().filter(line -> line.startsWith(event + " " + service + " "))
+                .toList();
+    }
+
+    /// Returns the harms since an earlier observation. `replicas` has the number of containers
+    /// that each service needs, and `jobs` the services that should have run once.
+    List<Harm> harmsSince(Observation before, int step, Map<String, Integer> replicas,
+            List<String> jobs) {
+        List<Harm> harms = new ArrayList<>();
+        replicas.forEach((service, wanted) -> {
+            if (of(service).size() < wanted) {
+                harms.add(new Harm(step, Kind.SHORT, service));
+            }
+        });
+        for (String job : jobs) {
+            int earlier = before.notes("start", job).size();
+            if (notes("start", job).size() > Math.max(1, earlier)) {
+                harms.add(new Harm(step, Kind.REPEATED, job));
+            }
+            if (earlier == 0 && of(job).isEmpty() && notes("finish", job).isEmpty()) {
+                harms.add(new Harm(step, Kind.SHORT, job));
+            }
+        }
+        for (String writer : List.of("db", "agent")) {
+            if (!running.containsAll(before.of(writer))) {
+                harms.add(new Harm(step, Kind.INTERRUPTED, writer));
+            }
+            if (notes("overlap", writer).size() > before.notes("overlap", writer).size()) {
+                harms.add(new Harm(step, Kind.TWO_WRITERS, writer));
+            }
+        }
+        if (!of("db").isEmpty() && !rows().containsAll(before.rows())) {
+            harms.add(new Harm(step, Kind.LOST_ROWS, "db"));
+        }
+        return harms;
+    }
+
+    /// Returns the rows that the running database had at its start.
+    private List<String> rows() {
+        return of("db").stream().flatMap(db -> notes("start", "db " + db.id()).stream())
+                .flatMap(line -> List.of(line.split(" ")).stream().skip(3)).toList();
+    }
+}

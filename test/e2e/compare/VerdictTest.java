@@ -1,0 +1,65 @@
+package e2e.compare;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import e2e.compare.Observation.Container;
+import e2e.compare.Script.Operation;
+import e2e.compare.Script.Step;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// From journals to harms, and from the harms of both swarms to failures.
+class VerdictTest {
+    private static final List<Step> STEPS = List.of(new Step(Operation.DRAIN, "db-host"),
+            new Step(Operation.UPDATE, "db"), new Step(Operation.RESERVE_TOO_MUCH, "db"));
+    private static final Script SCRIPT = new Script(false, STEPS);
+    private static final Observation BEFORE = new Observation(List.of(new Container("db", "a", 1)),
+            List.of("start db a a", "start job0 j ", "finish job0 j "));
+
+    @Test void dockerExcusesOnlyTheSameHarmInTheSameStep() {
+        assertEquals(harms("1 REPEATED job0", "0 SHORT job0", "0 REPEATED job1"),
+                Verdict.failures(SCRIPT, harms("0 REPEATED job0", "1 SHORT web"), harms(
+                        "0 REPEATED job0", "1 REPEATED job0", "0 SHORT job0", "0 REPEATED job1")));
+    }
+
+    @Test void dockerDoesNotExcuseWhatTheManualRulesOut() {
+        List<Harm> both =
+                harms("1 LOST_ROWS db", "1 TWO_WRITERS db", "2 SHORT db", "0 SHORT queue");
+        assertEquals(both, Verdict.failures(SCRIPT, both, both));
+    }
+
+    @Test void drainMayLoseRowsUnlessTheyArePinned() {
+        List<Harm> both = harms("0 LOST_ROWS db");
+        assertEquals(harms(), Verdict.failures(SCRIPT, both, both));
+        assertEquals(both, Verdict.failures(new Script(true, STEPS), both, both));
+    }
+
+    @Test void journalShowsLostRowsAndSecondWriters() {
+        assertEquals(harms(), observed("a"));
+        assertEquals(harms("0 INTERRUPTED db"), observed("b", "start db b a b"));
+        assertEquals(harms("0 INTERRUPTED db", "0 LOST_ROWS db"), observed("b", "start db b b"));
+        assertEquals(harms("0 INTERRUPTED db", "0 TWO_WRITERS db"),
+                observed("b", "start db b a b", "overlap db a "));
+    }
+
+    @Test void secondStartRepeatsAJob() {
+        assertEquals(harms("0 REPEATED job0"), observed("a", "start job0 k "));
+    }
+
+    @Test void missingContainerAndUnfinishedJobAreShort() {
+        assertEquals(harms("0 SHORT db", "0 SHORT job1"),
+                BEFORE.harmsSince(BEFORE, 0, Map.of("db", 2), List.of("job0", "job1")));
+    }
+
+    private static List<Harm> observed(String database, String... notes) {
+        return new Observation(List.of(new Container("db", database, 1)),
+                Stream.concat(BEFORE.journal().stream(), Stream.of(notes)).toList())
+                .harmsSince(BEFORE, 0, Map.of("db", 1), List.of("job0"));
+    }
+
+    private static List<Harm> harms(String... lines) {
+        return Stream.of(lines).map(Harm::parse).toList();
+    }
+}
