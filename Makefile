@@ -51,7 +51,7 @@ SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders 
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 APART  := sh test/run/world.sh
 
-.PHONY: all help lab lab-help lab-down test accept e2e soak sessions sim crashes fuzz chaos agents leaks mutants bench tidy man examples install uninstall bundle clean
+.PHONY: all help lab lab-help lab-down test accept e2e soak sessions sim crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
 .DELETE_ON_ERROR:
 
 all: swarm.jar            ## build ./swarm.jar (the default); the same sources give the same bytes
@@ -101,6 +101,9 @@ fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz S
 
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
 	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
+
+compare: build/tests.stamp ## play random maintenance on Docker's swarm and ours: make compare SEED=1 N=15
+	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)'
 
 agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
 	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
