@@ -49,9 +49,10 @@ final class StatusProblems {
         return found.problems;
     }
 
-    /// Returns whether the node is missing because of a certificate. Its daemon runs then.
+    /// Returns whether the node's daemon runs, and is refused for a certificate or its version.
     private boolean isRejected(Json.Obj node) {
-        return state.problems().stream().anyMatch(problem -> problem.is(Kind.CERTIFICATE)
+        return state.problems().stream().anyMatch(problem ->
+                (problem.is(Kind.CERTIFICATE) || problem.is(Kind.OUTDATED))
                 && problem.subject().equals(SwarmState.hostname(node)));
     }
 
@@ -135,6 +136,7 @@ final class StatusProblems {
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
         boolean paused = update.str("State").endsWith("paused");
+        problems.addAll(ReportedProblems.typed(count));
         boolean waits = checkData(name, tasks);
         Optional<Json.Obj> last = failed.stream().max(BY_TIME);
         String running = !lacks ? "" : count.num("RunningTasks") + " of "
@@ -191,7 +193,7 @@ final class StatusProblems {
                 && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
-                && (task.str("DesiredState").equals("running")
+                && (task.str("DesiredState").matches("ready|running")
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }
 

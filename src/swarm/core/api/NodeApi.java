@@ -1,9 +1,11 @@
 package swarm.core.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -23,9 +25,8 @@ final class NodeApi {
         return Filters.list(request, FILTERS, filters -> (view, quorum) ->
                 filters.unknownValue("role", List.of("worker", "manager"))
                 .or(() -> filters.unknownValue("membership", List.of("pending", "accepted")))
-                .orElseGet(() -> NodeVersions.added(ApiResponse.list(() -> view.nodes().stream()
-                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum))),
-                        quorum)));
+                .orElseGet(() -> ApiResponse.list(() -> view.nodes().stream()
+                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum)))));
     }
 
     /// Whether a node matches the filters. `label` means the engine's labels, `node.label` the
@@ -40,9 +41,8 @@ final class NodeApi {
     }
 
     static Route inspect(String id) {
-        return new Route.Read((view, quorum) -> NodeVersions.added(Lookup.node(view, id)
-                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed),
-                quorum));
+        return new Route.Read((view, quorum) -> Lookup.node(view, id)
+                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed));
     }
 
     /// Returns the state that the API shows. If the node is reachable but its engine is not, that
@@ -55,9 +55,13 @@ final class NodeApi {
     /// Returns a node as the API shows it.
     private static Json json(Node node, QuorumStatus quorum) {
         Json.Obj json = RecordCodec.toJson(node, JsonView.API).asObj();
-        json = json.with("Status", ProblemsJson.added(json.obj("Status"), NodeProblems.of(node)));
+        json = json.with("Status", ProblemsJson.added(json.obj("Status"), problems(node, quorum)));
         if (state(node) == Node.State.DISCONNECTED) {
             json = json.with("Status", json.obj("Status").with("State", "disconnected"));
+        }
+        if (quorum.versions().containsKey(node.id())) {
+            json = json.with("Description", json.obj("Description")
+                    .with("SwarmVersion", quorum.versions().get(node.id())));
         }
         if (node.relayed()) {
             json = json.with("Status", json.obj("Status").with("Relayed", true));
@@ -66,6 +70,16 @@ final class NodeApi {
         }
         return node.manager().isEmpty() ? json
                 : json.with("ManagerStatus", manager(node, node.manager().get(), quorum));
+    }
+
+    private static List<Problem> problems(Node node, QuorumStatus quorum) {
+        List<Problem> all = new ArrayList<>(NodeProblems.of(node));
+        long aheadS = quorum.wrongClocks().getOrDefault(node.id(), 0L);
+        if (aheadS != 0) {
+            all.add(Problem.Kind.CLOCK.about(node.description().hostname(), "its clock is "
+                    + Math.abs(aheadS) + " seconds " + (aheadS > 0 ? "ahead" : "behind")));
+        }
+        return all;
     }
 
     private static Json manager(Node node, Node.Manager manager, QuorumStatus quorum) {

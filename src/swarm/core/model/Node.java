@@ -34,7 +34,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     public enum Availability { ACTIVE, PAUSE, DRAIN }
 
     /// The machine's report about itself. `problems` are those of its parts other than the engine;
-    /// `causes` has them in one line, which is all that earlier releases read and send. `stopping`
+    /// `causes` has them in one line, which is all that earlier releases have stored. `stopping`
     /// announces that the daemon stops in order while its containers go on.
     public record Description(String hostname, Placement.Platform platform, Resources resources,
             Engine engine, @JsonName("TLSInfo") TlsInfo tlsInfo,
@@ -59,6 +59,19 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
                 Optional<DataPath> dataPath) {
             this(hostname, platform, resources, engine, tlsInfo, Problem.causes(problems), stopping,
                     dataPath, problems);
+        }
+
+        /// Returns this report with the values of `last` for all that the node cannot know,
+        /// because its engine does not answer.
+        public Description orLastKnown(Description last) {
+            if (engine.error.isEmpty()) {
+                return this;
+            }
+            Description host = platform.equals(EMPTY.platform) ? last : this;
+            Engine known = new Engine(last.engine.engineVersion, last.engine.labels,
+                    last.engine.plugins, engine.error, last.engine.subnets);
+            return new Description(hostname, host.platform, host.resources, known, tlsInfo, causes,
+                    stopping, dataPath, problems);
         }
     }
 
@@ -169,6 +182,11 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
 
     public boolean down() {
         return status.state() == State.DOWN;
+    }
+
+    /// True if the node can stop its tasks and report their end.
+    public boolean reports() {
+        return !down() && engineError().isEmpty();
     }
 
     public boolean drained() {

@@ -52,7 +52,8 @@ final class PlacementTree {
         return root.pick(fits);
     }
 
-    private static List<String> labels(Task task) {
+    /// Returns the labels over which a task is spread, the most important first.
+    static List<String> labels(Task task) {
         List<String> labels = new ArrayList<>();
         for (Placement.Preference preference : task.spec().placementOrAnywhere().preferences()) {
             preference.spread().map(Placement.Spread::spreadDescriptor).ifPresent(labels::add);
@@ -64,7 +65,7 @@ final class PlacementTree {
     private Candidate candidate(NodeInfo node) {
         int failures = node.failures(task, now);
         return new Candidate(node, failures >= NodeInfo.FAILURES_MAX ? failures : 0,
-                node.activeOf(task.serviceId()));
+                node.stayingOf(task.serviceId()));
     }
 
     /// A subtree: either nodes, or branches by the value of a label.
@@ -78,7 +79,7 @@ final class PlacementTree {
 
         Branch(List<NodeInfo> below, List<String> labels, Predicate<NodeInfo> fits) {
             for (NodeInfo node : below) {
-                tasks += node.node().invalid() ? 0 : node.activeOf(task.serviceId());
+                tasks += node.node().invalid() ? 0 : node.stayingOf(task.serviceId());
             }
             if (labels.isEmpty()) {
                 below.stream().filter(fits).forEach(node -> nodes.add(candidate(node)));
