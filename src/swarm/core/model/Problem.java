@@ -60,11 +60,15 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The certificate for remote clients, or their CA, is not valid now.
         API_PORT("Renew it, and restart the daemon there."),
 
+        /// The kernel has killed a process of the task. The cause is Docker's error, which does not
+        /// say so. `%2$s` is its service.
+        OUT_OF_MEMORY("Raise its limit with `swarm service update --limit-memory SIZE %2$s`, or "
+                + "free memory on its node."),
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
         INTERRUPTED,
-        /// The task waits for the node with its data. `%2$s` is its slot.
+        /// The task waits for the node with its data.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
                 + "`swarm service move %2$s NODE`."),
         /// The task waits for a lost node whose task may still write to shared data.
