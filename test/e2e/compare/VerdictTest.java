@@ -1,10 +1,14 @@
 package e2e.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.compare.Observation.Container;
 import e2e.compare.Script.Operation;
 import e2e.compare.Script.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,6 +32,14 @@ class VerdictTest {
         List<Harm> both =
                 harms("1 LOST_ROWS db", "1 TWO_WRITERS db", "2 SHORT db", "0 SHORT queue");
         assertEquals(both, Verdict.failures(SCRIPT, both, both));
+    }
+
+    @Test void manualNamesEachDifference() throws IOException {
+        String page = Files.readString(Path.of(System.getProperty("test.dir"), "../man/swarm.1"));
+        String section = page.split("\\.SH DIFFERENCES")[1].split("\\.SH")[0].replace('\n', ' ');
+        for (Verdict.Difference difference : Verdict.Difference.values()) {
+            assertTrue(section.contains(difference.words), difference.words);
+        }
     }
 
     @Test void drainMayLoseRowsUnlessTheyArePinned() {
