@@ -3,17 +3,16 @@ package e2e;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assertions;
 
 /// A real Docker engine for tests: the one that `SWARM_TEST_ENGINE` names, or one
 /// that `engine.sh` starts.
 ///
-/// If there is none (no root, no dockerd), the test is skipped with the reason. If
-/// `SWARM_TEST_REQUIRED` is set, it fails.
+/// If there is none (no root, no dockerd), the test is skipped with the reason.
 public final class TestEngine implements AutoCloseable {
     private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
     private static final String BUILD = "d=$(mktemp -d); head -c %d /dev/urandom >$d/data; "
@@ -75,7 +74,8 @@ public final class TestEngine implements AutoCloseable {
         return start(Map.of("ENGINE_LIVE_RESTORE", "false"));
     }
 
-    private static TestEngine start(Map<String, String> settings) throws IOException {
+    /// Like `start()`, with the settings that `engine.sh` describes.
+    public static TestEngine start(Map<String, String> settings) throws IOException {
         boolean root = "root".equals(System.getProperty("user.name"));
         need(root && CommandResult.run("sh", "-c", "command -v dockerd docker busybox")
                 .status() == 0, "a real engine needs root, dockerd, docker and busybox");
@@ -135,11 +135,17 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    /// Skips the test if a requirement is missing, or fails it if `SWARM_TEST_REQUIRED` is set.
+    /// Returns the folder with the programs of a package that `engine.sh fetch` has unpacked.
+    public static Path fetched(String suite, String debianPackage) {
+        Path folder = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
+                System.getenv("HOME") + "/.cache"), "swarm/engines", suite + "-" + debianPackage);
+        need(Files.isDirectory(folder),
+                "this needs `sh test/e2e/engine.sh fetch " + suite + " " + debianPackage + "`");
+        return folder;
+    }
+
+    /// Skips the test if a requirement is missing. That fails the gate and the soak.
     public static void need(boolean there, String what) {
-        if (System.getenv("SWARM_TEST_REQUIRED") != null) {
-            Assertions.assertTrue(there, what);
-        }
         assumeTrue(there, what);
     }
 }
