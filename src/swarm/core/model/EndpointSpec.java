@@ -23,4 +23,10 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
     public List<PortConfig> hostPorts() {
         return ports.stream().filter(PortConfig::onHost).toList();
     }
+
+    /// Returns the given ports that a task binds on its node, as `number/protocol`.
+    public List<String> boundPorts() {
+        return hostPorts().stream().filter(port -> port.publishedPort() != 0)
+                .map(PortConfig::publishedKey).toList();
+    }
 }

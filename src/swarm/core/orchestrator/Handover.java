@@ -155,6 +155,7 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
                 .filter(Task::serves).findFirst()
                 .or(() -> old.reversed().stream().filter(task -> task.nodeId().isPresent()
                         && task.desiredState() != TaskState.READY
+                        && !(startFirst() && slot.storage(task).hasData())
                         && (next.desiredState() != TaskState.READY && startFirst()
                                 || task.state() == TaskState.STARTING)).findFirst())
                 .filter(task -> !(prepared && stopsFirst(task)));
@@ -209,7 +210,7 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     private boolean startFirst() {
-        return slot.service().startsFirst();
+        return slot.startsFirst();
     }
 
     private Phase phase(Task task) {

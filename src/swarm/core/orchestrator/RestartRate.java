@@ -1,12 +1,11 @@
 package swarm.core.orchestrator;
 
-import java.time.Duration;
 import java.util.TreeMap;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.store.Moment;
 
-/// Limits the rate of restarts of tasks that end soon after their creation, so that thousands of
+/// Limits the rate of restarts of tasks that end soon after their restart, so that thousands of
 /// them take only a small part of the manager's time. All services together get one restart per
 /// [#INTERVAL_MS], in equal shares: a service with few failures does not wait for one with many.
 /// Bursts of up to [#BURST_MS] worth of restarts are not delayed.
@@ -15,8 +14,6 @@ import swarm.core.store.Moment;
 final class RestartRate {
     private static final long INTERVAL_MS = 10;
     private static final long BURST_MS = 5_000;
-    /// A task that ran for longer than this does not restart often enough to be limited.
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     /// The time until which each service has used up its share, in monotonic ms. Times
     /// in the past are dropped.
@@ -26,9 +23,6 @@ final class RestartRate {
 
     /// Returns when the replacement of this task starts: at `dueAt` or later.
     long startAt(Task ended, long dueAt, Moment moment) {
-        if (!endedSoon(ended)) {
-            return dueAt;
-        }
         if (droppedAt != moment.nowMs()) {
             droppedAt = moment.nowMs();
             usedUntil.values().removeIf(at -> at <= moment.nowMs());
@@ -36,10 +30,5 @@ final class RestartRate {
         long at = usedUntil.computeIfAbsent(ended.serviceId(), _ -> moment.nowMs());
         usedUntil.put(ended.serviceId(), at + INTERVAL_MS * usedUntil.size());
         return Math.max(dueAt, at - BURST_MS);
-    }
-
-    private static boolean endedSoon(Task task) {
-        return task.state().finished() && task.status().appliedAt()
-                .orElse(task.status().timestamp()).isBefore(task.createdAt().plus(SOON));
     }
 }

@@ -38,6 +38,8 @@ public final class Restarter {
     /// The rest of a long delay is stored this often, but not in steps below [#STEP_MIN_MS].
     private static final long STEPS = 100;
     private static final long STEP_MIN_MS = 5_000;
+    /// A task that ran for longer than this does not restart often enough to be limited.
+    private static final long SOON_MS = 60_000;
     /// The longest time for which an update holds a start back, and the interval of its checks.
     private static final long HELD_MAX_MS = 60_000;
     private static final long HELD_MS = 250;
@@ -64,8 +66,11 @@ public final class Restarter {
                 NewTask.create(slot.slot(), slot.service(), TaskState.READY, slot.view(), moment);
         boolean ownEnd = task.nodeId().isEmpty() || slot.view().nodeOf(task)
                 .filter(node -> node.reports() && !node.drained()).isPresent();
+        long dueAt = moment.nowMs() + (ownEnd ? delayMs(task) : 0);
+        boolean soon = task.couldNotStart() || task.state().finished()
+                && delays.getOrDefault(task.id(), Long.MIN_VALUE) > moment.nowMs() - SOON_MS;
         delays.put(new TaskId(made.object().key()),
-                rate.startAt(task, moment.nowMs() + (ownEnd ? delayMs(task) : 0), moment));
+                soon ? rate.startAt(task, dueAt, moment) : dueAt);
         return made;
     }
 
@@ -76,8 +81,8 @@ public final class Restarter {
                 : view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::restarts)
                         .map(SlotRecord.Restarts::delayLeftMs).orElseGet(() -> delayMs(task)
                         - Duration.between(task.createdAt(), moment.wallClock()).toMillis());
-        delays.put(task.id(), rate.startAt(task,
-                moment.nowMs() + Math.clamp(leftMs, 0, delayMs(task)), moment));
+        long dueAt = moment.nowMs() + Math.clamp(leftMs, 0, delayMs(task));
+        delays.put(task.id(), task.couldNotStart() ? rate.startAt(task, dueAt, moment) : dueAt);
     }
 
     private static long delayMs(Task task) {

@@ -41,6 +41,8 @@ final class RollingUpdate {
     private static final long BEYOND_DELAY_MS = 1_000;
 
     private final Version spec;
+    /// Whether this update began with the change of the spec, and not later.
+    private final boolean justChanged;
     private final DirtySlots dirty;
     /// Whether each slot has been checked once. Before that the failure ratio is not known.
     private boolean surveyed;
@@ -106,7 +108,8 @@ final class RollingUpdate {
         }
     }
 
-    RollingUpdate(Service service, View view) {
+    RollingUpdate(Service service, View view, boolean justChanged) {
+        this.justChanged = justChanged;
         this.spec = service.specVersion();
         this.dirty = new DirtySlots(service.id());
         dirty.touchAll(view);
@@ -233,10 +236,9 @@ final class RollingUpdate {
     /// Departs: Docker does not monitor an update that has nothing to replace.
     private boolean overtaken(Context context) {
         Service service = context.service;
-        boolean justChanged = service.updateStatus().isEmpty() && context.moment.wallClock()
-                .isBefore(service.updatedAt().plusMillis(context.watchMs()));
-        return justChanged && anyNew && service.previousSpec().filter(before ->
-                !before.taskTemplate().equals(service.spec().taskTemplate())).isPresent();
+        return justChanged && anyNew && service.updateStatus().isEmpty()
+                && service.previousSpec().filter(before ->
+                        !before.taskTemplate().equals(service.spec().taskTemplate())).isPresent();
     }
 
     /// Returns whether the slot's tasks may be replaced. A node that currently accepts no tasks
@@ -350,7 +352,8 @@ final class RollingUpdate {
     }
 
     private Transaction replace(Slot slot, List<Task> old, Context context) {
-        boolean startFirst = context.service.startsFirst() && !awaitsRestart(old, context);
+        boolean startFirst = SlotState.of(context.service, slot, context.view).startsFirst()
+                && !awaitsRestart(old, context);
         Change.Create next = NewTask.create(slot, context.service,
                 startFirst ? TaskState.RUNNING : TaskState.READY, context.view, context.moment);
         newTasks.put(new TaskId(next.object().key()), NEVER);

@@ -50,6 +50,10 @@ public final class Updater implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event.object()) {
             case Service service -> {
+                if (event instanceof StoreEvent.Updated(Service before, Service _)
+                        && !before.specVersion().equals(service.specVersion())) {
+                    updates.put(service.id(), new RollingUpdate(service, view, true));
+                }
                 update(service.id()).ifPresent(update -> update.slots().touchAll(view));
                 touched.add(service.id());
             }
@@ -120,7 +124,7 @@ public final class Updater implements ControlLoop {
         }
         RollingUpdate update = updates.get(id);
         if (update == null || !update.isFor(service.get())) {
-            update = new RollingUpdate(service.get(), view);
+            update = new RollingUpdate(service.get(), view, false);
             updates.put(id, update);
         }
         List<Transaction> wanted = update.step(service.get(), view, moment);

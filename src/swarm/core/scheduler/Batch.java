@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -44,12 +43,6 @@ final class Batch {
     Task read(TaskId task) {
         tasks++;
         return view.task(task).orElseThrow();
-    }
-
-    /// Shuts down tasks whose replacement needs nothing but their room.
-    void makeRoom(List<Task> old) {
-        old.forEach(task ->
-                changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN))));
     }
 
     /// Stores why a task waits, unless its status already says so.

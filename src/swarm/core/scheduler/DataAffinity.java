@@ -29,7 +29,7 @@ import swarm.core.store.View;
 ///    it cannot take or start the task; the time does not count while the holder lives. With shared
 ///    data a node is lost if it cannot report the end of the slot's task.
 /// 3. It is placed once the slot's other tasks have ended, so that only one of them writes. A task
-///    that is only to be prepared does not wait. A start-first update overlaps both if they fit.
+///    that is only to be prepared does not wait. Nor does that of a start-first update.
 ///
 /// Departs: Docker places such a task like any other, and it finds an empty volume.
 final class DataAffinity {
@@ -46,9 +46,6 @@ final class DataAffinity {
 
         /// Keep it pending until a lost node is back, or the wait is over.
         record WaitForData(Problem problem) implements Verdict { }
-
-        /// Keep it pending, and shut down these outdated tasks of its slot.
-        record StopFirst(List<Task> old) implements Verdict { }
     }
 
     /// The input of one decision. `others` are the tasks that were given a node.
@@ -175,29 +172,19 @@ final class DataAffinity {
                 && context.view.nodeOf(other).filter(Node::reports).isPresent()).toList();
         Verdict place = node.<Verdict>map(Verdict.Return::new).orElse(new Verdict.Free());
         if (old.isEmpty() || task.desiredState() == TaskState.READY
-                && old.stream().allMatch(context.slot.wanted()::contains)
-                && (!context.slot.service().startsFirst() || hasRoomForBoth(node, context))) {
+                && old.stream().allMatch(context.slot.wanted()::contains)) {
             return place;
         }
         if (!task.specVersion().equals(context.slot.service().specVersion())) {
             return new Verdict.Wait();
         }
-        boolean startFirst = context.slot.service().startsFirst() && old.stream().allMatch(other ->
-                other.wanted() && (context.slot.isTransferred(other)
-                        || !other.spec().equals(task.spec())
-                        || !other.endpoint().equals(task.endpoint())));
-        if (startFirst && old.stream().allMatch(Task::serves) && hasRoomForBoth(node, context)) {
+        if (context.slot.startsFirst() && old.stream().allMatch(other -> other.serves()
+                && (context.slot.isTransferred(other) || !other.spec().equals(task.spec())
+                        || !other.endpoint().equals(task.endpoint())))) {
             return place;
         }
         node.ifPresent(host -> reserve(task, host));
-        return startFirst ? new Verdict.StopFirst(old) : new Verdict.Wait();
-    }
-
-    /// Returns whether the task can run next to the old ones. Together they are one replica, so the
-    /// limit of replicas per node does not prevent it.
-    private static boolean hasRoomForBoth(Optional<NodeInfo> node, Context context) {
-        return node.stream().allMatch(host -> Filter.allAdmit(
-                Filter.exceptMaxReplicas(context.task, context.view), host, context.task));
+        return new Verdict.Wait();
     }
 
     private void reserve(Task task, NodeInfo node) {

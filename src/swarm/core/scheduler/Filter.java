@@ -1,6 +1,5 @@
 package swarm.core.scheduler;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,15 +42,9 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     /// Returns all filters for the spec of a task, in the order of their evaluation. Only the first
     /// one that fails is reported for a node.
     static List<Filter> of(Task task, View view) {
-        List<Filter> filters = new ArrayList<>(exceptMaxReplicas(task, view));
-        filters.add(maxReplicas(task.spec().placementOrAnywhere().maxReplicas()));
-        return filters;
-    }
-
-    /// The same without the limit of replicas per node.
-    static List<Filter> exceptMaxReplicas(Task task, View view) {
         return List.of(READY, ENGINE, encryption(task, view), MAX_TASKS, RESOURCES, plugins(task),
-                constraints(task), platforms(task), HOST_PORTS);
+                constraints(task), platforms(task), HOST_PORTS,
+                maxReplicas(task.spec().placementOrAnywhere().maxReplicas()));
     }
 
     /// Returns whether the task may run on the node.

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import swarm.core.model.EndpointSpec;
 import swarm.core.model.GenericResource;
 import swarm.core.model.Node;
-import swarm.core.model.PortConfig;
 import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -158,8 +158,6 @@ final class NodeInfo {
 
     /// Returns the ports that the task binds on its node, as `number/protocol`.
     static List<String> hostPorts(Task task) {
-        return task.endpoint().stream().flatMap(endpoint -> endpoint.hostPorts().stream())
-                .filter(port -> port.publishedPort() != 0)
-                .map(PortConfig::publishedKey).toList();
+        return task.endpoint().map(EndpointSpec::boundPorts).orElse(List.of());
     }
 }

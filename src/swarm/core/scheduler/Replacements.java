@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.NodeId;
-import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// Places the tasks of stop-first updates, which are prepared while the old tasks still run. The
@@ -41,8 +42,9 @@ final class Replacements {
 
     /// Returns the tasks that will stop once a pending one is prepared.
     private static List<Task> replacedBy(Task task, View view) {
-        if (task.desiredState() != TaskState.READY
-                || view.service(task.serviceId()).map(Service::startsFirst).orElse(true)) {
+        if (task.desiredState() != TaskState.READY || view.service(task.serviceId())
+                .map(service -> SlotState.of(service, Slot.of(task), view).startsFirst())
+                .orElse(true)) {
             return List.of();
         }
         return view.tasksIn(Slot.of(task)).stream().filter(old -> old.wanted()
@@ -68,8 +70,10 @@ final class Replacements {
             }
         }
         if (refusal.filter(Refusal::lacksAddress).isPresent()) {
-            batch.makeRoom(old.stream().filter(other -> Need.addresses(other.spec(), batch.view)
-                    .containsAll(Need.addresses(task.spec(), batch.view))).toList());
+            old.stream().filter(other -> Need.addresses(other.spec(), batch.view)
+                            .containsAll(Need.addresses(task.spec(), batch.view)))
+                    .map(other -> new Change.TaskUpdate(other.withDesired(TaskState.SHUTDOWN)))
+                    .forEach(batch.changes::add);
         }
         return refusal;
     }

@@ -281,10 +281,6 @@ public final class Scheduler implements ControlLoop {
                 awaitSingle(task, task.status().withErr(""), List.of(), batch);
             case DataAffinity.Verdict.WaitForData(Problem problem) ->
                 awaitSingle(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
-            case DataAffinity.Verdict.StopFirst(List<Task> old) -> {
-                awaitSingle(task, task.status(), List.of(), batch);
-                batch.makeRoom(old);
-            }
         }
     }
 

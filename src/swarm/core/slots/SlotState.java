@@ -3,7 +3,9 @@ package swarm.core.slots;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Resources;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
@@ -99,6 +101,27 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     public Optional<Task> holder() {
         return record.holder().flatMap(holder -> tasks.reversed().stream()
                 .filter(task -> task.firstVersion().index() == holder.task()).findFirst());
+    }
+
+    /// Returns whether a new task starts before the old one stops. With local data both need room
+    /// on the same node for that.
+    public boolean startsFirst() {
+        return service.startsFirst() && tasks.stream().noneMatch(old -> old.serves()
+                && storage(old) == Storage.LOCAL && !old.specVersion().equals(service.specVersion())
+                && view.nodeOf(old).filter(service.spec().taskTemplate()::allows)
+                        .filter(node -> !hasRoomBeside(old, node)).isPresent());
+    }
+
+    private boolean hasRoomBeside(Task old, Node node) {
+        Resources wanted = service.spec().taskTemplate().reservations();
+        List<String> ports = service.spec().endpoint().boundPorts();
+        return old.endpoint().stream().flatMap(its -> its.boundPorts().stream())
+                .noneMatch(ports::contains) && wanted.genericResources().isEmpty()
+                && (wanted.equals(Resources.NONE) || view.tasksOn(node.id()).stream()
+                        .filter(task -> !task.state().terminal()
+                                && (task.id().equals(old.id()) || !Slot.of(task).equals(slot)))
+                        .map(task -> task.spec().reservations())
+                        .reduce(node.description().resources(), Resources::minus).holds(wanted));
     }
 
     /// Returns whether a task may still write to shared data although its node cannot report that.

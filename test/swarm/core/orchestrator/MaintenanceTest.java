@@ -91,6 +91,15 @@ final class MaintenanceTest {
         assertTrue(leader.view.service(WEB).orElseThrow().updatePaused());
     }
 
+    @Test void databaseThatFillsItsNodeStaysIfAStartFirstUpdateHasNoImage() {
+        DataFixture db = new DataFixture(memory(3), DataFixture.START_FIRST);
+        db.leader.update(DB, spec(1, "x", memory(3), DataFixture.START_FIRST));
+        assertEquals(TaskState.READY, db.newest().desiredState());
+        db.leader.report(db.newest(), TaskState.REJECTED);
+        db.leader.pass(600_000);
+        assertEquals(List.of(db.first), db.running());
+    }
+
     @Test void databaseStaysIfALabelExcludesItsNodeAndNoOtherFits() {
         DataFixture db = new DataFixture("'Placement':{'Constraints':['node.labels.a!=b']}", "");
         db.leader.label(db.spare, "a", "b");

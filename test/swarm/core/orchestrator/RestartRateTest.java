@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.ServiceId;
@@ -17,12 +18,9 @@ final class RestartRateTest {
     private final LeaderFixture leader = LeaderFixtures.all();
     private final RestartRate rate = new RestartRate();
 
-    /// Returns a task that failed `afterMs` after its creation.
-    private Task failed(String service, long afterMs) {
+    private Task failed(String service) {
         ServiceId id = leader.service(service, 1, LeaderFixtures.template("i", ""));
-        Task task = leader.tasks(id).getFirst();
-        return task.withStatus(task.status().withState(
-                leader.wallClock().plusMillis(afterMs), TaskState.FAILED, ""));
+        return leader.tasks(id).getFirst();
     }
 
     /// Returns the delay of the last of this many restarts.
@@ -35,35 +33,45 @@ final class RestartRateTest {
     }
 
     @Test void thousandFailuresAreRestartedAfterTheirDelay() {
-        assertEquals(DELAY_MS, wait(failed("web", 10), 1_000));
+        assertEquals(DELAY_MS, wait(failed("web"), 1_000));
     }
 
     @Test void moreAreRestartedAHundredASecond() {
-        assertEquals(95_000, wait(failed("web", 10), 10_001));
+        assertEquals(95_000, wait(failed("web"), 10_001));
         leader.now += 101_000;
-        assertEquals(DELAY_MS, wait(failed("other", 10), 1_000), "when all have restarted");
+        assertEquals(DELAY_MS, wait(failed("other"), 1_000), "when all have restarted");
     }
 
     @Test void serviceWithFewFailuresDoesNotWaitForOneWithMany() {
-        wait(failed("web", 10), 10_000);
-        assertEquals(DELAY_MS, wait(failed("other", 10), 100));
+        wait(failed("web"), 10_000);
+        assertEquals(DELAY_MS, wait(failed("other"), 100));
     }
 
     @Test void tasksThatRanForLongAreRestartedAfterTheirDelay() {
-        assertEquals(DELAY_MS, wait(failed("web", 60_000), 10_000));
+        leader.node("n1");
+        ServiceId web = leader.service("web", 1_500, LeaderFixtures.template("i", ""));
+        for (long ranMs : List.of(0L, 60_000L, 10L)) {
+            leader.pass(ranMs);
+            endAll(web, TaskState.FAILED);
+            assertEquals(ranMs == 10 ? 1_001 : 1_500, started(web));
+        }
     }
 
     /// Restarted all at once, again and again, they would keep the manager busy for ever.
     @Test void slotsOfAServiceThatFailsEverywhereAreRestartedAtThatRate() {
         leader.node("n1");
         ServiceId web = leader.service("web", 1_500, LeaderFixtures.template("i", ""));
-        leader.apply(leader.desired(web).stream().map(task -> new Change.Update(task.withStatus(
-                task.status().withState(leader.wallClock(), TaskState.REJECTED, ""))))
-                .toArray(Change[]::new));
-        leader.pass(DELAY_MS);
+        endAll(web, TaskState.REJECTED);
         assertEquals(1_001, started(web));
         leader.pass(1_000);
         assertEquals(1_101, started(web));
+    }
+
+    /// Ends all tasks, and lets the restart delay pass.
+    private void endAll(ServiceId service, TaskState end) {
+        leader.apply(leader.desired(service).stream().map(task -> new Change.Update(task.withStatus(
+                task.status().withState(leader.wallClock(), end, "")))).toArray(Change[]::new));
+        leader.pass(DELAY_MS);
     }
 
     private long started(ServiceId service) {
