@@ -20,7 +20,6 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.WriteAnswers;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.raft.MemberId;
@@ -164,10 +163,9 @@ public final class LocalManager implements AutoCloseable {
         }
     }
 
-    /// Returns a problem for each member that this manager refuses as too old.
-    public List<Problem> outdatedNodes() {
-        return outdated.stream().sorted().flatMap(id -> view().node(id).stream())
-                .map(node -> Problem.outdated(node.description().hostname())).toList();
+    /// Returns the nodes that this manager refuses as too old.
+    public List<NodeId> outdatedNodes() {
+        return outdated.stream().sorted().toList();
     }
 
     /// Returns the addresses from which handshakes have lately failed at a certificate.

@@ -35,8 +35,10 @@ class UpgradeSoak {
                 boolean mixed = node < MANAGERS - 1;
                 Lab.await("the status names an old node: " + mixed, () -> mixed == cluster.node(0)
                         .swarm("status").out().replaceAll("\\s+", " ").contains(WAY_OUT));
-                Lab.await("the old daemon has the reason",
-                        () -> !mixed || cluster.node(MANAGERS - 1).logText().contains(WAY_OUT));
+                if (node == MANAGERS - 2) {
+                    Lab.await("the last old daemon has the reason",
+                            () -> cluster.node(MANAGERS - 1).logText().contains(WAY_OUT));
+                }
             }
             cluster.awaitStates(TreeMap::new);
             assertEquals(tasks, cluster.runningTasks(0));

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
@@ -48,6 +50,14 @@ final class ProblemsTest {
         assertEquals("no port; too hot; no leader", shown.str("Error"));
         assertEquals(List.of("ports  no port", "later  too hot", "no_leader  no leader"),
                 listed(shown));
+    }
+
+    @Test void memberThatIsRefusedAsTooOldIsNamed() {
+        Node node = Lookup.node(swarm.view(), "node2").fold(its -> its, Node.class::cast);
+        Json.Obj info = SystemInfo.withRejected(Json.obj(), swarm.view(), swarm.quorum(), Set.of(),
+                List.of(node.id(), new NodeId("removed")));
+        assertEquals(List.of("outdated node2 " + Problem.outdated("node2").cause()),
+                listed(info.obj("Swarm")));
     }
 
     /// Stores the description as a node of this release would read it, and asks for the node.
