@@ -38,7 +38,7 @@ public final class CustomRoot {
                 "it is not valid before " + root.notBefore());
         require(!now.plus(VALIDITY_MIN).isAfter(root.notAfter()), "CA certificate expires too "
                 + "soon, at " + root.notAfter() + "; it must be valid for more than a year");
-        require(!keyPem.isEmpty(), "its key is missing; add --ca-key");
+        require(!keyPem.isBlank(), "its key is missing; add --ca-key");
         return new RootCa(SigningKey.of(root, keyPem, random), root);
     }
 

@@ -37,7 +37,7 @@ final class SwarmCommands {
         backup|Write the whole state of the swarm to a sealed file|FILE
         ca|Show or replace the root certificate|
         """ + CERTIFICATES + """
-        --ca-cert pem|Root certificate to use instead of a generated one|=Spec.CAConfig.SigningCACert
+        --ca-cert pem|Root certificate to use (default: a new one)|=Spec.CAConfig.SigningCACert
         --ca-key pem|Key of that certificate (ECDSA on P-256)|=Spec.CAConfig.SigningCAKey
         -d, --detach|Do not wait until all nodes have new certificates
         -q, --quiet|Do not show the new root certificate
@@ -135,16 +135,10 @@ final class SwarmCommands {
     /// have certificates from the new one.
     private static void ca(CommandContext context, Args args) throws CommandException {
         if (args.isSet("rotate")) {
-            boolean custom = args.hasAny("ca-");
-            if (custom && settings(Json.obj(), args).obj("CAConfig").str("SigningCACert")
-                    .isEmpty()) {
-                throw CommandException.of("cannot rotate: --ca-cert is missing or an empty file");
-            }
             context.update("/swarm", "", "", spec -> {
                 Json.Obj changed = settings(spec, args);
                 long rotations = changed.obj("CAConfig").num("ForceRotate");
-                return custom ? changed
-                        : SpecPatch.put(changed, "CAConfig.ForceRotate", Json.Num.of(rotations + 1));
+                return SpecPatch.put(changed, "CAConfig.ForceRotate", Json.Num.of(rotations + 1));
             });
             while (!args.isSet("detach") && context.get("/swarm").bool("RootRotationInProgress")) {
                 context.environment.pause(POLL_MS);

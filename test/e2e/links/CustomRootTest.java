@@ -59,13 +59,13 @@ final class CustomRootTest {
 
     @ParameterizedTest
     @ValueSource(strings = {":", "convert ec", "convert pkey", "convert ec -no_public",
-        "convert ec -no_public; convert pkey", "convert ec -conv_form compressed",
-        "convert ec -param_enc explicit", "convert pkey -text; cert -text",
-        "sed -i 's/$/\\r/' key cert", "cat key cert > both; cp both key; cp both cert",
-        "cert -addext subjectKeyIdentifier=0102 -addext authorityKeyIdentifier=none",
-        "cert -addext subjectKeyIdentifier=none -addext authorityKeyIdentifier=none",
-        "cert -config /dev/null -addext basicConstraints=critical,CA:TRUE,pathlen:0",
-        "cert -days 20000 -subj /C=DE/DC=org/emailAddress=ca@example.org"})
+            "convert ec -no_public; convert pkey", "convert ec -conv_form compressed",
+            "convert ec -param_enc explicit", "convert pkey -text; cert -text",
+            "sed -i 's/$/\\r/' key cert", "cat key cert > both; cp both key; cp both cert",
+            "cert -addext subjectKeyIdentifier=0102 -addext authorityKeyIdentifier=none",
+            "cert -addext subjectKeyIdentifier=none -addext authorityKeyIdentifier=none",
+            "cert -config /dev/null -addext basicConstraints=critical,CA:TRUE,pathlen:0",
+            "cert -days 20000 -subj /C=DE/DC=org/emailAddress=ca@example.org"})
     void rootIsStoredSignsAndRotates(String script) throws IOException, MalformedException {
         shell(GOOD_PAIR + script);
         Instant now = Instant.now();

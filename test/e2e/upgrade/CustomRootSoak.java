@@ -47,7 +47,7 @@ final class CustomRootSoak {
             awaitRoot(lab, old, "c.pem");
             assertKeyHidden(lab, "c.key");
             assertTrue(lab.swarm("ca", "--rotate", "--ca-cert", "/dev/null").err()
-                    .contains("an empty file"));
+                    .contains("no PEM block CERTIFICATE"));
 
             shell(lab, "echo word | swarm backup saved; swarm ca --rotate > generated.pem");
             assertNotEquals(file(lab, "c.pem"), file(lab, "generated.pem"));

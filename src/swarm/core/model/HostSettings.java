@@ -26,10 +26,10 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
 
     private static final Pattern DEVICE =
             Pattern.compile("(/[^:\\s]+)(?::(/[^:\\s]+))?(?::(?!.*(.).*\\3)([rwm]{1,3}))?");
+    private static final String CDI_WORD = "\\p{Alpha}([\\w.-]*\\p{Alnum})?";
     /// A qualified name of the Container Device Interface: VENDOR/CLASS=NAME.
-    private static final Pattern CDI_NAME = Pattern.compile(
-            "%1$s/%1$s=\\p{Alnum}([\\w.:-]*\\p{Alnum})?"
-                    .formatted("\\p{Alpha}([\\w.-]*\\p{Alnum})?"));
+    private static final Pattern CDI_NAME =
+            Pattern.compile(CDI_WORD + "/" + CDI_WORD + "=\\p{Alnum}([\\w.:-]*\\p{Alnum})?");
     /// The form of `docker run --shm-size`. Each unit is 1024 times the one before.
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?) ?(?:([kmgt])i?)?b?");
