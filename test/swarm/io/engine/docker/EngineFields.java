@@ -28,7 +28,8 @@ public final class EngineFields {
     private EngineFields() { }
 
     /// Returns the chains that end none of these paths. `FirewallBackend` is read in the engine's
-    /// own version, and an engine without it has only iptables.
+    /// own version, and an engine without it has only iptables. One without `CDISpecDirs` has no
+    /// CDI.
     public static List<String> missing(Collection<String> paths) throws IOException {
         TreeSet<String> chains = new TreeSet<>();
         try (Stream<Path> files =
@@ -39,7 +40,7 @@ public final class EngineFields {
                         chains.add(chain.group().replaceAll("\\s|\\w+\\(\"|\"\\)", "")));
             }
         }
-        assertTrue(chains.remove(".FirewallBackend.Driver"));
+        assertTrue(chains.remove(".FirewallBackend.Driver") && chains.remove(".CDISpecDirs"));
         return chains.stream().filter(chain -> paths.stream().noneMatch(its -> its.endsWith(chain)))
                 .toList();
     }
