@@ -1,6 +1,7 @@
 package sim;
 
 import java.util.ArrayDeque;
+import java.util.Optional;
 import swarm.io.wire.Protocol;
 
 /// A connection between two processes, with two directions. Each keeps the order of its messages.
@@ -16,6 +17,9 @@ final class Connection {
     Runnable onEndAtDialer = () -> { };
     Runnable onEndAtListener = () -> { };
 
+    /// The host that has lost power, until the other end has learned of that.
+    private Optional<SimHost> vanished = Optional.empty();
+
     Connection(SimHost dialer, SimHost listener, Protocol protocol) {
         this.world = dialer.world;
         this.dialer = dialer;
@@ -29,9 +33,17 @@ final class Connection {
         return dialer.equals(host) || listener.equals(host);
     }
 
-    /// Sends a message from one end; `onArrival` runs at the other.
+    /// Sends a message from one end; `onArrival` runs at the other. A host that has booted since
+    /// answers with a reset.
     void send(boolean byDialer, Runnable onArrival) {
         (byDialer ? toListener : toDialer).send(onArrival);
+        SimHost from = byDialer ? dialer : listener;
+        if (vanished.filter(to -> to != from && to.powered() && world.network.isOpen(from, to)
+                && world.network.isOpen(to, from)).isPresent()) {
+            from.later(2 * world.network.delayUs(dialer, listener),
+                    byDialer ? onEndAtDialer : onEndAtListener);
+            vanished = Optional.empty();
+        }
     }
 
     /// Closes one end. Its messages still arrive, followed by the end of the connection;
@@ -52,6 +64,7 @@ final class Connection {
         } else {
             close(dialer.equals(host));
         }
+        vanished = Optional.of(host).filter(_ -> power);
         if (power || dialer.equals(listener)) {
             toListener.readClosed = true;
             toDialer.readClosed = true;
