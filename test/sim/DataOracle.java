@@ -212,8 +212,8 @@ final class DataOracle {
 
     /// Returns whether a stop-first update has excluded a slot's node, and prepared this task.
     private boolean isPreparedInPlaceOf(Settled slot, Task task) {
-        return !plan.overlaps() && task.state() == TaskState.READY
-                && !task.spec().allows(slot.node);
+        return !plan.overlaps() && !task.spec().allows(slot.node)
+                && (task.state() == TaskState.READY || task.state() == TaskState.STARTING);
     }
 
     private void checkLocation(long slot, View view) {

@@ -3,6 +3,7 @@ package sim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import swarm.core.agent.AgentInput;
@@ -15,8 +16,10 @@ final class HostOperations {
     private static final List<Integer> AWAY_MS = List.of(900, 6_400, 6_400, 12_400, 25_400, 50_400);
     /// The managers may miss a host for this much longer than it is away.
     private static final long RECONNECT_MS = 2_000;
-    /// The time for an election, and for the half heartbeat that a node may be late.
-    private static final long DETECTION_MS = 3_000;
+    /// A silent node is down after three and a half heartbeats. A wait for data begins then.
+    private static final long DOWN_MS = 3_500;
+    /// An election, and the time for which a new leader expects further nodes.
+    private static final long ELECTION_MS = 3_500;
 
     enum Kind {
         GAP, GAPS, REBOOT, POWER, DRAIN, DRAIN_ALL, DRAIN_AND_REBOOT, PAUSE_NODE, UNLABEL,
@@ -30,6 +33,8 @@ final class HostOperations {
     private final List<Kind> kinds;
     /// Whether no other operation can delay a replacement.
     private boolean alone;
+    /// What the user will do while the host is away.
+    private Optional<Runnable> meanwhile = Optional.empty();
 
     HostOperations(MaintenanceWorld world, RandomGenerator random) {
         this.world = world;
@@ -37,6 +42,31 @@ final class HostOperations {
         this.oracle = world.oracle;
         this.random = random;
         this.kinds = world.some(Kind.values());
+    }
+
+    /// Performs an operation, and runs `action` in its middle or, if it is short, after it.
+    void performAround(SimHost host, Runnable action) {
+        meanwhile = Optional.of(action);
+        perform(host, false);
+        act();
+    }
+
+    private void act() {
+        meanwhile.ifPresent(action -> {
+            action.run();
+            oracle.renewExceptions();
+            oracle.slots().forEach(ExpectedSlot::dropStartBounds);
+        });
+        meanwhile = Optional.empty();
+    }
+
+    private void stayAway(long ms) {
+        long backAt = cluster.ms() + ms;
+        if (ms > 2 * MaintenanceOracle.REACTION_MS + DOWN_MS) {
+            world.pass(world.any(List.of(2_200L, ms - 2_000)));
+            act();
+        }
+        world.pass(backAt - cluster.ms());
     }
 
     void perform(SimHost host, boolean atRest) {
@@ -58,7 +88,7 @@ final class HostOperations {
             }
             case REBOOT, POWER -> reboot(host, kind == Kind.REBOOT, awayMs);
             case DRAIN -> drain(List.of(host), awayMs, () -> awaitMoves(host, awayMs));
-            case DRAIN_ALL -> drain(shuffledHosts(), shortMs, () -> world.pass(shortMs));
+            case DRAIN_ALL -> drain(shuffledHosts(), shortMs, () -> stayAway(shortMs));
             case DRAIN_AND_REBOOT -> drain(List.of(host), 12_400 + awayMs + RECONNECT_MS, () -> {
                 awaitMoves(host, 12_400);
                 reboot(host, true, awayMs);
@@ -99,9 +129,11 @@ final class HostOperations {
     private void expectReplacements(SimHost host, long awayMs) {
         for (ExpectedSlot slot : movable(host)) {
             long waitMs = slot.service.waitMs(oracle.pinVolumes);
-            if (waitMs < awayMs - DETECTION_MS - RECONNECT_MS - 3_000) {
-                slot.startBy = cluster.ms() + waitMs + DETECTION_MS
-                        + (slot.service.data == Workload.Data.NONE ? 0 : 3_000);
+            long noticeMs = (slot.service.data == Workload.Data.NONE ? 0 : DOWN_MS)
+                    + (cluster.leader().orElseThrow().host == host ? ELECTION_MS : 0)
+                    + MaintenanceOracle.REACTION_MS;
+            if (waitMs < awayMs - noticeMs) {
+                slot.startBy = cluster.ms() + waitMs + noticeMs;
             }
         }
     }
@@ -111,7 +143,7 @@ final class HostOperations {
         expectReplacements(host, awayMs);
         BiPredicate<Integer, Integer> paths = Paths.betweenSides(List.of(host.number));
         cluster.network.cut(paths);
-        world.pass(awayMs);
+        stayAway(awayMs);
         cluster.network.uncut(paths);
         world.pass(RECONNECT_MS);
     }
@@ -130,7 +162,7 @@ final class HostOperations {
     }
 
     private void start(SimHost host, long afterMs) {
-        world.pass(afterMs);
+        stayAway(afterMs);
         host.start();
         world.pass(RECONNECT_MS);
     }
@@ -160,9 +192,9 @@ final class HostOperations {
     }
 
     private void awaitMoves(SimHost host, long drainedMs) {
-        world.pass(drainedMs);
+        stayAway(drainedMs);
         for (ExpectedSlot slot : movable(host)) {
-            Violation.unless(drainedMs < slot.service.graceMs() + DETECTION_MS,
+            Violation.unless(drainedMs < slot.service.graceMs() + DOWN_MS,
                     slot.name + " stays on a drained host");
         }
     }
@@ -175,7 +207,7 @@ final class HostOperations {
 
     private void setForAWhile(SimHost host, String field, String value, String usual) {
         world.operator.updateNode(host, field, new Json.Str(value));
-        world.pass(6_400);
+        stayAway(6_400);
         world.operator.updateNode(host, field, new Json.Str(usual));
     }
 
@@ -199,7 +231,7 @@ final class HostOperations {
             });
             world.operator.updateNode(host, "Labels", Json.obj());
         }
-        world.pass(awayMs);
+        stayAway(awayMs);
         hosts.reversed().forEach(this::label);
     }
 
@@ -224,7 +256,8 @@ final class HostOperations {
         allowLoss(host, awayMs);
         host.engine.down(cluster.ms(), awayMs, false, false);
         host.wakeAgent();
-        world.pass(awayMs + RECONNECT_MS);
+        stayAway(awayMs);
+        world.pass(RECONNECT_MS);
     }
 
     private void loseLeader() {
@@ -237,7 +270,7 @@ final class HostOperations {
     private void pauseContainers(SimHost host, long pausedMs) {
         List<String> names = host.engine.running("");
         names.forEach(name -> host.pauseContainer(name, true));
-        world.pass(pausedMs);
+        stayAway(pausedMs);
         names.forEach(name -> host.pauseContainer(name, false));
     }
 }

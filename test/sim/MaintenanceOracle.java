@@ -42,6 +42,14 @@ final class MaintenanceOracle {
         }
     }
 
+    private record Allowance(SimHost host, Consumer<ExpectedSlot> exception) {
+        void apply(Run run) {
+            if (run.host == host) {
+                exception.accept(run.slot);
+            }
+        }
+    }
+
     /// All services that were created, in that order.
     final List<Workload> services = new ArrayList<>();
     /// The events since the last rest.
@@ -54,7 +62,7 @@ final class MaintenanceOracle {
     /// The running containers by name.
     private final TreeMap<String, Run> running = new TreeMap<>();
     /// The exceptions of the present operations, for containers that start later.
-    private final List<Consumer<Run>> exceptions = new ArrayList<>();
+    private final List<Allowance> exceptions = new ArrayList<>();
 
     MaintenanceOracle(ClusterWorld world, Consumer<String> log) {
         this.world = world;
@@ -84,17 +92,20 @@ final class MaintenanceOracle {
     /// Allows an exception for the slots that run on a host, from now until the next rest. It also
     /// holds for those at home there, and those whose end the managers may not know yet.
     void allow(SimHost host, Consumer<ExpectedSlot> exception) {
-        Consumer<Run> onHost = run -> {
-            if (run.host == host) {
-                exception.accept(run.slot);
-            }
-        };
-        running.values().forEach(onHost);
+        Allowance allowance = new Allowance(host, exception);
+        exceptions.add(allowance);
+        running.values().forEach(allowance::apply);
         events.stream().filter(event -> event.atMs > world.ms() - REACTION_MS).map(Event::run)
-                .forEach(onHost);
-        slots.stream().filter(slot -> slot.runs != Runs.NEVER
-                && slot.home.equals(Optional.of(host))).forEach(exception);
-        exceptions.add(onHost);
+                .forEach(allowance::apply);
+        renewExceptions();
+    }
+
+    /// Extends the exceptions to the slots that an operation has added or revived since.
+    void renewExceptions() {
+        for (Allowance allowance : exceptions) {
+            slots.stream().filter(slot -> slot.runs != Runs.NEVER
+                    && slot.home.equals(Optional.of(allowance.host))).forEach(allowance.exception);
+        }
     }
 
     /// Lets the program of a container fail.
@@ -138,7 +149,7 @@ final class MaintenanceOracle {
         } else if (slot.service.local()) {
             slot.home = Optional.of(run.host);
         }
-        exceptions.forEach(exception -> exception.accept(run));
+        exceptions.forEach(allowance -> allowance.apply(run));
         running.values().forEach(other -> checkOverlap(run, other));
         running.put(run.container.name(), run);
         slot.dropStartBounds();
@@ -151,10 +162,11 @@ final class MaintenanceOracle {
             Violation.unless(slot.service.data == Workload.Data.NONE || slot.service.startsFirst()
                     || slot.lost && other.host != run.host, run + " writes beside " + other);
         } else if (other.slot.service.removed) {
+            List<String> both = List.of(run.container.name(), other.container.name());
             SimVolumes volumes = run.host.engine.volumes();
             for (String volume : volumes.names()) {
                 Violation.unless(!volumes.writing(volume).stream().map(SimVolumes.Writer::container)
-                        .toList().containsAll(List.of(run.container.name(), other.container.name())),
+                        .toList().containsAll(both),
                         run + " shares its volume with the removed " + other);
             }
         }
@@ -163,7 +175,8 @@ final class MaintenanceOracle {
     private void onEnd(Run run) {
         ExpectedSlot slot = run.slot;
         SimEngine engine = run.host.engine;
-        if (engine.find(run.container.name()).isPresent() && !engine.wasStopped(run.container.id())) {
+        if (engine.find(run.container.name()).isPresent()
+                && !engine.wasStopped(run.container.id())) {
             end(run, "completes");
             slot.runs = run.current() ? Runs.NEVER : slot.runs;
         } else {
@@ -185,7 +198,8 @@ final class MaintenanceOracle {
 
     void checkDeadlines() {
         for (ExpectedSlot slot : slots) {
-            Violation.unless(world.ms() <= slot.startBy, () -> slot.name + " is not replaced in time");
+            Violation.unless(world.ms() <= slot.startBy,
+                    () -> slot.name + " is not replaced in time");
         }
     }
 

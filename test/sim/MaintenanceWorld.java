@@ -121,16 +121,22 @@ final class MaintenanceWorld {
         }
         SimHost jumping = anyHost();
         long errorMs = clockError();
-        cluster.time.schedule(random.nextLong(QUIET_MS * 1000), () -> jumping.setWallClock(errorMs));
+        cluster.time.schedule(random.nextLong(QUIET_MS * 1000),
+                () -> jumping.setWallClock(errorMs));
         Workload service = any(oracle.services.stream().filter(its -> !its.removed).toList());
-        switch (random.nextInt(4)) {
+        List<Runnable> ends = new ArrayList<>();
+        switch (random.nextInt(7)) {
             case 0 -> hosts.perform(hostOf(service), true);
-            case 1 -> services.perform(service, () -> { });
-            default -> services.perform(service, () -> {
+            case 1 -> ends.add(services.begin(service, false));
+            case 2, 3 ->
+                hosts.performAround(hostOf(service), () -> ends.add(services.begin(service, true)));
+            default -> {
+                ends.add(services.begin(service, false));
                 pass(any(List.of(0, 450, 1_650, 3_650)));
                 hosts.perform(hostOf(service), false);
-            });
+            }
         }
+        ends.forEach(Runnable::run);
     }
 
     private void setClock(SimHost host) {

@@ -20,6 +20,7 @@ final class Operator {
     }
 
     void pass(long ms) {
+        Violation.unless(ms >= 0, "a request has taken too long");
         world.time.runFor(ms * 1000);
     }
 
@@ -50,8 +51,8 @@ final class Operator {
 
     private ApiResponse send(String method, String path, Json.Obj body) {
         List<ApiResponse> answers = new ArrayList<>();
-        world.users.ask(method, path, method.equals("POST") ? body.text() : "",
-                answers::add);
+        world.users.ask(world.leader().map(leader -> List.of(leader.host)).orElse(world.hosts()),
+                method, path, method.equals("POST") ? body.text() : "", answers::add);
         while (answers.isEmpty()) {
             pass(POLL_MS);
         }

@@ -17,6 +17,10 @@ final class ServiceOperations {
         RECREATE, MOVE, REBALANCE, CRASH, CRASH_OFTEN
     }
 
+    /// The operations that take long, change a wait, or may be refused while a host is away.
+    private static final List<Kind> NEED_REST = List.of(Kind.OUTGROW_HOME, Kind.EXCLUDE_HOST,
+            Kind.RELABEL, Kind.MOVE, Kind.REBALANCE, Kind.CRASH_OFTEN);
+
     private final MaintenanceWorld world;
     private final MaintenanceOracle oracle;
     private final Operator operator;
@@ -44,9 +48,10 @@ final class ServiceOperations {
         return oracle.services.getLast();
     }
 
-    /// Performs an operation on a service, and runs `meanwhile` before its effects are over.
-    void perform(Workload service, Runnable meanwhile) {
-        List<Kind> suitable = kinds.stream().filter(its -> suits(its, service)).toList();
+    /// Begins an operation on a service, and returns its end. A host may be `away` meanwhile.
+    Runnable begin(Workload service, boolean away) {
+        List<Kind> suitable = kinds.stream()
+                .filter(its -> suits(its, service) && !(away && NEED_REST.contains(its))).toList();
         Kind kind = suitable.isEmpty() ? Kind.UPDATE : world.any(suitable);
         world.log(kind + " " + service.name());
         Json.Obj before = service.spec;
@@ -81,8 +86,7 @@ final class ServiceOperations {
             case CRASH -> crash(service, 1);
             case CRASH_OFTEN -> crash(service, random.nextInt(2, 5));
         }
-        meanwhile.run();
-        end.run();
+        return end;
     }
 
     private boolean suits(Kind kind, Workload service) {
@@ -212,7 +216,8 @@ final class ServiceOperations {
             world.pass(MaintenanceOracle.REACTION_MS);
         }
         for (int left = times; left > 0; left--) {
-            world.runsOf(service).stream().findFirst().ifPresent(oracle::crash);
+            world.runsOf(service).stream().filter(MaintenanceOracle.Run::current).findFirst()
+                    .ifPresent(oracle::crash);
             world.pass(left > 1 ? service.restartDelayMs() + 2_000 : 200);
         }
     }

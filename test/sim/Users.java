@@ -106,6 +106,12 @@ final class Users {
 
     /// Sends a request to any running manager. Status 503 means that the outcome is unknown.
     void ask(String method, String target, String body, Consumer<ApiResponse> done) {
+        ask(world.hosts(), method, target, body, done);
+    }
+
+    /// Sends a request to one of these hosts.
+    void ask(List<SimHost> hosts, String method, String target, String body,
+            Consumer<ApiResponse> done) {
         asked++;
         pending++;
         boolean[] finished = {false};
@@ -116,7 +122,7 @@ final class Users {
                 done.accept(answer);
             }
         };
-        List<SimHost> running = world.hosts().stream()
+        List<SimHost> running = hosts.stream()
                 .filter(m -> m.running() && m.manager().isPresent()).toList();
         world.time.schedule(GIVE_UP_US, () -> onAnswer.accept(NO_ANSWER));
         if (running.isEmpty()) {
