@@ -2,10 +2,12 @@ package swarm.node.membership;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.Tls;
@@ -26,6 +28,9 @@ import swarm.runtime.Time;
 /// TLS context is created on first use: a swarm of one node has no links, and TLS would take
 /// a good part of the start.
 public final class Credentials {
+    /// Leaves time for a rotation, which has to reach every node.
+    private static final Duration ROOT_NOTICE = Duration.ofDays(30);
+
     /// Replaced when the swarm has a new root.
     private volatile Certificate root;
     private final EpochTracker epochs;
@@ -78,6 +83,13 @@ public final class Credentials {
                 + Time.wall().truncatedTo(ChronoUnit.MINUTES));
     }
 
+    /// Returns a warning if the root expires soon. Nothing replaces a root unasked.
+    public Optional<String> rootExpiry(Instant now) {
+        return Optional.of(root.notAfter())
+                .filter(end -> now.isBefore(end) && now.plus(ROOT_NOTICE).isAfter(end))
+                .map(end -> "the swarm's root certificate expires at " + end);
+    }
+
     /// Replaces the trusted root, also for the time after a restart. If it cannot be saved, the old
     /// one stays.
     public synchronized void replaceRoot(String pem) throws IOException {
@@ -95,11 +107,12 @@ public final class Credentials {
     ///
     /// @throws IOException if something could not be saved. It is not used then; the next call
     /// tries again
-    public void updateFrom(Cluster cluster, boolean current) throws IOException {
+    public void updateFrom(Cluster cluster, boolean current, RandomGenerator random)
+            throws IOException {
         epochs.adoptOwn(cluster.epoch());
         if (current) {
             replaceRoot(cluster.tlsInfo().trustRoot());
-            files.lock().follow(UnlockKey.parse(cluster.unlockKey()));
+            files.lock().follow(UnlockKey.parse(cluster.unlockKey()), random);
         }
     }
 
