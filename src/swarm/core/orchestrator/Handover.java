@@ -176,8 +176,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
         boolean data = slot.storage(old).hasData() && slot.storage(next).hasData();
         return switch (phase(old)) {
             case ENDED -> false;
-            case LOST -> data && next.nodeId().isPresent() && (!elsewhere(old, next)
-                    || slot.storage(old) == Storage.SHARED && slot.mayWriteUnseen(old)
+            case LOST -> next.nodeId().isPresent() && (!elsewhere(old, next)
+                    || data && slot.storage(old) == Storage.SHARED && slot.mayWriteUnseen(old)
                     && !passed(old, DataWait.of(slot.service().spec(), Storage.SHARED).ms()));
             case STOPPING -> data || !startFirst() && !passed(old,
                     Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS + STOP_MS);

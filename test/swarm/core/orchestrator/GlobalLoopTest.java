@@ -45,6 +45,19 @@ final class GlobalLoopTest {
                 .filter(task -> task.nodeId().equals(Optional.of(node))).toList();
     }
 
+    @Test void replacementDoesNotStartBesideTheOldTaskOfALostNode() {
+        ServiceId all = all("");
+        leader.update(all, spec("j", ""));
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.pass(10_000);
+        assertEquals(List.of(TaskState.RUNNING, TaskState.READY),
+                on(all, n1).stream().map(Task::desiredState).toList());
+        leader.setStatus(n1, Node.State.READY);
+        leader.runAgents();
+        assertEquals(List.of(TaskState.SHUTDOWN, TaskState.RUNNING),
+                on(all, n1).stream().map(Task::state).toList());
+    }
+
     @Test void everyNodeGetsATaskAlsoNewOnes() {
         ServiceId all = all("");
         NodeId n3 = leader.node("n3");
