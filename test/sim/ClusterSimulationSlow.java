@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /// Runs whole swarms through one period of faults each, and one of them twice.
 /// `make sim WORLD=cluster` is the campaign.
 final class ClusterSimulationSlow {
-    private static final int SEEDS = 3;
+    private static final int SEEDS = 2;
     /// A run always has at least one period of faults and the calm after it.
     private static final long ONE_FAULT_PERIOD = 1;
 

@@ -28,6 +28,8 @@ public final class MutantRunner {
     /// the seeds other histories. Some bugs need more than one period of faults.
     private static final int CLUSTER_SEEDS = 60;
     private static final long CLUSTER_SECONDS = 150;
+    private static final String MAINTENANCE = "maintenance";
+    private static final int MAINTENANCE_SEEDS = 60;
     private static final String SITE = "site";
     private static final int SITE_SEEDS = 2;
     private static final long ONE_FAULT_PERIOD = 1;
@@ -46,6 +48,8 @@ public final class MutantRunner {
             }
             case CLUSTER ->
                 firstSeed(CLUSTER_SEEDS, seed -> new ClusterWorld(seed).run(CLUSTER_SECONDS));
+            case MAINTENANCE -> firstSeed(MAINTENANCE_SEEDS, MaintenanceWorld::run).lines()
+                    .findFirst().orElse("");
             case SITE -> (String) CountingLoader.call(MutantRunner.class, "firstSite");
             default -> failedTests(Class.forName(test));
         };
