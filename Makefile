@@ -151,10 +151,10 @@ build/tests.stamp: swarm.jar $(TESTED) $(JUNIT)
 	@$(JAVAC) --release 25 -d $(TESTS) -cp $(CLASSES):$(JUNIT) $(TESTED)
 	@touch $@
 
-# The class caches of an installation, with which the tests' daemons and commands start sooner.
+# The class caches with which the tests' daemons and commands start sooner.
 $(CACHES): swarm.jar
 	@rm -rf $(@D) && mkdir -p $(@D) && cp -p swarm.jar $@
-	@$(APART) sh src/install/cache.sh $(JAVA) $(@D)
+	@$(APART) sh test/run/caches.sh $(JAVA) $(@D)
 
 $(JUNIT):
 	@mkdir -p $(CACHE)/new
