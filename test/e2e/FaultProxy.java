@@ -3,14 +3,17 @@ package e2e;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A proxy on loopback between clients and a port that injects network faults. It does not
+/// A proxy between clients and a port or a unix socket that injects network faults. It does not
 /// interpret the bytes. A setting applies to every connection from then on.
 ///
 /// A stalled direction accepts no more bytes, so its sender blocks once the buffers are full. No
@@ -23,24 +26,39 @@ public final class FaultProxy implements AutoCloseable {
     public enum Direction { TO_PORT, TO_DIALER }
 
     /// The client's socket and the socket to the port.
-    private record Pair(Socket dialer, Socket port) { }
+    private record Pair(SocketChannel dialer, SocketChannel port) { }
 
-    private final InetSocketAddress target;
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.ofLiteral(
-            "127.0.0.1"));
+    private final SocketAddress target;
+    private final ServerSocketChannel listener;
     private final List<Thread> threads = new ArrayList<>();
     private final List<Pair> pairs = new ArrayList<>();
     private final Flow[] flows = {Flow.WHOLE, Flow.WHOLE};
     private boolean closed;
     private long adopted;
+    /// What clients get in place of the port's answer; empty if their bytes are forwarded.
+    private volatile byte[] answer = {};
 
+    /// A proxy for a port on loopback.
     public FaultProxy(int port) throws IOException {
-        target = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+        this(ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0)),
+                new InetSocketAddress("127.0.0.1", port));
+    }
+
+    public FaultProxy(ServerSocketChannel listener, SocketAddress target) {
+        this.listener = listener;
+        this.target = target;
         start(this::acceptAll);
     }
 
     public String addr() {
-        return "127.0.0.1:" + listener.getLocalPort();
+        return "127.0.0.1:" + listener.socket().getLocalPort();
+    }
+
+    /// Resets every connection, and treats the next ones so. No stalled byte is delivered.
+    public synchronized void restart(Flow flow, byte[] answer) throws IOException {
+        reset();
+        flow(flow);
+        this.answer = answer;
     }
 
     /// The number of connections so far, closed ones included.
@@ -61,10 +79,11 @@ public final class FaultProxy implements AutoCloseable {
     /// Resets every connection at both ends.
     public synchronized void reset() throws IOException {
         for (Pair pair : pairs) {
-            for (Socket end : List.of(pair.dialer(), pair.port())) {
-                if (!end.isClosed()) {
-                    end.setSoLinger(true, 0);
-                    end.close();
+            for (SocketChannel end : List.of(pair.dialer(), pair.port())) {
+                try (end) {
+                    end.setOption(StandardSocketOptions.SO_LINGER, 0);
+                } catch (ClosedChannelException ended) {
+                    // One of its peers was faster.
                 }
             }
         }
@@ -105,7 +124,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     private void acceptAll() {
-        while (!listener.isClosed()) {
+        while (listener.isOpen()) {
             try {
                 connect(listener.accept());
             } catch (IOException endedOrNobodyThere) {
@@ -114,24 +133,24 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private void connect(Socket dialer) throws IOException {
-        Socket port = new Socket();
+    private void connect(SocketChannel dialer) throws IOException {
         try {
-            port.connect(target);
-            adopt(new Pair(dialer, port));
+            adopt(new Pair(dialer, SocketChannel.open(target)));
         } catch (IOException e) {
             dialer.close();
-            port.close();
             throw e;
         }
     }
 
     private synchronized void adopt(Pair pair) throws IOException {
         if (closed) {
+            pair.port().close();
             throw new IOException("closed");
         }
-        pair.dialer().setTcpNoDelay(true);
-        pair.port().setTcpNoDelay(true);
+        if (target instanceof InetSocketAddress) {
+            pair.dialer().socket().setTcpNoDelay(true);
+            pair.port().socket().setTcpNoDelay(true);
+        }
         pairs.add(pair);
         adopted++;
         start(() -> copy(Direction.TO_PORT, pair.dialer(), pair.port()));
@@ -140,12 +159,16 @@ public final class FaultProxy implements AutoCloseable {
 
     /// Forwards one direction until its end, and forwards the end. A failure closes both
     /// directions, except while this direction is stalled: then neither side gets a notice.
-    private void copy(Direction direction, Socket from, Socket to) {
+    private void copy(Direction direction, SocketChannel from, SocketChannel to) {
         byte[] bytes = new byte[4096];
         try {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
+            InputStream in = Channels.newInputStream(from);
+            OutputStream out = Channels.newOutputStream(to);
             for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+                if (answer.length > 0) {
+                    Channels.newOutputStream(from).write(answer);
+                    break;
+                }
                 pass(direction, bytes, count, out);
             }
             awaitFlow(direction);
@@ -175,7 +198,7 @@ public final class FaultProxy implements AutoCloseable {
         return flows[direction.ordinal()];
     }
 
-    private void giveUp(Direction direction, Socket from, Socket to) {
+    private void giveUp(Direction direction, SocketChannel from, SocketChannel to) {
         try (from; to) {
             awaitFlow(direction);
         } catch (IOException e) {

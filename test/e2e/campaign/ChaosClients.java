@@ -1,11 +1,11 @@
 package e2e.campaign;
 
 import e2e.ApiClient;
+import e2e.ClientThreads;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -45,9 +45,7 @@ final class ChaosClients {
     private final AtomicInteger values = new AtomicInteger();
     private final List<Operation> history = new CopyOnWriteArrayList<>();
     private final Set<Long> refused = new ConcurrentSkipListSet<>();
-    private final List<Throwable> problems = new CopyOnWriteArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean stopped;
+    private final ClientThreads threads = new ClientThreads();
 
     ChaosClients(TestCluster cluster, String prefix, Random random) {
         this.cluster = cluster;
@@ -63,50 +61,29 @@ final class ChaosClients {
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
             Random own = new Random(random.nextLong());
-            threads.add(Thread.ofPlatform().start(() -> run(client, own)));
+            threads.start(cluster.node(client % cluster.managers()), api -> once(api, client, own));
         }
     }
 
     /// Waits for the clients' last responses and checks all registers.
     void end() throws IOException {
-        stopped = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException stopped) {
-                throw new IOException("stopped", stopped);
-            }
-        }
-        for (Throwable problem : problems) {
-            throw new AssertionError("an answer without sense: " + problem.getMessage(), problem);
-        }
+        threads.end();
         readAll();
         for (int key = 1; key <= keys.get(); key++) {
             checkHistory(key);
         }
     }
 
-    private void run(int client, Random own) {
-        while (!stopped) {
-            try (ApiClient api = new ApiClient(cluster.node(client % cluster.managers()))) {
-                while (!stopped) {
-                    Lab.pause(Duration.ofMillis(own.nextInt(PAUSE_MS_MAX)));
-                    once(api, client, own);
-                }
-            } catch (IOException lost) {
-                Thread.yield();
-            } catch (AssertionError problem) {
-                problems.add(problem);
-                stopped = true;
-            }
-        }
-    }
-
     private void once(ApiClient api, int client, Random own) throws IOException {
+        Lab.pause(Duration.ofMillis(own.nextInt(PAUSE_MS_MAX)));
         int key = Math.max(1, keys.get() - own.nextInt(RECENT));
-        Optional<Found> found = read(api, client, key);
-        if (found.isPresent() && own.nextInt(3) > 0) {
-            write(api, client, key, found.get());
+        try {
+            Optional<Found> found = read(api, client, key);
+            if (found.isPresent() && own.nextInt(3) > 0) {
+                write(api, client, key, found.get());
+            }
+        } catch (IOException lost) {
+            // The operation stays in the history, with an unknown outcome.
         }
     }
 

@@ -1,6 +1,7 @@
 package e2e.campaign;
 
 import e2e.ApiClient;
+import e2e.ClientThreads;
 import e2e.Lab;
 import e2e.TaskProcess;
 import java.io.IOException;
@@ -44,15 +45,13 @@ public final class CrashLoad implements AutoCloseable {
     private final Lab lab;
     private final Random random;
     private final List<TreeMap<String, ServiceState>> clients = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private final List<String> problems = new ArrayList<>();
+    private final ClientThreads threads = new ClientThreads();
     private final AtomicLong revisions = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
     /// The numbers of writes in progress at a crash that had taken effect and that had not.
     private long foundDone;
     private long foundUndone;
-    private volatile boolean stopped;
 
     public CrashLoad(Lab lab, int clientCount, Random random) {
         this.lab = lab;
@@ -64,29 +63,15 @@ public final class CrashLoad implements AutoCloseable {
 
     /// Starts the clients.
     void begin() {
-        stopped = false;
         for (TreeMap<String, ServiceState> services : clients) {
             Random own = new Random(random.nextLong());
-            threads.add(Thread.ofPlatform().start(() -> run(services, own)));
+            threads.start(lab, api -> once(api, services, own));
         }
     }
 
     /// Waits for the clients to end. Each ends by itself when its daemon is killed.
     void end() throws IOException {
-        stopped = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException stopped) {
-                throw new IOException("stopped", stopped);
-            }
-        }
-        threads.clear();
-        synchronized (problems) {
-            if (!problems.isEmpty()) {
-                throw new AssertionError("refused without reason: " + problems);
-            }
-        }
+        threads.end();
     }
 
     /// Compares the existing services with the acknowledged ones, and records the
@@ -139,22 +124,15 @@ public final class CrashLoad implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
-        stopped = true;
+        threads.stop();
     }
 
-    private void run(TreeMap<String, ServiceState> services, Random own) {
-        try (ApiClient api = new ApiClient(lab)) {
-            while (!stopped) {
-                write(api, services, own);
-                Lab.pause(Duration.ofMillis(own.nextInt(PAUSE_MS_MAX)));
-            }
+    private void once(ApiClient api, TreeMap<String, ServiceState> services, Random own) {
+        try {
+            write(api, services, own);
+            Lab.pause(Duration.ofMillis(own.nextInt(PAUSE_MS_MAX)));
         } catch (IOException killed) {
-            stopped = true;
-        } catch (AssertionError problem) {
-            stopped = true;
-            synchronized (problems) {
-                problems.add(problem.getMessage());
-            }
+            threads.stop();
         }
     }
 

@@ -1,10 +1,10 @@
 package e2e.cluster;
 
 import e2e.ApiClient;
+import e2e.ClientThreads;
 import e2e.Lab;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,11 +19,10 @@ public final class BackgroundWriters implements AutoCloseable {
     /// Makes the names of services unique across all writers.
     private static final AtomicLong NAMES = new AtomicLong();
 
-    private final List<Thread> threads = new ArrayList<>();
+    private final ClientThreads threads = new ClientThreads();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong slowestNs = new AtomicLong();
-    private volatile boolean over;
 
     /// Starts clients that pause after each service.
     public BackgroundWriters(List<Lab> managers) {
@@ -33,24 +32,18 @@ public final class BackgroundWriters implements AutoCloseable {
     public BackgroundWriters(List<Lab> managers, Duration pause) {
         for (Lab manager : managers) {
             for (int i = 0; i < PER_MANAGER; i++) {
-                threads.add(Thread.ofPlatform().start(() -> write(manager, pause)));
+                threads.start(manager, api -> write(api, pause));
             }
         }
     }
 
-    private void write(Lab manager, Duration pause) {
-        try (ApiClient api = new ApiClient(manager)) {
-            while (!over) {
-                String name = "steady" + NAMES.incrementAndGet();
-                write(api, 201, "POST", "/services/create", "{\"Name\":\"" + name
-                        + "\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"x\"}},"
-                        + "\"Mode\":{\"Replicated\":{\"Replicas\":0}}}");
-                write(api, 200, "DELETE", "/services/" + name, "");
-                Lab.pause(pause);
-            }
-        } catch (IOException e) {
-            failures.add(e.toString());
-        }
+    private void write(ApiClient api, Duration pause) throws IOException {
+        String name = "steady" + NAMES.incrementAndGet();
+        write(api, 201, "POST", "/services/create", "{\"Name\":\"" + name
+                + "\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"x\"}},"
+                + "\"Mode\":{\"Replicated\":{\"Replicas\":0}}}");
+        write(api, 200, "DELETE", "/services/" + name, "");
+        Lab.pause(pause);
     }
 
     private void write(ApiClient api, int expected, String method, String target, String body)
@@ -67,7 +60,7 @@ public final class BackgroundWriters implements AutoCloseable {
     /// Waits until each client has had time for two responses from now on.
     public void awaitMore() throws IOException {
         long before = answered.get();
-        Lab.await("writes go on", () -> answered.get() > before + 2L * threads.size());
+        Lab.await("writes go on", () -> answered.get() > before + 2L * threads.count());
     }
 
     /// The writes that were not acknowledged, in words.
@@ -81,13 +74,6 @@ public final class BackgroundWriters implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
-        over = true;
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException e) {
-            throw new IOException(e);
-        }
+        threads.end();
     }
 }
