@@ -341,8 +341,9 @@ public final class Lab implements AutoCloseable {
     public Stream<String> threads() throws IOException {
         Path dump = dir.resolve("threads");
         Files.deleteIfExists(dump);
-        CommandResult.run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), ""
-                + pid(), "Thread.dump_to_file", dump.toString()).ok();
+        CommandResult.run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "" + pid(),
+                "Thread.dump_to_file", dump.toString()).ok();
         return Files.readAllLines(dump).stream();
     }
 

@@ -72,6 +72,8 @@ public final class Run {
         settings.putAll(BOUNDED);
         settings.put(EXECUTION + "parallel.enabled", "true");
         settings.put(EXECUTION + "parallel.mode.classes.default", "concurrent");
+        // The tests of sockets mostly wait.
+        settings.put(EXECUTION + "parallel.config.dynamic.factor", "2");
         execute(named(classes));
     }
 

@@ -41,7 +41,8 @@ class ClockSoak {
     static List<String> withClock(String setting) {
         Path library = LIBRARIES.stream().filter(Files::exists).findFirst().orElseThrow();
         return List.of("env", "LD_PRELOAD=" + library, setting, "FAKETIME_CACHE_DURATION=1",
-                "FAKETIME_DONT_FAKE_MONOTONIC=1");
+                // Without the last setting each timed wait of the JVM keeps a processor busy.
+                "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0");
     }
 
     private static Path file(Lab node) {

@@ -35,7 +35,6 @@ class ForceSlow {
             cluster.start(0, ClockSoak.withClock("FAKETIME=-40"));
             force(cluster, 0);
             cluster.node(0).shell("printf word | swarm secret create key -").ok();
-            // The library keeps a processor busy.
             cluster.node(0).kill();
             cluster.start(0);
             cluster.awaitStates(() -> new TreeMap<>(Map.of(1, "down", 2, "down")));

@@ -12,7 +12,9 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,14 +23,23 @@ import org.junit.jupiter.api.Test;
 class TaskStateSlow {
     private static final int TASKS = 3;
 
-    private TestEngine engine;
+    private static TestEngine engine;
     private EngineProxy proxy;
     private Lab lab;
     private SleepService service;
 
+    @BeforeAll static void startEngine() throws IOException {
+        engine = TestEngine.start();
+    }
+
+    @AfterAll static void stopEngine() throws IOException {
+        if (engine != null) {
+            engine.close();
+        }
+    }
+
     @BeforeEach
     void begin() throws IOException {
-        engine = TestEngine.start();
         proxy = new EngineProxy(engine.host());
         lab = Lab.ofContainers(proxy.host()).start();
         service = new SleepService(lab, TASKS);
@@ -43,9 +54,6 @@ class TaskStateSlow {
         }
         if (proxy != null) {
             proxy.close();
-        }
-        if (engine != null) {
-            engine.close();
         }
     }
 

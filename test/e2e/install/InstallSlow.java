@@ -20,7 +20,7 @@ class InstallSlow {
             export JAVA_HOME='%s' SWARM_HOSTNAME=
             mkdir /etc/default
             printf 'SWARM_ENGINE=process\\nJAVA_HOME=%%s\\n' "$JAVA_HOME" > /etc/default/swarm
-            make -C '%s' install > /installed
+            JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 make -C '%s' install > /installed
             main() { systemctl show --property=MainPID --value swarm; }
             """.formatted(JDK, ROOT);
 
@@ -73,7 +73,8 @@ class InstallSlow {
             set -eux
             systemctl start sockets.target multi-user.target
             docker node ls
-            make -C '%s' install
+            : 'without a temporary directory no class caches are made, which takes long'
+            TMPDIR=/nonexistent make -C '%s' install
             systemctl restart swarm docker.socket docker
             docker node ls
             swarm docker-socket off
