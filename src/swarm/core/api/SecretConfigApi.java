@@ -159,7 +159,9 @@ enum SecretConfigApi {
                 String kind = Messages.lowerCase(file.kind());
                 FileReference.Target target = file.file().orElseThrow();
                 problems.add(Problem.Kind.OLD_CONTENT.of(service.spec().name()
-                        + " has the old content of " + kind + " " + file.name() + ".")
+                        + " has the old content of " + kind + " " + file.name() + "."
+                        + (service.isRolledBack() ? " It was rolled back, so check the new "
+                                + "content first." : ""))
                         .withRemedy(String.format(Locale.ROOT, "For the new one, run `swarm "
                                 + "service update --%1$s-rm %2$s --%1$s-add source=%2$s,"
                                 + "target=%3$s,uid=%4$s,gid=%5$s,mode=0%6$o %7$s`.", kind,

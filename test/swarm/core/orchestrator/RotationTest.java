@@ -73,6 +73,7 @@ final class RotationTest {
     @Test void rollbackHasTheOldContentAndGivingThatAgainRestartsNothing() {
         Task task = deploy("BBBB", "bad");
         assertEquals(first, task.files().getFirst().id());
+        assertTrue(get("/services?status=true").text().contains("was rolled back"));
         assertEquals(task, deploy("AAAA", "i"));
         assertEquals(1, stored());
     }
