@@ -17,7 +17,6 @@ import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
-import swarm.core.model.TaskStatus;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
@@ -26,8 +25,8 @@ import swarm.core.store.View;
 /// 1. With local data it returns to the slot's home, unless that is removed, drained, or excluded
 ///    by the placement. A pinned slot waits for its home in any case.
 /// 2. It waits for a lost node, for the service's [DataWait]. With local data the home is lost if
-///    it cannot take or start the task; the time does not count while the holder lives. With shared
-///    data a node is lost if it cannot report the end of the slot's task.
+///    it cannot take or start the task; the time does not count while the holder lives, or would
+///    fit. With shared data a node is lost if it cannot report the end of the slot's task.
 /// 3. It is placed once the slot's other tasks have ended, so that only one of them writes. A task
 ///    that is only to be prepared does not wait. Nor does that of a start-first update.
 ///
@@ -110,19 +109,24 @@ final class DataAffinity {
             return away(context);
         }
         Optional<String> obstacle = home.isEmpty() ? Optional.of("the node was removed")
-                : obstacle(home.get(), context).map(filter -> explain(filter, home.get().node()));
+                : obstacle(home.get(), task, context)
+                        .map(filter -> explain(filter, home.get().node()));
         boolean holderLives = slot.wanted().stream().anyMatch(old -> !old.state().terminal()
                 && !(slot.isAway(old) && slot.record().isOnProbation(old))
                 && context.view.nodeOf(old).filter(node -> !node.down()).isPresent());
+        boolean onlyNewSpecFails = obstacle.isPresent() && home.flatMap(host -> slot.holder()
+                .filter(old -> obstacle(host, old, context).isEmpty())).isPresent();
         NodeId awaited = slot.home(task).orElseThrow();
         DataWait wait = DataWait.of(slot.service().spec(), Storage.LOCAL);
-        if (pinned || holderLives || obstacle.isEmpty() && !waits.couldNotStart(task, awaited)) {
+        if (pinned || holderLives || onlyNewSpecFails
+                || obstacle.isEmpty() && !waits.couldNotStart(task, awaited)) {
             waits.end(task);
         } else if (waits.isOver(task, awaited, wait, context.now)) {
             return away(context);
         }
         String until = pinned ? "the slot is pinned"
                 : holderLives ? "the old task stays until the node can take this one, or is drained"
+                : onlyNewSpecFails ? "the version before the update would fit"
                 : "the task moves without its data " + until(wait);
         SlotRecord record = slot.record();
         return obstacle.<Verdict>map(reason -> new Verdict.WaitForData(Problem.Kind.DATA_AWAITED
@@ -136,7 +140,7 @@ final class DataAffinity {
     private Verdict away(Context context) {
         return afterOldTasks(context.slot.record().holder().flatMap(SlotRecord.Holder::away)
                 .filter(node -> !waits.couldNotStart(context.task, node)).map(nodes::get)
-                .filter(node -> obstacle(node, context).isEmpty()), context);
+                .filter(node -> obstacle(node, context.task, context).isEmpty()), context);
     }
 
     private Verdict shared(Context context) {
@@ -183,15 +187,8 @@ final class DataAffinity {
                         || !other.endpoint().equals(task.endpoint())))) {
             return place;
         }
-        node.ifPresent(host -> reserve(task, host));
+        node.ifPresent(host -> reserved.put(task.id(), host.reserve(task)));
         return new Verdict.Wait();
-    }
-
-    private void reserve(Task task, NodeInfo node) {
-        Task standing = task.withNode(node.node().id())
-                .withStatus(TaskStatus.of(task.createdAt(), TaskState.ASSIGNED, ""));
-        reserved.put(task.id(), standing);
-        node.add(standing);
     }
 
     /// Returns whether the operator and the placement allow the task on the node. A leader of
@@ -205,11 +202,11 @@ final class DataAffinity {
     }
 
     /// Returns the first filter that would reject the node even without the slot's old tasks.
-    private static Optional<Filter> obstacle(NodeInfo node, Context context) {
+    private static Optional<Filter> obstacle(NodeInfo node, Task task, Context context) {
         List<Task> old = context.occupants(node);
         old.forEach(node::remove);
-        Optional<Filter> failing = Filter.of(context.task, context.view).stream()
-                .filter(filter -> !filter.admits(node, context.task)).findFirst();
+        Optional<Filter> failing = Filter.of(task, context.view).stream()
+                .filter(filter -> !filter.admits(node, task)).findFirst();
         old.forEach(node::add);
         return failing;
     }

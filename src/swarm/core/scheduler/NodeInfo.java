@@ -15,6 +15,7 @@ import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 
 /// A node and its tasks, updated with every change: reserved resources, tasks per service, used
 /// host ports, and recent failures per service.
@@ -59,6 +60,14 @@ final class NodeInfo {
     /// Adds a task to the node's counts.
     void add(Task task) {
         count(task, 1);
+    }
+
+    /// Counts a pending task as if it were assigned, and returns it in that state.
+    Task reserve(Task task) {
+        Task standing = task.withNode(node.id())
+                .withStatus(TaskStatus.of(task.createdAt(), TaskState.ASSIGNED, ""));
+        add(standing);
+        return standing;
     }
 
     /// Subtracts a task, in the state in which it was added.

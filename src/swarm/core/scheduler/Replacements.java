@@ -33,7 +33,8 @@ final class Replacements {
         return !replacedBy(task, view).isEmpty() || target(task, view).isPresent();
     }
 
-    private static Optional<NodeId> target(Task task, View view) {
+    /// Returns the node that a rebalance has chosen for a task.
+    static Optional<NodeId> target(Task task, View view) {
         return view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::transfer)
                 .map(SlotRecord.Transfer::node)
                 .filter(_ -> view.tasksIn(Slot.of(task)).stream().anyMatch(old -> old.serves()
@@ -41,7 +42,7 @@ final class Replacements {
     }
 
     /// Returns the tasks that will stop once a pending one is prepared.
-    private static List<Task> replacedBy(Task task, View view) {
+    static List<Task> replacedBy(Task task, View view) {
         if (task.desiredState() != TaskState.READY || view.service(task.serviceId())
                 .map(service -> SlotState.of(service, Slot.of(task), view).startsFirst())
                 .orElse(true)) {

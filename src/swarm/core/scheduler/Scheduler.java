@@ -34,6 +34,7 @@ public final class Scheduler implements ControlLoop {
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
     private final Placer placer = new Placer(nodes);
     private final Replacements replacements = new Replacements(placer, nodes);
+    private final Deadlocks deadlocks = new Deadlocks(nodes);
     private final DataWaits waits = new DataWaits();
     private final DataAffinity affinity = new DataAffinity(waits, nodes);
     /// Single tasks to schedule. Those that may go to any node are passed on to `groups`.
@@ -134,6 +135,7 @@ public final class Scheduler implements ControlLoop {
     private void dequeue(Task task) {
         singles.remove(task.id());
         waitingSingles.cancel(task.id());
+        deadlocks.remove(task);
         groups.remove(task);
     }
 
@@ -204,6 +206,9 @@ public final class Scheduler implements ControlLoop {
         if (batch.changes.isEmpty()) {
             placeSingles(batch);
         }
+        if (batch.changes.isEmpty() && !anySingle() && deadlocks.isDue()) {
+            deadlocks.resolve(batch);
+        }
         if (batch.changes.isEmpty() && !anySingle()) {
             placeGroups(batch);
         }
@@ -219,7 +224,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     private boolean busy() {
-        return !cancelled.isEmpty() || anySingle() || groups.anyDue();
+        return !cancelled.isEmpty() || anySingle() || deadlocks.isDue() || groups.anyDue();
     }
 
     private boolean anySingle() {
@@ -279,22 +284,31 @@ public final class Scheduler implements ControlLoop {
                 replace(task, Optional.of(node), batch);
             case DataAffinity.Verdict.Wait _ ->
                 awaitSingle(task, task.status().withErr(""), List.of(), batch);
-            case DataAffinity.Verdict.WaitForData(Problem problem) ->
+            case DataAffinity.Verdict.WaitForData(Problem problem) -> {
                 awaitSingle(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
+                home(task, batch).ifPresent(id -> deadlocks.add(task, Optional.of(id), batch.view));
+            }
         }
     }
 
     private void replace(Task task, Optional<NodeInfo> node, Batch batch) {
-        replacements.place(task, node, batch).ifPresent(refusal ->
-                awaitSingle(task, task.status().withErr(refusal.err()), refusal.needs(), batch));
+        replacements.place(task, node, batch).ifPresent(refusal -> {
+            awaitSingle(task, task.status().withErr(refusal.err()), refusal.needs(), batch);
+            if (!refusal.lacksAddress()) {
+                deadlocks.add(task, Replacements.target(task, batch.view), batch.view);
+            }
+        });
+    }
+
+    private static Optional<NodeId> home(Task task, Batch batch) {
+        return batch.view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home);
     }
 
     /// Lets a single task wait for `more`, and for all that the verdict about it depends on.
     private void awaitSingle(Task task, TaskStatus status, List<Need> more, Batch batch) {
         List<Need> needs = new ArrayList<>(more);
         needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
-        batch.view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home).map(Need::node)
-                .ifPresent(needs::add);
+        home(task, batch).map(Need::node).ifPresent(needs::add);
         DataAffinity.others(task, batch.view)
                 .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
         waitingSingles.await(task.id(), needs);

@@ -91,20 +91,6 @@ final class DataRollbackTest {
         db.assertRunsOn(db.home);
     }
 
-    @Test void afterAReservationThatDidNotFit() {
-        String cpus = "'Resources':{'Reservations':{'NanoCPUs':3000000000}}";
-        DataFixture db = new DataFixture("", "");
-        db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + cpus
-                + ",'Placement':{'Constraints':['node.id==n9']}");
-        db.leader.update(DB, spec(1, "i", cpus, ""));
-        db.leader.report(db.first, TaskState.FAILED);
-        db.run(120_000 + PROVED_MS);
-        db.assertRunsOn(db.spare);
-        db.rollBack();
-        assertRolledBack(db);
-        db.assertRunsOn(db.home);
-    }
-
     @Test void notAfterAMoveThatTheLossOfTheNodeCaused() {
         DataFixture db = new DataFixture("", "");
         db.leader.update(DB, spec(1, "j", "", ""));

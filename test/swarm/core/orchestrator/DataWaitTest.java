@@ -138,11 +138,12 @@ final class DataWaitTest {
         paused.leader.report(paused.first, TaskState.FAILED);
         assertMovesAfter(paused, 120_000);
         String cpus = "'Resources':{'Reservations':{'NanoCPUs':3000000000}}";
-        DataFixture full = new DataFixture("", "");
+        DataFixture full = new DataFixture(cpus, "");
+        full.leader.update(DB, spec(0, "i", cpus, ""));
+        full.run(1_000);
         full.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + cpus
                 + ",'Placement':{'Constraints':['node.id==n9']}");
         full.leader.update(DB, spec(1, "i", cpus, ""));
-        full.leader.report(full.first, TaskState.SHUTDOWN);
         assertMovesAfter(full, 120_000);
     }
 

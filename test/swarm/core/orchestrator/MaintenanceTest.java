@@ -9,6 +9,7 @@ import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -60,8 +61,7 @@ final class MaintenanceTest {
 
     @Test void databaseStaysIfItsNewReservationDoesNotFitItsNode() {
         DataFixture db = new DataFixture("", "");
-        db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + memory(3)
-                + ",'Placement':{'Constraints':['node.id==n9']}");
+        db.leader.service("other", 1, onNode("n9", 3));
         db.leader.update(DB, spec(1, "i", memory(2), ""));
         db.run(300_000);
         assertEquals(List.of(db.first), db.running());
@@ -80,6 +80,41 @@ final class MaintenanceTest {
             leader.pass(600_000);
             assertEquals(first, leader.current(first));
         }
+    }
+
+    @Test void databaseThatCrashesWaitsIfItsNewReservationDoesNotFitItsNode() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.service("other", 1, onNode("n9", 3));
+        db.leader.update(DB, spec(1, "i", memory(2), ""));
+        db.leader.report(db.first, TaskState.FAILED);
+        db.run(300_000);
+        assertEquals(List.of(), db.running());
+        db.rollBack();
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    private static String onNode(String node, long gib) {
+        return "'ContainerSpec':{'Image':'i'}," + memory(gib)
+                + ",'Placement':{'Constraints':['node.id==" + node + "']}";
+    }
+
+    @Test void servicesThatNeedEachOthersRoomStopOnlyIfBothThenFit() {
+        NodeId n2 = leader.node("n2");
+        ServiceId other = new ServiceId("other");
+        leader.service("web", 1, onNode("n1", 3));
+        leader.service("other", 1, onNode("n2", 3));
+        leader.runAgents();
+        List<Task> old = List.of(leader.desired(WEB).getFirst(), leader.desired(other).getFirst());
+        leader.update(WEB, LeaderFixture.replicated("web", 1, onNode("n2", 3), ""));
+        leader.update(other, LeaderFixture.replicated("other", 1, onNode("n1", 5), ""));
+        leader.runAgents();
+        assertEquals(old, old.stream().map(leader::current).toList());
+        leader.update(other, LeaderFixture.replicated("other", 1, onNode("n1", 3), ""));
+        leader.runAgents();
+        assertEquals(List.of(n2, n1), Stream.of(WEB, other).map(leader::desired)
+                .flatMap(List::stream).filter(Task::serves)
+                .map(task -> task.nodeId().orElseThrow()).toList());
     }
 
     @Test void taskStaysIfItsReplacementHasNoImage() {
