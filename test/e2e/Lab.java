@@ -222,7 +222,7 @@ public final class Lab implements AutoCloseable {
     /// Runs one command of our own command line. It gets a JVM of its own only if it needs one.
     public CommandResult swarm(String... args) throws IOException {
         if (jar.equals(JAR) && LabEnvironment.canRun(List.of(args), this::answers)) {
-            return LabEnvironment.run(environment, List.of(args));
+            return LabEnvironment.run(environment, List.of(args), System::nanoTime);
         }
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(jvmFlags(jar, "swarm.aot"));

@@ -208,6 +208,9 @@ final class LinkServerTest {
         member.send(large);
         assertEquals(large.length, member.receive().length);
         Link removed = fixture.dial(server, Protocol.ASK, fixture.tls(WORKER));
+        // Until the server has finished the handshake, a new connection may replace this one.
+        removed.send(new byte[1]);
+        removed.receive();
         assertTrue(LinkFixture.ended(fixture.raw(server)), "it has the only place");
         assertThrows(IOException.class, () -> {
             removed.send(large);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 public final class TrafficLab implements AutoCloseable {
     public static final String CLIENT = "10.77.0.200";
     /// The command of `peer.py`.
-    static final String PEER =
-            "python3 -S " + Path.of(System.getProperty("test.dir"), "e2e", "peer.py") + " ";
+    static final String PEER = "/usr/bin/python3 -S "
+            + Path.of(System.getProperty("test.dir"), "e2e", "peer.py") + " ";
 
     private static final String SERVE = """
             mkdir -p /www/cgi-bin; hostname >/www/index.html

@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import swarm.http.HttpClient;
 
 /// Runs a command against a real daemon, in the JVM of the test. A JVM of its own would cost 0.15
@@ -49,9 +50,10 @@ public final class LabEnvironment implements InvocationHandler {
     }
 
     /// Runs a command with these further variables. If it takes too long, the test fails.
-    public static CommandResult run(Map<String, String> variables, List<String> words) {
+    public static CommandResult run(Map<String, String> variables, List<String> words,
+            LongSupplier clockNs) {
         LabEnvironment lab = new LabEnvironment(variables);
-        FutureTask<CommandResult> command = new FutureTask<>(() -> lab.run(words));
+        FutureTask<CommandResult> command = new FutureTask<>(() -> lab.run(words, clockNs));
         Thread.ofPlatform().daemon().start(command);
         try {
             return command.get(CommandResult.TIMEOUT_S, TimeUnit.SECONDS);
@@ -61,13 +63,13 @@ public final class LabEnvironment implements InvocationHandler {
         }
     }
 
-    private CommandResult run(List<String> words) throws Exception {
-        long begunNs = System.nanoTime();
+    private CommandResult run(List<String> words, LongSupplier clockNs) throws Exception {
+        long begunNs = clockNs.getAsLong();
         int status = Cli.run(words, global, (Environment) Proxy.newProxyInstance(
                 Environment.class.getClassLoader(), new Class<?>[] {Environment.class}, this));
         closeConnection();
         return new CommandResult(words, status, out.toString(StandardCharsets.UTF_8),
-                err.toString(StandardCharsets.UTF_8), (System.nanoTime() - begunNs) / 1_000_000);
+                err.toString(StandardCharsets.UTF_8), (clockNs.getAsLong() - begunNs) / 1_000_000);
     }
 
     /// Does what the program leaves to the end of its process.

@@ -32,7 +32,7 @@ import swarm.io.wire.Protocol;
 /// Links on real sockets: transfer of frames, size limits, and the end of a link
 /// whose network fails silently.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class LinkTest {
+final class LinkSlow {
     private static final int MIB = 1 << 20;
     private static final int SENDERS = 8;
     private static final int FRAMES_EACH = 50;
@@ -183,7 +183,7 @@ final class LinkTest {
     }
 
     @Test void frameAboveTheLimitIsNotSent() throws IOException {
-        LinkServer server = fixture.server(LinkTest::sum);
+        LinkServer server = fixture.server(LinkSlow::sum);
         largest(fixture.dial(server, Protocol.RAFT, fixture.tls(LinkFixture.MANAGER)), LARGEST);
     }
 
@@ -198,7 +198,7 @@ final class LinkTest {
     }
 
     @Test void joinIsForSmallFrames() throws IOException {
-        LinkServer server = fixture.server(LinkTest::sum);
+        LinkServer server = fixture.server(LinkSlow::sum);
         largest(fixture.dial(server, Protocol.JOIN, fixture.joining()), LARGEST_OF_STRANGERS);
         largest(fixture.dial(server, Protocol.JOIN, fixture.tls(WORKER)), LARGEST_OF_STRANGERS);
         largest(fixture.dial(server, Protocol.AGENT, fixture.joining()), LARGEST_OF_STRANGERS);

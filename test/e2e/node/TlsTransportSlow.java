@@ -47,7 +47,7 @@ import swarm.runtime.IoAction;
 /// The API's port and our client on real sockets. The engine behind the port answers as
 /// `docker exec` does, with a command that prints its input after that has ended.
 @Timeout(60)
-class TlsTransportTest {
+class TlsTransportSlow {
     private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
     private static final String START = "POST /exec/e/start HTTP/1.1\r\nHost: h\r\n" + UPGRADE;
     /// SHA-256 of "remote".
