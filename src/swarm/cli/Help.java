@@ -35,12 +35,18 @@ final class Help {
     }
 
     /// Appends a text that is wrapped from `column` on, after `name`. A word that is longer than a
-    /// line is broken.
+    /// line is broken, unless it is a command in backticks.
     static void row(StringBuilder out, String name, int column, String text) {
         out.append(name).repeat(' ', column - name.length());
         String left = text;
         while (left.length() > WIDTH - column) {
             int blank = left.lastIndexOf(' ', WIDTH - column);
+            if (blank <= 0 && left.startsWith("`")) {
+                blank = left.indexOf(' ');
+                if (blank < 0) {
+                    break;
+                }
+            }
             int end = blank > 0 ? blank : WIDTH - column;
             out.append(left, 0, end).append('\n').repeat(' ', column);
             left = left.substring(blank > 0 ? end + 1 : end);
