@@ -41,7 +41,8 @@ ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
 	-Dtest.dir=$(CURDIR)/test -Dswarm.jar=$(CURDIR)/swarm.jar
 # The tests share the processors with daemons, and the serial collector takes least of them.
 SERIAL  = $(ON_PATH) -XX:+UseSerialGC
-# Most tests run their code once or wait for other processes, and need only the fast compiler.
+# Tests that wait for other processes need only the fast compiler. Those of `make test` need both:
+# their ciphers and hashes would take three times as long.
 BRIEF   = $(SERIAL) -XX:TieredStopAtLevel=1
 RUN     = $(BRIEF) run.Run
 # The simulator runs much code and has no hot loop. With the usual inlining, compiling it takes more
@@ -71,7 +72,7 @@ lab-down:                 ## stop what `make lab` started and remove its files
 	@JAVA=$(JAVA) sh examples/lab.sh down
 
 test: build/tests.stamp   ## run the tests that need no root and no Docker, or some: make test ONLY=Scheduler
-	@$(APART) $(RUN) quick '$(ONLY)'
+	@$(APART) $(SERIAL) run.Run quick '$(ONLY)'
 
 accept:                   ## show which recordings in test/golden have changed; YES=1 accepts them
 	@cd build/recorded 2>/dev/null && find . -type f | while read -r file; do \
