@@ -35,6 +35,10 @@ public record Step(String remark, int host, String command, String printed) {
     private static final List<Mask> MASKS = List.of(
             // Docker's client 26 words some results otherwise than the recorded one.
             new Mask("^Status: (.*), Code: 1$", "$1"),
+            new Mask("^Please remember to", "Remember to"),
+            new Mask("(follow the instructions[.]\n)\n", "$1"),
+            new Mask("^(docker: Error .*)[.]$(\nSee 'docker run --help'[.])?",
+                    "$1\n\nRun 'docker run --help' for more information"),
             new Mask("(?s)-----BEGIN CERT.*?END CERTIFICATE-----(\\\\n)?", "CERTIFICATE"),
             new Mask("SWMTKN-1-\\w{50}-\\w{25}", "TOKEN"),
             new Mask("SWMKEY-1-[\\w+/]{43}", "KEY"),
