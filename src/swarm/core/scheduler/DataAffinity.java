@@ -129,9 +129,12 @@ final class DataAffinity {
                 : onlyNewSpecFails ? "the version before the update would fit"
                 : "the task moves without its data " + until(wait);
         SlotRecord record = slot.record();
-        return obstacle.<Verdict>map(reason -> new Verdict.WaitForData(Problem.Kind.DATA_AWAITED
+        return obstacle.map(reason -> Problem.Kind.DATA_AWAITED
                 .about(record.hostname(), Phrases.dataAwaited(SlotRecord.describe(record.hostname(),
-                        record.sources())) + ": " + reason + "; " + until, SlotRecord.name(task))))
+                        record.sources())) + ": " + reason + "; " + until, SlotRecord.name(task)))
+                .map(problem -> !onlyNewSpecFails ? problem : problem.withRemedy("Run `swarm "
+                        + "service rollback " + task.serviceName() + "`, or make the update fit."))
+                .<Verdict>map(Verdict.WaitForData::new)
                 .orElseGet(() -> afterOldTasks(home, context));
     }
 

@@ -89,6 +89,7 @@ final class MaintenanceTest {
         db.leader.report(db.first, TaskState.FAILED);
         db.run(300_000);
         assertEquals(List.of(), db.running());
+        assertTrue(db.pending().status().problem().orElseThrow().remedy().contains("rollback db"));
         db.rollBack();
         db.run(10_000);
         db.assertRunsOn(db.home);
