@@ -25,6 +25,8 @@ final class ExpectedSlot {
     private int failuresBefore;
     private boolean finishedBefore;
 
+    /// Whether it has got its first home since the last rest. The managers may not know that.
+    boolean firstHome;
     /// Whether an update has asked for other containers.
     boolean updated;
     /// Whether it has had to give up its host, so that its container may be replaced.
@@ -48,6 +50,10 @@ final class ExpectedSlot {
 
     long number() {
         return Long.parseLong(name.substring(name.indexOf('.') + 1));
+    }
+
+    long waitMs(boolean pinVolumes) {
+        return service.waitMs(pinVolumes, firstHome ? Workload.Data.SHARE : service.data);
     }
 
     boolean isAwayOn(SimHost host) {
@@ -110,6 +116,7 @@ final class ExpectedSlot {
     }
 
     void onRest() {
+        firstHome = false;
         updated = false;
         displaced = false;
         lost = false;

@@ -109,7 +109,7 @@ final class HostOperations {
     private void allowLoss(SimHost host, long awayMs) {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
-            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            long waitMs = slot.waitMs(oracle.pinVolumes);
             if (awayMs + RECONNECT_MS > waitMs) {
                 slot.displace();
                 slot.lost = true;
@@ -128,7 +128,7 @@ final class HostOperations {
 
     private void expectReplacements(SimHost host, long awayMs) {
         for (ExpectedSlot slot : movable(host)) {
-            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            long waitMs = slot.waitMs(oracle.pinVolumes);
             long noticeMs = (slot.service.data == Workload.Data.NONE ? 0 : DOWN_MS)
                     + (cluster.leader().orElseThrow().host == host ? ELECTION_MS : 0)
                     + MaintenanceOracle.REACTION_MS;

@@ -147,6 +147,7 @@ final class MaintenanceOracle {
                     run + " starts without its data");
             slot.mayLeaveUntil = Workload.FOREVER;
         } else if (slot.service.local()) {
+            slot.firstHome |= slot.home.isEmpty();
             slot.home = Optional.of(run.host);
         }
         exceptions.forEach(allowance -> allowance.apply(run));

@@ -98,8 +98,8 @@ final class Workload {
                 || label.isEmpty() && pinVolumes && data == Data.VOLUME);
     }
 
-    /// Returns how long a task waits for its lost node before it is replaced.
-    long waitMs(boolean pinVolumes) {
+    /// Returns how long a task with this kind of data waits for its lost node.
+    long waitMs(boolean pinVolumes, Data kind) {
         String label = spec.obj("Labels").str("swarm.data-wait");
         if (global() || pinned(pinVolumes) || label.equals("forever")) {
             return FOREVER;
@@ -107,7 +107,7 @@ final class Workload {
         if (!label.isEmpty()) {
             return 1000 * Long.parseLong(label.replace("s", ""));
         }
-        return switch (data) {
+        return switch (kind) {
             case VOLUME, BIND -> 120_000;
             case SHARE -> 30_000;
             case NONE -> job() || !restarts() ? 15_000 : 3_000;

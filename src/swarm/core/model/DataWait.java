@@ -15,7 +15,7 @@ public record DataWait(String text, long ms) {
     private static final DataWait LOCAL = new DataWait("2m", 120_000);
     /// Long enough for a switch or a daemon to restart, while the old task goes on writing.
     private static final DataWait SHARED = new DataWait("30s", 30_000);
-    private static final DataWait FOREVER = new DataWait("forever", Long.MAX_VALUE);
+    public static final DataWait FOREVER = new DataWait("forever", Long.MAX_VALUE);
     /// One number with its unit. (Go's time.ParseDuration)
     private static final String PART =
             "(\\d{1,12}(?:\\.\\d{0,12})?|\\.\\d{1,12})(ns|us|µs|ms|s|m|h)";

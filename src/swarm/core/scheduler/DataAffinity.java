@@ -87,7 +87,8 @@ final class DataAffinity {
         }
         Context context = new Context(task, SlotState.of(service.get(), Slot.of(task), view),
                 others(task, view), view, now);
-        return storage == Storage.LOCAL ? local(context) : shared(context);
+        return storage == Storage.LOCAL ? local(context)
+                : afterLostWriter(context.others, false, context);
     }
 
     /// Returns the tasks of a slot that have a node, and those of a removed service of that name.
@@ -102,8 +103,11 @@ final class DataAffinity {
         Task task = context.task;
         SlotState slot = context.slot;
         Optional<NodeInfo> home = slot.home(task).map(nodes::get);
-        boolean pinned = slot.home(task).isPresent()
-                && Storage.isPinned(task, slot.service(), context.view.settings());
+        boolean pinned = Storage.isPinned(task, slot.service(), context.view.settings());
+        if (slot.home(task).isEmpty()) {
+            return afterLostWriter(slot.wanted().stream().filter(old -> slot.storage(old).hasData()
+                    && old.desiredState() != TaskState.READY).toList(), pinned, context);
+        }
         if (!pinned && home.filter(host -> eligible(host, task)).isEmpty()) {
             waits.end(task);
             return away(context);
@@ -143,15 +147,16 @@ final class DataAffinity {
                 .filter(node -> obstacle(node, context.task, context).isEmpty()), context);
     }
 
-    private Verdict shared(Context context) {
-        Optional<Task> writer =
-                context.others.stream().filter(context.slot::mayWriteUnseen).findFirst();
+    /// Decides for a task without a home: its data is shared, or no task was seen running yet.
+    private Verdict afterLostWriter(List<Task> old, boolean pinned, Context context) {
+        Optional<Task> writer = old.stream().filter(context.slot::mayWriteUnseen).findFirst();
         if (writer.isEmpty()) {
             waits.end(context.task);
             return afterOldTasks(Optional.empty(), context);
         }
         Node node = context.view.nodeOf(writer.get()).orElseThrow();
-        DataWait wait = DataWait.of(context.slot.service().spec(), Storage.SHARED);
+        DataWait wait = pinned ? DataWait.FOREVER
+                : DataWait.of(context.slot.service().spec(), Storage.SHARED);
         if (waits.isOver(context.task, node.id(), wait, context.now)) {
             return afterOldTasks(Optional.empty(), context);
         }

@@ -177,6 +177,18 @@ final class DataWaitTest {
     }
 
     /// The first task has not run, so the slot has no location, and its stand-in may go anywhere.
+    @Test void firstTaskIsAwaitedAlthoughItWasNotSeenRunning() {
+        LeaderFixture leader = LeaderFixtures.all();
+        NodeId lost = leader.node("n1");
+        leader.service("db", spec(1, "i", "", ""));
+        NodeId other = leader.node("n2");
+        leader.setStatus(lost, Node.State.DOWN);
+        leader.pass(29_000);
+        assertEquals(List.of(), leader.view.tasksOn(other));
+        leader.pass(2_000);
+        assertEquals(1, leader.view.tasksOn(other).size());
+    }
+
     @Test void standInDoesNotJoinTheFirstTaskWhenItsNodeReturns() {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId node = leader.node("n1");
