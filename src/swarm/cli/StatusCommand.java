@@ -21,6 +21,8 @@ final class StatusCommand {
     private static final long PAUSES_PER_POLL = 5;
     /// The number of lines if there is no terminal, or if it does not tell its height.
     private static final int ROWS = 40;
+    /// The same for a check, whose output goes to a log: one problem must not hide another.
+    private static final int CHECK_ROWS = 1_000;
     private static final int SERVER_ERROR = 500;
     /// Move the cursor to the top left corner, and clear everything after it.
     private static final String CLEAR = "\u001b[H\u001b[J";
@@ -44,7 +46,7 @@ final class StatusCommand {
             watch(context, text(args, state, rows), rows);
             return;
         }
-        context.print(text(args, state, rows));
+        context.print(text(args, state, args.isSet("check") ? CHECK_ROWS : rows));
         if (args.isSet("check") && !StatusProblems.of(state).stream().allMatch(Problem::advice)) {
             throw CommandException.silent(1);
         }

@@ -394,6 +394,15 @@ class StatusTest {
     }
 
     @Test
+    void checkListsMoreProblemsThanFitOnAScreen() {
+        have(3, 0);
+        IntStream.range(0, 30).forEach(at -> serve("s" + at, "Replicated", 1));
+        script("", "");
+        assertEquals(1, world.run("status", "--check"));
+        assertEquals(30, world.out.toString().lines().filter(line -> line.startsWith("!")).count());
+    }
+
+    @Test
     void checkPassesWithAdviceOnTheNumberOfManagers() {
         have(1, 2);
         script("", "");
