@@ -55,8 +55,8 @@ record RebalanceCommand(CommandContext context) {
                 leaderless = 0;
             } catch (CommandException refused) {
                 if (refused.answered == NOT_FOUND) {
-                    throw CommandException.of("cannot rebalance: the leader or this manager runs "
-                            + "an older version; upgrade it first");
+                    throw CommandException.of("cannot rebalance while a manager runs version 0.5; "
+                            + "upgrade " + String.join(", ", oldManagers()) + " first");
                 }
                 if (refused.answered != UNAVAILABLE || shown == 0
                         || ++leaderless > LEADERLESS_MAX) {
@@ -64,6 +64,14 @@ record RebalanceCommand(CommandContext context) {
                 }
             }
         }
+    }
+
+    /// Nodes have no version in the list while all run the same.
+    private List<String> oldManagers() throws CommandException {
+        return context.list("/nodes").stream()
+                .filter(node -> node.obj("Spec").str("Role").equals("manager")
+                        && node.obj("Description").str("SwarmVersion").matches("(0\\.5\\..*)?"))
+                .map(SwarmState::hostname).sorted().toList();
     }
 
     /// Fails at the first slot that does not run on its new node.
