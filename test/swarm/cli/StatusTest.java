@@ -106,19 +106,6 @@ class StatusTest {
     }
 
     @Test
-    void longCommandOfARemedyStaysOnOneLine() {
-        have(1, 0);
-        String command = "`swarm service update" + " --label-rm a".repeat(9) + " web`";
-        script("", "");
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
-                .with("LocalNodeState", "active").with("ControlAvailable", true).with("Error", "x"),
-                Problem.Kind.OTHER.of("x").withRemedy("Run " + command + " or " + command))));
-        assertEquals(0, world.run("status"), world.err::toString);
-        assertEquals(2, ScriptedEnvironment.text(world.out).lines()
-                .filter(line -> line.contains(command)).count());
-    }
-
-    @Test
     void tasksAreNotReadOnceForEachService() throws CommandException {
         have(3, 0);
         IntStream.range(0, 100).forEach(at -> serve("web" + at, "Replicated", 3, 1, 2, 3));

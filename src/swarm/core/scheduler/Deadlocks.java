@@ -23,6 +23,7 @@ final class Deadlocks {
     private final SortedMap<NodeId, NodeInfo> nodes;
     /// The replacements that were refused, latest last, with the node to which each is bound.
     private final SequencedMap<TaskId, Optional<NodeId>> waiting = new LinkedHashMap<>();
+    /// Whether one was refused since the last search.
     private boolean changed;
 
     Deadlocks(SortedMap<NodeId, NodeInfo> nodes) {
