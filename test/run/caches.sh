@@ -43,7 +43,7 @@ on 2 service update --force --update-monitor 1ms web
 on 1 service logs web
 on 1 status
 for node in 2 1; do
-    on $node leave --force
-    on $node daemon --stop
+    on "$node" leave --force
+    on "$node" daemon --stop
 done
 wait
