@@ -31,6 +31,9 @@ def document(kind, **members):
 
 
 class Registry(http.server.BaseHTTPRequestHandler):
+    # containerd tries TLS first, and falls back only if the refusal has a status line.
+    default_request_version = "HTTP/1.0"
+
     def do_GET(self):
         kind, data = blobs.get(self.path.split("/")[-1], ("text/plain", b""))
         self.send_response(200 if data else 404)
