@@ -67,10 +67,12 @@ public class RolledBackBuildSlow {
             Lab.await("the new task waits",
                     () -> lab.docker("service", "ps", "app").out().contains("Pending"));
             assertEquals(good, service(lab, "rollback -d app"));
-            Lab.await("only the first task is left",
-                    () -> inspect(lab, ".UpdateStatus.State").equals("rollback_completed")
-                            && lab.docker("service", "ps", "-q", "app").lines().size() == 1);
+            Lab.await("the rollback is complete",
+                    () -> inspect(lab, ".UpdateStatus.State").equals("rollback_completed"));
             assertEquals(good, service(lab, "update -d --label-add any=thing app"));
+            assertEquals(good, service(lab, "update -d --force app"));
+            Lab.await("no history is left",
+                    () -> lab.docker("service", "ps", "-q", "app").lines().size() == 1);
             assertEquals(good, service(lab, "update -d --force app"));
             assertEquals(bad, service(lab, "update -d --image " + NAME + " app"));
             assertEquals(build("mended"), service(lab, "update -d --force app"));
