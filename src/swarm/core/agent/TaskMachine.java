@@ -31,8 +31,10 @@ final class TaskMachine {
     /// Interval between inspections of a container that is becoming healthy or being removed.
     private static final long POLL_MS = 1_000;
 
-    /// How long a lost engine is awaited for a task that has not started, or for a job's result.
+    /// How long a lost engine is awaited for a task that has not started.
     private static final long ENGINE_WAIT_MS = 5_000;
+    /// How long it is awaited for a job's result: as long as a lost node.
+    private static final long RESULT_WAIT_MS = 30_000;
 
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
@@ -205,8 +207,8 @@ final class TaskMachine {
     /// - A task that has not started and would not be replaced loses nothing by waiting.
     void onEngineLost(EngineMonitor.Loss loss, List<String> ended, long now, Instant wallClock) {
         boolean ran = state() == TaskState.RUNNING;
-        boolean due = ran && task.jobIteration().isEmpty() || now - loss.since() >= ENGINE_WAIT_MS;
-        if (!due || forgotten || state().terminal()
+        long waitMs = !ran ? ENGINE_WAIT_MS : task.jobIteration().isPresent() ? RESULT_WAIT_MS : 0;
+        if (now - loss.since() < waitMs || forgotten || state().terminal()
                 || !containerId().map(ended::contains).orElse(true)
                 || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
             return;
