@@ -142,11 +142,13 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     /// Returns the tasks that make way for the newest one, which does not run yet. One of them
-    /// serves for as long as possible: the last that runs or, with data, the first.
+    /// serves for as long as possible: the last that runs or, with data, the first. If the newest
+    /// one was rolled back, it makes way itself.
     private List<Task> replaced(List<Task> wanted) {
         Task next = wanted.getLast();
         if (isLeaving(next)) {
-            return List.of();
+            return isOutdated(next) && !next.serves() && wanted.stream()
+                    .anyMatch(task -> runs(task) && !isOutdated(task)) ? List.of(next) : List.of();
         }
         List<Task> old = wanted.stream()
                 .filter(task -> isLeaving(task) && phase(task) != Phase.LOST).toList();

@@ -104,13 +104,11 @@ final class DataAffinity {
         SlotState slot = context.slot;
         Optional<NodeInfo> home = slot.home(task).map(nodes::get);
         boolean pinned = Storage.isPinned(task, slot.service(), context.view.settings());
-        if (slot.home(task).isEmpty()) {
+        if (slot.home(task).isEmpty()
+                || !pinned && home.filter(host -> eligible(host, task)).isEmpty()) {
             return afterLostWriter(slot.wanted().stream().filter(old -> slot.storage(old).hasData()
-                    && old.desiredState() != TaskState.READY).toList(), pinned, context);
-        }
-        if (!pinned && home.filter(host -> eligible(host, task)).isEmpty()) {
-            waits.end(task);
-            return away(context);
+                    && old.desiredState() != TaskState.READY
+                    && !old.nodeId().equals(slot.home(task))).toList(), pinned, context);
         }
         Optional<String> obstacle = home.isEmpty() ? Optional.of("the node was removed")
                 : obstacle(home.get(), task, context)
@@ -150,12 +148,12 @@ final class DataAffinity {
                 .filter(node -> obstacle(node, context.task, context).isEmpty()), context);
     }
 
-    /// Decides for a task without a home: its data is shared, or no task was seen running yet.
+    /// Decides for a task that has no home, or must leave it. An `old` one may write unseen.
     private Verdict afterLostWriter(List<Task> old, boolean pinned, Context context) {
         Optional<Task> writer = old.stream().filter(context.slot::mayWriteUnseen).findFirst();
         if (writer.isEmpty()) {
             waits.end(context.task);
-            return afterOldTasks(Optional.empty(), context);
+            return away(context);
         }
         Node node = context.view.nodeOf(writer.get()).orElseThrow();
         DataWait wait = pinned ? DataWait.FOREVER

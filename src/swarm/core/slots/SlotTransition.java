@@ -94,16 +94,22 @@ final class SlotTransition {
     }
 
     /// Returns what the slot leaves behind when its home changes to this node. An update has caused
-    /// that if the holder has another spec version. Until a move is accepted, further ones still
-    /// name the first node, and a rollback leads there.
+    /// that if the holder has another spec version, or if only the update prevents the return.
+    /// Until a move is accepted, further ones still name the first node, and a rollback leads
+    /// there.
     private static Move move(Task task, Node node, SlotState slot) {
         SlotRecord old = slot.record();
-        boolean byUpdate = slot.holder().map(last -> !last.specVersion().equals(task.specVersion()))
+        boolean keptAway = old.home().flatMap(slot.view()::node).filter(Node::schedulable)
+                .filter(task.spec()::allows)
+                .filter(home -> !slot.service().spec().taskTemplate().allows(home)).isPresent();
+        boolean byUpdate = keptAway || slot.holder()
+                .map(last -> !last.specVersion().equals(task.specVersion()))
                 .orElseGet(() -> old.home().flatMap(slot.view()::node).filter(task.spec()::allows)
                         .isEmpty());
         return old.move().filter(first -> first.concerns(task) && !byUpdate
                         && !first.hostname().equals(node.description().hostname()))
-                .orElse(new Move(old.hostname(), old.sources(), task.specVersion(),
+                .orElse(new Move(old.hostname(), old.sources(),
+                        keptAway ? slot.service().specVersion() : task.specVersion(),
                         old.home().filter(_ -> byUpdate), Optional.of(task.spec().forceUpdate())));
     }
 

@@ -59,6 +59,28 @@ final class MaintenanceTest {
         assertEquals(before, db.nodesBySlot());
     }
 
+    @Test void rollbackReturnsASlotThatTheUpdateKeptFromItsHome() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(2_000);
+        db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id==x']}", ""));
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(2 * PROVED_MS);
+        db.rollBack();
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void slotThatHasJustMovedWaitsForItsNewNode() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(2_000);
+        db.leader.node("n2");
+        db.leader.setStatus(db.spare, Node.State.DOWN);
+        db.run(20_000);
+        db.pending();
+    }
+
     @Test void databaseStaysIfItsNewReservationDoesNotFitItsNode() {
         DataFixture db = new DataFixture("", "");
         db.leader.service("other", 1, onNode("n9", 3));
