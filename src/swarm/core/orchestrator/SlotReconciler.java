@@ -62,13 +62,14 @@ final class SlotReconciler {
 
     /// A task that already has a successor is only shut down. One that ends before its start is
     /// replaced after its delay, which prevents a busy loop. If the oldest task has done the
-    /// slot's work, its replacements are not needed.
+    /// slot's work, its replacements are not needed. To replace a prepared task is no restart.
     private List<Change> restart() {
         List<Change> changes = new ArrayList<>();
         for (Task task : wanted) {
             if ((task.state().terminal() || handover.isEvicted(task)) && !isDelayed(task)) {
                 changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));
-                if (task == wanted.getLast() && slot.mayRestart(task)) {
+                boolean unused = task.desiredState() == TaskState.READY && !task.state().terminal();
+                if (task == wanted.getLast() && (unused || slot.mayRestart(task))) {
                     changes.add(restarter.successor(slot, task, moment));
                 } else if (task.state() == TaskState.COMPLETE && !slot.mayRestart(task)
                         && task == wanted.getFirst() && !handover.isOutdated(task)) {

@@ -189,6 +189,17 @@ final class MaintenanceTest {
                 .map(task -> task.nodeId().orElseThrow()).sorted().toList());
     }
 
+    @Test void preparedTaskOfALostNodeIsReplacedDespiteConditionNone() {
+        running("'Condition':'none'");
+        leader.update(WEB, LeaderFixture.replicated("web", 1,
+                LeaderFixtures.template("j", "'Condition':'none'"), ""));
+        leader.report(leader.desired(WEB).getLast(), TaskState.READY);
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.setStatus(n1, Node.State.READY);
+        leader.runAgents();
+        assertEquals(1, leader.desired(WEB).stream().filter(Task::serves).count());
+    }
+
     @Test void gapsAndDrainsUseUpNoAttempt() {
         running("'MaxAttempts':3");
         for (int i = 0; i < 4; i++) {
