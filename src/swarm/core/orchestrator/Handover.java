@@ -180,13 +180,22 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
         return switch (phase(old)) {
             case ENDED -> false;
             case LOST -> next.nodeId().isPresent() && (!elsewhere(old, next)
-                    || data && slot.storage(old) == Storage.SHARED && slot.mayWriteUnseen(old)
-                    && !passed(old, DataWait.of(slot.service().spec(), Storage.SHARED).ms()));
+                    || data && slot.mayWriteUnseen(old) && !passed(old, lostWaitMs(old)));
             case STOPPING -> data || !startFirst() && !passed(old,
                     Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS + STOP_MS);
             case COMING, DRAINING, RUNNING -> stopsFirst(old) || data && !isOutdated(old)
                     || !startFirst() && isOutdated(next);
         };
+    }
+
+    /// Returns how long a task on a lost node delays one on another node. With local data the two
+    /// have different volumes, so only a stop that was under way is awaited, and not for long.
+    private long lostWaitMs(Task old) {
+        long waitMs = DataWait.of(slot.service().spec(), Storage.SHARED).ms();
+        if (slot.storage(old) == Storage.SHARED) {
+            return waitMs;
+        }
+        return old.shouldStop() ? Math.min(waitMs, STOP_MS) : 0;
     }
 
     /// Returns whether a task may still run on a node that is down.

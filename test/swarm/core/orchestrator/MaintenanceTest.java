@@ -71,6 +71,17 @@ final class MaintenanceTest {
         db.assertRunsOn(db.home);
     }
 
+    @Test void gapWhileTheOldTaskStopsDelaysTheNewOneOnAnotherNode() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
+        db.leader.report(db.newest(), TaskState.READY);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.leader.pass(20_000);
+        assertEquals(TaskState.READY, db.newest().desiredState());
+        db.leader.pass(20_000);
+        assertEquals(TaskState.RUNNING, db.newest().desiredState());
+    }
+
     @Test void slotThatHasJustMovedWaitsForItsNewNode() {
         DataFixture db = new DataFixture("", "");
         db.leader.setStatus(db.home, Node.Availability.DRAIN);
