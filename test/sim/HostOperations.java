@@ -132,7 +132,9 @@ final class HostOperations {
             long noticeMs = (slot.service.data == Workload.Data.NONE ? 0 : DOWN_MS)
                     + (cluster.leader().orElseThrow().host == host ? ELECTION_MS : 0)
                     + MaintenanceOracle.REACTION_MS;
-            if (waitMs < awayMs - noticeMs) {
+            boolean replaced = oracle.running().stream()
+                    .anyMatch(run -> run.slot() == slot && run.host() != host);
+            if (!replaced && waitMs < awayMs - noticeMs) {
                 slot.startBy = cluster.ms() + waitMs + noticeMs;
             }
         }
