@@ -16,6 +16,8 @@ final class CostOracle {
 
     final Reads.Bound steps = new Reads.Bound("a step of a manager", STEP_READS_MAX);
     final Reads.Bound requests = new Reads.Bound("a request", REQUEST_READS_MAX);
+    /// Whether the present request is about the whole swarm, as the plan of a rebalance is.
+    boolean wholeSwarm;
 
     /// Runs a round of a manager, and checks each of its steps.
     void checkRound(IoAction round) {
@@ -26,7 +28,7 @@ final class CostOracle {
     }
 
     <T> T checkRequest(Supplier<T> answer) {
-        return requests.check(answer);
+        return (wholeSwarm ? steps : requests).check(answer);
     }
 
     /// Returns a write that is checked whenever it is decided.

@@ -18,7 +18,7 @@ import swarm.json.Json;
 final class MaintenanceWorld {
     private static final int STEPS = 10;
     private static final long POLL_MS = 1_000;
-    /// At rest no container has started or ended for longer than any restart delay.
+    /// At rest no container has started or ended for longer than any restart delay or stop.
     private static final long QUIET_MS = 10_000;
     private static final long PATIENCE_MS = 200_000;
     private static final long CLOCK_ERROR_MAX_MS = 600_000;

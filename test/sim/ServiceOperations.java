@@ -200,7 +200,9 @@ final class ServiceOperations {
     }
 
     private void rebalance() {
+        world.cluster.costs.wholeSwarm = true;
         Json.Obj plan = operator.read("/swarm/rebalance/plan").asObj();
+        world.cluster.costs.wholeSwarm = false;
         List<String> moved = plan.arr("Moves").stream().map(move -> move.asObj().str("Name"))
                 .toList();
         world.log("rebalance " + moved);
