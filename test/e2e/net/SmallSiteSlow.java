@@ -35,7 +35,7 @@ class SmallSiteSlow {
         lab = new TrafficLab(cluster);
         cluster.heartbeat("1m");
         lab.docker("network create -d overlay front").ok();
-        lab.create("web", -1, "--mode global -p 8080:80 --restart-delay 0s");
+        lab.create("web", -1, "--mode global -p 8080:80 --restart-delay 1h");
         lab.create("dns", 1, "--network front -p mode=host,published=53,target=82,protocol=udp");
         lab.create("proxy", 1, "--network front --read-only --mount type=tmpfs,dst=/www "
                 + "--mount type=bind,src=" + SOCKET + ",dst=" + SOCKET);
@@ -100,6 +100,7 @@ class SmallSiteSlow {
         lab.awaitTasks(5);
     }
 
+    /// The long restart delay keeps the node from starting the task again by itself.
     @Order(5)
     @Test void nodeWhoseTasksHaveDiedGetsNoClientsBeforeItReachesTheLeader() throws IOException {
         String cut = " OUTPUT -p tcp --dport 2377 -j REJECT --reject-with tcp-reset";
@@ -114,6 +115,7 @@ class SmallSiteSlow {
         Lab.await("all clients reach the other task",
                 () -> TestNetwork.sh(lab.client, pages).out().equals(survivor));
         net.sh(1, "iptables -D" + cut);
+        lab.docker("service update -d --no-resolve-image --restart-delay 0s web").ok();
         Lab.await("both nodes serve",
                 () -> TestNetwork.sh(lab.client, pages).out().matches("(\\w+\n){2}"));
     }
