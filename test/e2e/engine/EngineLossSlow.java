@@ -36,7 +36,8 @@ class EngineLossSlow {
             try {
                 Lab.signal("TERM", pid(engine));
                 Lab.await("both run on the manager", () -> manager.taskPids().size() == 2);
-                assertTrue(manager.swarm("status").out().contains("its engine is lost"));
+                String status = manager.swarm("status").out();
+                assertTrue(status.contains("its engine is lost"), status);
             } finally {
                 engine.restart();
             }
