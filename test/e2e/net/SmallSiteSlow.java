@@ -115,6 +115,7 @@ class SmallSiteSlow {
         Lab.await("all clients reach the other task",
                 () -> TestNetwork.sh(lab.client, pages).out().equals(survivor));
         net.sh(1, "iptables -D" + cut);
+        Lab.await("the leader knows", () -> lab.docker("service ps web").out().contains("Failed"));
         lab.docker("service update -d --no-resolve-image --restart-delay 0s web").ok();
         Lab.await("both nodes serve",
                 () -> TestNetwork.sh(lab.client, pages).out().matches("(\\w+\n){2}"));
