@@ -102,7 +102,8 @@ crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 
 	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
 
 fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
-	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)'
+	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)' swarm.json.TemplateFuzzTest
+	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
 
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
 	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'

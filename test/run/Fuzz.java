@@ -13,8 +13,7 @@ public final class Fuzz {
     private static final String[] TESTS = {"swarm.http.HttpReaderTest", "swarm.json.JsonFuzzTest",
             "swarm.core.api.FuzzTest", "swarm.core.api.FieldsTest", "swarm.ca.JoinTokenTest",
             "swarm.cli.CallsTest", "swarm.core.protocol.AgentMessageTest",
-            "swarm.io.wire.FrameReaderTest", "swarm.io.engine.LogFrameTest",
-            "swarm.json.TemplateFuzzTest"};
+            "swarm.io.wire.FrameReaderTest", "swarm.io.engine.LogFrameTest"};
 
     private Fuzz() {
     }
@@ -59,12 +58,13 @@ public final class Fuzz {
         return result;
     }
 
+    /// Takes the seed, the number of inputs, and optionally other tests than the usual ones.
     public static void main(String[] args) throws IOException, InterruptedException {
         long seed = Argument.of("SEED", args, 0).seed();
         long rounds = Argument.of("N", args, 1).number(1, ROUNDS_MAX, ROUNDS);
         System.setProperty("fuzz.seed", "" + seed);
         System.setProperty("fuzz.rounds", "" + rounds);
         System.out.println("fuzz SEED=" + seed + " N=" + rounds);
-        Run.main(TESTS);
+        Run.main(args.length > 2 ? Arrays.copyOfRange(args, 2, args.length) : TESTS);
     }
 }
