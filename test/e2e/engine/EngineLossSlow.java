@@ -2,7 +2,6 @@ package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -36,8 +35,8 @@ class EngineLossSlow {
             try {
                 Lab.signal("TERM", pid(engine));
                 Lab.await("both run on the manager", () -> manager.taskPids().size() == 2);
-                String status = manager.swarm("status").out();
-                assertTrue(status.contains("its engine is lost"), status);
+                Lab.await("the status names the engine", () ->
+                        manager.swarm("status").out().contains("`docker info`"));
             } finally {
                 engine.restart();
             }
