@@ -485,7 +485,9 @@ public final class SimEngine {
         boolean stubborn = container.request.spec().args().getFirst().equals("stubborn");
         long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
                 : 1 + random.nextLong(50);
+        container.stopping = true;
         scheduled.add(now + durationMs, () -> {
+            container.stopping = false;
             if (container.alive()) {
                 exit(container, stubborn ? KILLED : container.onSignal(TERMINATED));
                 sendEvent(container);
@@ -540,7 +542,7 @@ public final class SimEngine {
         return Optional.ofNullable(named.get(name));
     }
 
-    private Optional<SimContainer> byNameOrId(String nameOrId) {
+    Optional<SimContainer> byNameOrId(String nameOrId) {
         return Optional.ofNullable(containers.get(nameOrId)).or(() -> byName(nameOrId));
     }
 }
