@@ -79,7 +79,7 @@ final class SlotApi {
         }
         boolean there = slot.wanted().stream()
                 .anyMatch(task -> task.serves() && task.nodeId().equals(Optional.of(node.id())));
-        if (!there && !(node.schedulable() && node.reports())) {
+        if (!there && !(node.schedulableAsHome() && node.reports())) {
             return Optional.of("the node takes no tasks; it must be ready and active");
         }
         return !there && slot.service().updatePaused()

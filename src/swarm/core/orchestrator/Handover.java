@@ -69,7 +69,7 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
 
     private boolean isBack(Node home) {
         return home.reports()
-                && (home.schedulable() || slot.holder().filter(Task::serves).isPresent());
+                && (home.schedulableAsHome() || slot.holder().filter(Task::serves).isPresent());
     }
 
     /// Returns whether a task must stop because its node is drained or removed, or is down before
@@ -92,10 +92,11 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
                 || slot.wanted().stream().anyMatch(other -> phase(other) == Phase.RUNNING)) {
             return false;
         }
-        Task last = slot.tasks().getLast();
+        Task last = slot.last();
         boolean unschedulable = passed(task, SCHEDULE_MS) && last.state() == TaskState.PENDING
-                && !last.status().err().isEmpty();
-        return last.wanted() && !unschedulable && !passed(task, DRAIN_MS);
+                && last.wanted() && !last.status().err().isEmpty();
+        boolean replaceable = last.wanted() || slot.mayRestart(last);
+        return replaceable && !unschedulable && !passed(task, DRAIN_MS);
     }
 
     /// Returns the wanted tasks that the slot no longer needs.

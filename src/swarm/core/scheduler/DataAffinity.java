@@ -212,13 +212,14 @@ final class DataAffinity {
         List<Task> old = context.occupants(node);
         old.forEach(node::remove);
         Optional<Filter> failing = Filter.of(task, context.view).stream()
-                .filter(filter -> !filter.admits(node, task)).findFirst();
+                .filter(filter -> filter == Filter.READY ? !node.node().schedulableAsHome()
+                        : !filter.admits(node, task)).findFirst();
         old.forEach(node::add);
         return failing;
     }
 
     private static String explain(Filter obstacle, Node node) {
-        if (node.schedulable()) {
+        if (node.schedulableAsHome()) {
             return obstacle.explain("the node");
         }
         if (node.down()) {

@@ -19,7 +19,7 @@ import swarm.core.store.View;
 /// A condition that a node must meet to run a task, and the reason to show if it does not. In the
 /// reason, NODES stands for the rejected nodes. (swarmkit manager/scheduler/filter.go)
 record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
-    private static final Filter READY = new Filter("NODES not available for new tasks",
+    static final Filter READY = new Filter("NODES not available for new tasks",
             (node, _) -> node.node().schedulable());
 
     /// Departs: in Docker a node without its engine is down.

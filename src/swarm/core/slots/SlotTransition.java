@@ -99,9 +99,10 @@ final class SlotTransition {
     /// there.
     private static Move move(Task task, Node node, SlotState slot) {
         SlotRecord old = slot.record();
-        boolean keptAway = old.home().flatMap(slot.view()::node).filter(Node::schedulable)
-                .filter(task.spec()::allows)
-                .filter(home -> !slot.service().spec().taskTemplate().allows(home)).isPresent();
+        boolean keptAway = !task.specVersion().equals(slot.service().specVersion())
+                && !task.spec().equals(slot.service().spec().taskTemplate())
+                && old.home().flatMap(slot.view()::node).filter(Node::schedulableAsHome)
+                        .filter(task.spec()::allows).isPresent();
         boolean byUpdate = keptAway || slot.holder()
                 .map(last -> !last.specVersion().equals(task.specVersion()))
                 .orElseGet(() -> old.home().flatMap(slot.view()::node).filter(task.spec()::allows)
