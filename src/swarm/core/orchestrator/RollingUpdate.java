@@ -4,11 +4,8 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Node;
@@ -22,6 +19,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.UpdateConfig;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
+import swarm.core.orchestrator.SlotPhases.Phase;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -46,16 +44,10 @@ final class RollingUpdate {
     private final DirtySlots dirty;
     /// Whether each slot has been checked once. Before that the failure ratio is not known.
     private boolean surveyed;
-    /// The last new task that has failed, until the failure ratio is checked.
+    /// The last new task that has failed.
     private Optional<Task> culprit = Optional.empty();
-    /// Slots with outdated tasks, as of their last check.
-    private final TreeSet<Slot> outdatedSlots = new TreeSet<>();
-    /// Those of them that [#launch] has to look at: the others wait for an event of their tasks.
-    private final TreeSet<Slot> nextSlots = new TreeSet<>();
-    /// Slots whose new task is starting.
-    private final TreeSet<Slot> startingSlots = new TreeSet<>();
-    /// Slots that only wait for the delay, and when each is done, earliest first.
-    private final SequencedMap<Slot, Long> settlingSlots = new LinkedHashMap<>();
+    /// The slots that were outdated or had a new task. The failure ratio is relative to them.
+    private final SlotPhases phases = new SlotPhases();
     /// Whether a wanted task of the new spec was seen.
     private boolean anyNew;
     /// Tasks of the new spec, whichever loop created them, and since when they
@@ -63,9 +55,6 @@ final class RollingUpdate {
     private final TreeMap<TaskId, Long> newTasks = new TreeMap<>();
     /// Slots in which a new task failed. The update does not wait for its replacement.
     private final TreeSet<Slot> failures = new TreeSet<>();
-    /// All slots that were outdated or had a new task. The failure ratio is
-    /// relative to their number.
-    private final TreeSet<Slot> all = new TreeSet<>();
     /// End of the monitoring time of the last new task that began to run. MIN_VALUE before that.
     private long monitoredUntil = Long.MIN_VALUE;
     /// End of the monitoring after the last slot. NEVER while a slot is left to replace.
@@ -128,11 +117,15 @@ final class RollingUpdate {
     /// would roll this version back. A start that a node has received cannot be taken back in time.
     boolean holds(Task task, View view, Moment moment) {
         Context context = new Context(view.service(task.serviceId()).orElseThrow(), view, moment);
-        UpdateConfig config = context.config();
         return failures.contains(Slot.of(task)) && !context.service.rollingBack()
-                && config.actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
-                && (failures.size() + 1.0) / all.size() > config.maxFailureRatio()
-                && (!startingSlots.isEmpty() || moment.nowMs() < monitoredUntil);
+                && context.config().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK
+                && tooMany(failures.size() + 1, context)
+                && (!phases.in(Phase.STARTING).isEmpty() || moment.nowMs() < monitoredUntil);
+    }
+
+    private boolean tooMany(int failed, Context context) {
+        return context.config().actionOrPause() != UpdateConfig.FailureAction.CONTINUE
+                && (double) failed / phases.size() > context.config().maxFailureRatio();
     }
 
     /// Returns the service's slots. The caller marks those that the next step must check again.
@@ -147,11 +140,11 @@ final class RollingUpdate {
 
     /// Returns when the next step is due if nothing changes before.
     long deadline() {
-        return settlingSlots.isEmpty() ? completeAt
-                : Math.min(completeAt, settlingSlots.firstEntry().getValue());
+        return Math.min(completeAt, phases.deadline());
     }
 
-    /// Returns the next changes. Empty while the update only waits.
+    /// Returns the next changes. Empty while the update only waits. It begins, gives slots their
+    /// turn and completes only when the phase of every slot is known.
     List<Transaction> step(Service service, View view, Moment moment) {
         Context context = new Context(service, view, moment);
         if (service.updatePaused()) {
@@ -160,12 +153,8 @@ final class RollingUpdate {
         }
         List<Transaction> wanted = checkSlots(context);
         surveyed |= !dirty.hasDirty();
-        if (surveyed && culprit.isPresent()) {
-            if ((double) failures.size() / all.size() > context.config().maxFailureRatio()
-                    && context.config().actionOrPause() != UpdateConfig.FailureAction.CONTINUE) {
-                return fail(culprit.get(), context);
-            }
-            culprit = Optional.empty();
+        if (surveyed && culprit.isPresent() && tooMany(failures.size(), context)) {
+            return fail(culprit.get(), context);
         }
         if (!wanted.isEmpty() || dirty.hasDirty()) {
             return wanted;
@@ -180,44 +169,62 @@ final class RollingUpdate {
     /// Checks the next slots that have changed, and returns what they need.
     private List<Transaction> checkSlots(Context context) {
         List<Transaction> wanted = new ArrayList<>();
+        phases.endDelays(context.moment.nowMs()).forEach(dirty::touch);
         for (int i = 0; i < ControlLoop.CHECKS_MAX && dirty.hasDirty()
                 && wanted.size() < ControlLoop.BATCH_CHANGES / 2; i++) {
             Slot slot = dirty.takeDirty(context.view);
             List<Task> present = present(slot, context);
             if (context.underWay()) {
                 culprit = failed(slot, context).or(() -> culprit);
-                follow(slot, present, context);
-                if (awaitsRestart(present, context)) {
-                    wanted.add(replace(slot, present, context));
-                }
             }
-            classify(slot, present, context);
+            advance(slot, present, context);
+            if (awaitsRestart(present, context)) {
+                wanted.add(replace(slot, present, context));
+            }
         }
         return wanted;
     }
 
-    /// Notes whether a slot has outdated tasks, and whether it can be replaced. A slot whose new
-    /// tasks have used up their attempts keeps its old task.
-    private void classify(Slot slot, List<Task> present, Context context) {
-        long outdated = present.stream().filter(context::isOutdated).count();
-        anyNew |= present.stream().anyMatch(task ->
-                task.wanted() && task.specVersion().equals(spec));
-        outdatedSlots.remove(slot);
-        nextSlots.remove(slot);
-        if (outdated > 0) {
-            outdatedSlots.add(slot);
-            all.add(slot);
-            if (outdated == present.size() && !failures.contains(slot)) {
-                nextSlots.add(slot);
-            }
+    /// Gives a slot the phase that its tasks have reached. Only time ends a delay.
+    private void advance(Slot slot, List<Task> present, Context context) {
+        Phase before = phases.of(slot);
+        Phase reached = phase(slot, present, context);
+        boolean hasNew = present.stream().anyMatch(this::isNew);
+        boolean started = before == Phase.STARTING && reached != Phase.STARTING;
+        long now = context.moment.nowMs();
+        anyNew |= hasNew;
+        if (started && !failures.contains(slot)) {
+            monitoredUntil = now + context.config().monitorNs() / NANOS_PER_MS;
         }
+        if (started && context.delayMs() > 0) {
+            phases.delay(slot, now + context.delayMs());
+        } else if (before != Phase.DELAYED && (reached != before || hasNew)) {
+            phases.set(slot, reached);
+        }
+    }
+
+    private Phase phase(Slot slot, List<Task> present, Context context) {
+        boolean failed = failures.contains(slot);
+        if (context.underWay() && !failed && present.stream().anyMatch(task ->
+                isNew(task) && task.state().before(TaskState.RUNNING))) {
+            return Phase.STARTING;
+        }
+        long outdated = present.stream().filter(context::isOutdated).count();
+        if (outdated == 0) {
+            return Phase.DONE;
+        }
+        return outdated == present.size() && !failed ? Phase.WAITING : Phase.REMAINING;
+    }
+
+    private boolean isNew(Task task) {
+        return task.wanted() && task.specVersion().equals(spec);
     }
 
     /// Starts the update. An update with nothing to replace gets no status, except for
     /// a global service without tasks: it is reported complete, because clients could
     /// not tell from its tasks.
     private List<Transaction> begin(Context context) {
-        over = outdatedSlots.isEmpty() && !overtaken(context);
+        over = phases.allDone() && !overtaken(context);
         if (!over) {
             return context.status(UpdateStatus.State.UPDATING, "update in progress");
         }
@@ -264,8 +271,7 @@ final class RollingUpdate {
         Optional<Task> failed = Optional.empty();
         long now = context.moment.nowMs();
         for (Task task : context.view.tasksIn(slot)) {
-            if (task.wanted() && task.specVersion().equals(spec)) {
-                all.add(slot);
+            if (isNew(task)) {
                 newTasks.merge(task.id(), task.state() == TaskState.RUNNING ? now
                         : NEVER, Math::min);
             }
@@ -301,22 +307,6 @@ final class RollingUpdate {
                                 "update rolled back" + because)), context.view)));
     }
 
-    /// Updates `startingSlots`. A slot whose new task is no longer starting
-    /// is done after the delay.
-    private void follow(Slot slot, List<Task> present, Context context) {
-        boolean coming = !failures.contains(slot) && present.stream().anyMatch(task ->
-                task.specVersion().equals(spec) && task.state().before(TaskState.RUNNING));
-        if (coming && !settlingSlots.containsKey(slot)) {
-            startingSlots.add(slot);
-        } else if (startingSlots.remove(slot)) {
-            settlingSlots.put(slot, context.moment.nowMs() + context.delayMs());
-            if (!failures.contains(slot)) {
-                monitoredUntil = context.moment.nowMs()
-                        + context.config().monitorNs() / NANOS_PER_MS;
-            }
-        }
-    }
-
     /// Returns whether the slot's task has still to be started in the version that is being rolled
     /// back. It is replaced at once, because the slot's turn may come later than that start.
     private static boolean awaitsRestart(List<Task> present, Context context) {
@@ -326,29 +316,24 @@ final class RollingUpdate {
                                 || task.state().before(TaskState.STARTING)));
     }
 
+    /// Gives the next slots their turn. The change of a slot's node may not have been seen yet.
     private List<Transaction> launch(Context context) {
-        while (!settlingSlots.isEmpty()
-                && settlingSlots.firstEntry().getValue() <= context.moment.nowMs()) {
-            settlingSlots.pollFirstEntry();
-        }
-        long parallelism = context.config().parallelism();
         List<Transaction> wanted = new ArrayList<>();
-        for (Iterator<Slot> slots = nextSlots.iterator(); slots.hasNext(); ) {
-            Slot slot = slots.next();
-            if (parallelism > 0 && startingSlots.size() + settlingSlots.size() >= parallelism
-                    || wanted.size() >= ControlLoop.BATCH_CHANGES / 3) {
-                break;
-            }
+        while (!phases.in(Phase.WAITING).isEmpty() && hasRoom(context.config().parallelism())
+                && wanted.size() < ControlLoop.BATCH_CHANGES / 3) {
+            Slot slot = phases.in(Phase.WAITING).first();
             List<Task> present = present(slot, context);
-            if (present.stream().noneMatch(context::isOutdated)) {
-                outdatedSlots.remove(slot);
-                slots.remove();
-            } else if (!startingSlots.contains(slot) && !settlingSlots.containsKey(slot)
-                    && present.stream().allMatch(context::isOutdated)) {
+            advance(slot, present, context);
+            if (phases.of(slot) == Phase.WAITING) {
                 wanted.add(replace(slot, present, context));
             }
         }
         return wanted;
+    }
+
+    private boolean hasRoom(long parallelism) {
+        int busy = phases.in(Phase.STARTING).size() + phases.in(Phase.DELAYED).size();
+        return parallelism <= 0 || busy < parallelism;
     }
 
     private Transaction replace(Slot slot, List<Task> old, Context context) {
@@ -357,15 +342,14 @@ final class RollingUpdate {
         Change.Create next = NewTask.create(slot, context.service,
                 startFirst ? TaskState.RUNNING : TaskState.READY, context.view, context.moment);
         newTasks.put(new TaskId(next.object().key()), NEVER);
-        settlingSlots.remove(slot);
-        startingSlots.add(slot);
+        phases.set(slot, Phase.STARTING);
         return Transaction.of(next);
     }
 
     /// Ends the update once its monitoring time is over. An update that replaced
     /// nothing is not monitored.
     private List<Transaction> complete(Context context) {
-        if (!outdatedSlots.isEmpty() || !startingSlots.isEmpty() || !settlingSlots.isEmpty()) {
+        if (!phases.allDone()) {
             completeAt = NEVER;
             return List.of();
         }
