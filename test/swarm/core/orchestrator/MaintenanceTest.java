@@ -13,11 +13,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 import swarm.core.store.Snapshot;
 import swarm.json.JsonException;
 
@@ -68,6 +71,30 @@ final class MaintenanceTest {
         db.run(2 * PROVED_MS);
         db.rollBack();
         db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void rollbackReturnsASlotWhoseUpdateDidNotFitItsHome() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(2_000);
+        db.leader.update(DB, spec(1, "i", memory(5), ""));
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(2 * PROVED_MS);
+        db.rollBack();
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void slotReturnsToAHomeWhoseHeartbeatsHaveFailedRepeatedly() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(2_000);
+        Node home = db.leader.view.node(db.home).orElseThrow();
+        db.leader.write(new Change.Update(home.withStatus(new Node.Status(Node.State.UNKNOWN,
+                Problem.causes(NodeProblems.of(home.description(), true)), ""))));
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(2_000);
         db.assertRunsOn(db.home);
     }
 

@@ -67,6 +67,16 @@ final class StartFirstDrainTest {
         assertEquals(4, leader.tasks(web).size());
     }
 
+    @Test void replacementOfAnEarlierDrainDoesNotShortenTheNext() {
+        NodeId n2 = drain();
+        leader.setStatus(n2, Node.Availability.DRAIN);
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        leader.setStatus(n2, Node.Availability.ACTIVE);
+        leader.runAgents();
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        assertOld(TaskState.RUNNING);
+    }
+
     @Test void drainEndsAfterTenSecondsIfNoNodeCanTakeTheReplacement() {
         runOnN1(1, LeaderFixtures.template("i", ""));
         leader.setStatus(n1, Node.Availability.DRAIN);
