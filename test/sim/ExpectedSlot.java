@@ -60,6 +60,7 @@ final class ExpectedSlot {
         return home.filter(its -> its != host).isPresent();
     }
 
+    /// A task that is being replaced because of its host has no restart delay.
     void onFailure(long nowMs) {
         long attempts = service.restartPolicy().num("MaxAttempts");
         failuresMax++;
@@ -68,7 +69,7 @@ final class ExpectedSlot {
             runs = Runs.NEVER;
         } else if (attempts > 0 && failuresMax > attempts) {
             runs = Runs.MAY;
-        } else {
+        } else if (!displaced) {
             startFrom = nowMs + service.restartDelayMs();
             startBy = startFrom + MaintenanceOracle.REACTION_MS;
         }

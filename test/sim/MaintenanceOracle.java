@@ -108,17 +108,12 @@ final class MaintenanceOracle {
         }
     }
 
-    /// Lets the program of a container fail. After the stop signal, its end is no failure.
+    /// Lets the program of a container fail.
     void crash(Run run) {
-        boolean stopping = run.host.engine.byNameOrId(run.container.id()).orElseThrow().stopping;
         run.host.engine.kill(run.container.name());
         run.host.wakeAgent();
-        if (stopping) {
-            observe(run.host);
-        } else {
-            end(run, "crashes");
-            run.slot.onFailure(world.ms());
-        }
+        end(run, "crashes");
+        run.slot.onFailure(world.ms());
     }
 
     /// Compares a host's containers with those that were seen last.

@@ -30,8 +30,6 @@ final class SimContainer {
     int startBoot;
     /// Whether its program has ended by itself.
     boolean finished;
-    /// Whether it has received the stop signal and still runs.
-    boolean stopping;
     /// Whether its health check fails.
     boolean sick;
     Optional<Container.Health> health = Optional.empty();

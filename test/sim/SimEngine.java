@@ -485,9 +485,7 @@ public final class SimEngine {
         boolean stubborn = container.request.spec().args().getFirst().equals("stubborn");
         long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
                 : 1 + random.nextLong(50);
-        container.stopping = true;
         scheduled.add(now + durationMs, () -> {
-            container.stopping = false;
             if (container.alive()) {
                 exit(container, stubborn ? KILLED : container.onSignal(TERMINATED));
                 sendEvent(container);
@@ -542,7 +540,7 @@ public final class SimEngine {
         return Optional.ofNullable(named.get(name));
     }
 
-    Optional<SimContainer> byNameOrId(String nameOrId) {
+    private Optional<SimContainer> byNameOrId(String nameOrId) {
         return Optional.ofNullable(containers.get(nameOrId)).or(() -> byName(nameOrId));
     }
 }
