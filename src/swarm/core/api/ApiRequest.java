@@ -1,14 +1,14 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// A parsed HTTP request: the decoded path, the query parameters by name, and the headers by
 /// lower-case name. A record, so that it can be sent to the leader.
@@ -46,12 +46,13 @@ public record ApiRequest(String method, String path, SortedMap<String, List<Stri
         };
     }
 
-    /// Returns an error if `since` or `until` does not match the pattern `form`.
-    Optional<String> wrongTime(String form) {
-        return Stream.of("since", "until")
-                .filter(bound -> !value(bound).isEmpty() && !value(bound).matches(form)).findFirst()
-                .map(bound -> "invalid timestamp \"" + value(bound) + "\" for " + bound
-                        + ": expected seconds since 1970");
+    /// Refuses a `since` or `until` that does not match the pattern `form`, with this status.
+    void checkTimes(String form, int status) throws ApiException {
+        for (String bound : List.of("since", "until")) {
+            refuseIf(!value(bound).isEmpty() && !value(bound).matches(form), status,
+                    "invalid timestamp \"" + value(bound) + "\" for " + bound
+                    + ": expected seconds since 1970");
+        }
     }
 
     /// Returns a header by its lower-case name; empty if it is absent.

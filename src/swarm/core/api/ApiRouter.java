@@ -119,15 +119,19 @@ public final class ApiRouter {
             return new Route.PassThrough();
         }
         List<String> parts = parts(request.path());
-        return switch (parts.getFirst()) {
-            case "_ping" -> new Route.Local(Route.LocalEndpoint.PING);
-            case "version" -> new Route.Local(Route.LocalEndpoint.VERSION);
-            case "info" -> new Route.Local(Route.LocalEndpoint.INFO);
-            case "events" -> EventFilter.route(request);
-            case "swarm" -> SwarmApi.route(request, shape(request, parts));
-            default -> stale(request,
-                    object(request, shape(request, parts), parts.get(parts.size() > 1 ? 1 : 0)));
-        };
+        try {
+            return switch (parts.getFirst()) {
+                case "_ping" -> new Route.Local(Route.LocalEndpoint.PING);
+                case "version" -> new Route.Local(Route.LocalEndpoint.VERSION);
+                case "info" -> new Route.Local(Route.LocalEndpoint.INFO);
+                case "events" -> EventFilter.route(request);
+                case "swarm" -> SwarmApi.route(request, shape(request, parts));
+                default -> stale(request, object(request, shape(request, parts),
+                        parts.get(parts.size() > 1 ? 1 : 0)));
+            };
+        } catch (ApiException refused) {
+            return new Route.Refused(refused.answer());
+        }
     }
 
     /// Turns a read into a stale read if the client also accepts it from a
@@ -137,7 +141,7 @@ public final class ApiRouter {
                 ? new Route.Stale(read.query()) : route;
     }
 
-    private static Route object(ApiRequest request, String shape, String id) {
+    private static Route object(ApiRequest request, String shape, String id) throws ApiException {
         SecretConfigApi files = shape.contains(" secrets")
                 ? SecretConfigApi.SECRET : SecretConfigApi.CONFIG;
         return switch (shape) {
@@ -162,7 +166,7 @@ public final class ApiRouter {
             case "GET secrets/*", "GET configs/*" -> files.inspect(id);
             case "POST secrets/*/update", "POST configs/*/update" -> files.update(id, request);
             case "DELETE secrets/*", "DELETE configs/*" -> files.remove(id);
-            case "GET networks" -> NetworkList.route(request);
+            case "GET networks" -> new Route.Read(new NetworkList(Filters.parse(request)));
             case "POST networks/create" -> NetworkWrites.create(request);
             case "POST networks/prune" -> NetworkPrune.route(request);
             case "GET networks/*" -> NetworkApi.inspect(id);

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -38,19 +40,13 @@ public final class EventFilter {
                         .text(), StandardCharsets.UTF_8);
     }
 
-    static Route route(ApiRequest request) {
-        Optional<String> wrong = request.wrongTime(TIME);
-        if (wrong.isPresent()) {
-            return new Route.Refused(400, wrong.get());
-        }
-        return Filters.route(request, filters -> {
-            EventFilter query = new EventFilter(request, filters);
-            return query.until.isPresent()
-                    && query.since.filter(query.until.get()::isBefore).isPresent()
-                    ? new Route.Refused(400, "`since` time (" + request.value("since")
-                            + ") cannot be after `until` time (" + request.value("until") + ")")
-                    : new Route.Events(query);
-        });
+    static Route route(ApiRequest request) throws ApiException {
+        request.checkTimes(TIME, 400);
+        EventFilter query = new EventFilter(request, Filters.parse(request));
+        refuseIf(query.since.orElse(Instant.MIN).isAfter(query.until.orElse(Instant.MAX)), 400,
+                "`since` time (" + request.value("since") + ") cannot be after `until` time ("
+                + request.value("until") + ")");
+        return new Route.Events(query);
     }
 
     private static Optional<Instant> time(String text) {

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,40 +24,44 @@ record Filters(SortedMap<String, List<String>> values) {
     private static final String STACK = Table.STACK_LABEL + "=";
 
     /// Returns the route of a list request that supports only the filters in `known`.
-    static Route list(ApiRequest request, List<String> known, Function<Filters, Query> query) {
-        return route(request, filters -> new Route.Read((view, quorum) -> filters.unknown(known)
-                .orElseGet(() -> query.apply(filters).answer(view, quorum))));
+    static Route list(ApiRequest request, List<String> known,
+            Function<Filters, Query.Handler> query) throws ApiException {
+        Filters filters = parse(request);
+        return Route.read((view, quorum) -> {
+            filters.checkNames(known);
+            return query.apply(filters).answer(view, quorum);
+        });
     }
 
-    /// Returns an error if a filter is not one of `known`; otherwise empty.
-    Optional<ApiResponse> unknown(List<String> known) {
-        return values.keySet().stream().filter(name -> !known.contains(name)).findFirst()
-                .map(name -> ApiResponse.error(400, "Invalid filter '" + name + "'"));
+    /// Refuses a filter that is not one of `known`.
+    void checkNames(List<String> known) throws ApiException {
+        for (String name : values.keySet()) {
+            refuseIf(!known.contains(name), 400, "Invalid filter '" + name + "'");
+        }
     }
 
-    /// Returns the route of a request that may have filters; a refusal if they are malformed.
-    static Route route(ApiRequest request, Function<Filters, Route> route) {
+    static Filters parse(ApiRequest request) throws ApiException {
         String text = request.value("filters");
         TreeMap<String, List<String>> values = new TreeMap<>();
         try {
             Json json = text.isEmpty() || text.equals("null") ? Json.obj() : Json.parse(text);
             if (!(json instanceof Json.Obj object)) {
-                return refused(json.text());
+                throw malformed(json.text());
             }
             for (Map.Entry<String, Json> filter : object.members().entrySet()) {
                 if (!wellFormed(filter.getValue())) {
-                    return refused(filter.getValue().text() + " at " + filter.getKey());
+                    throw malformed(filter.getValue().text() + " at " + filter.getKey());
                 }
                 values.put(filter.getKey(), valuesOf(filter.getValue()));
             }
-            return route.apply(new Filters(values));
+            return new Filters(values);
         } catch (JsonException e) {
-            return new Route.Refused(400, "filters are " + e.getMessage());
+            throw new ApiException(400, "filters are " + e.getMessage());
         }
     }
 
-    private static Route refused(String found) {
-        return new Route.Refused(400, "filters: found " + found + ", expected " + FORMS);
+    private static ApiException malformed(String found) {
+        return new ApiException(400, "filters: found " + found + ", expected " + FORMS);
     }
 
     private static boolean wellFormed(Json filter) {
@@ -75,11 +81,11 @@ record Filters(SortedMap<String, List<String>> values) {
         return values;
     }
 
-    /// Returns an error if a value of the filter is not one of `words`; otherwise empty.
-    Optional<ApiResponse> unknownValue(String filter, List<String> words) {
-        return words(filter).filter(value -> !words.contains(value)).findFirst()
-                .map(value -> ApiResponse.error(400,
-                        "Invalid " + filter + " filter: '" + value + "'"));
+    /// Refuses a value of the filter that is not one of `known`.
+    void checkValues(String filter, List<String> known) throws ApiException {
+        for (String value : words(filter).toList()) {
+            refuseIf(!known.contains(value), 400, "Invalid " + filter + " filter: '" + value + "'");
+        }
     }
 
     /// Returns the values of a filter; empty if it is not used.

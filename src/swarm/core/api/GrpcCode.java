@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import swarm.core.model.Phrases;
 
 /// The error codes of Docker's manager, each with its HTTP status. The text of such an error starts
@@ -18,9 +20,9 @@ enum GrpcCode {
         this.status = status;
     }
 
-    /// Returns the response for an error with this code.
-    ApiResponse error(String text) {
-        return ApiResponse.error(status, text(text));
+    /// Returns the refusal with this code.
+    ApiException exception(String text) {
+        return new ApiException(status, text(text));
     }
 
     /// Returns the error's text with the prefix of this code.
@@ -28,8 +30,8 @@ enum GrpcCode {
         return "rpc error: code = " + code + " desc = " + text;
     }
 
-    /// The error for an update that was made from an older version of the object.
-    static ApiResponse outOfSequence() {
-        return UNKNOWN.error(Phrases.OUT_OF_SEQUENCE);
+    /// Refuses an update that was not made from the current version of the object.
+    static void checkSequence(boolean current) throws ApiException {
+        refuseIf(!current, UNKNOWN, Phrases.OUT_OF_SEQUENCE);
     }
 }

@@ -24,6 +24,10 @@ import swarm.json.RecordCodec;
 /// service that has a published port and no network is shown with addresses of nodes, where that
 /// port works. (prometheus discovery/moby/tasks.go, services.go)
 final class IngressNetwork {
+    /// The answer to either step of Docker's recipe, which replaces the network.
+    static final String IRREPLACEABLE = "cannot replace the ingress network: published ports use "
+            + "no network here; to lower their MTU, create any overlay network with --opt "
+            + Network.MTU_OPTION + "=N";
     private static final String NAME = "ingress";
     private static final Network.Driver DRIVER =
             new Network.Driver(NetworkApi.OVERLAY, new TreeMap<>());
@@ -34,13 +38,6 @@ final class IngressNetwork {
             List.of());
 
     private IngressNetwork() { }
-
-    /// Returns the answer to either step of Docker's recipe, which replaces the network.
-    static ApiResponse irreplaceable() {
-        return ApiResponse.error(501, "cannot replace the ingress network: published ports use no "
-                + "network here; to lower their MTU, create any overlay network with --opt "
-                + Network.MTU_OPTION + "=N");
-    }
 
     /// Returns the network as it is listed, while a service is on it.
     static Optional<Json.Obj> listed(View view) {

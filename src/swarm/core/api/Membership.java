@@ -1,5 +1,9 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.ALREADY_EXISTS;
+import static swarm.core.api.GrpcCode.FAILED_PRECONDITION;
+
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -31,9 +35,14 @@ public final class Membership {
 
     /// The node that sends a request. `joinedMs` is when it asked to join, by its own clock.
     public record Requester(NodeId id, long joinedMs) {
-        /// Whether this request is stale: the node has left or joined again since.
-        private boolean isGone(Node node) {
-            return node.joinedMs() > joinedMs || node.joinedMs() == joinedMs && node.left();
+        /// Refuses a stale request: the node has left or joined again since.
+        private void checkCurrent(Node node) throws ApiException {
+            if (node.joinedMs() > joinedMs || node.joinedMs() == joinedMs && node.left()) {
+                throw FAILED_PRECONDITION.exception("node " + node.id() + " has joined since this "
+                        + "request (joined " + Instant.ofEpochMilli(node.joinedMs())
+                        + ", request from " + Instant.ofEpochMilli(joinedMs)
+                        + "); if its clock was set back, correct it, then join again");
+            }
         }
     }
 
@@ -61,55 +70,37 @@ public final class Membership {
     /// Adds a machine as a worker.
     public static WriteOperation worker(String token, Requester requester,
             Node.Availability availability, String addr) {
-        return (latestView, moment) -> {
-            if (!roleOf(latestView, token).equals(Optional.of(Node.Role.WORKER))) {
-                return invalidToken();
-            }
-            Optional<Node> old = latestView.node(requester.id());
-            if (old.filter(requester::isGone).isPresent()) {
-                return staleRequest(old.get(), requester);
-            }
-            if (old.flatMap(Node::manager).isPresent()) {
-                return new WriteResult.Refuse(
-                        GrpcCode.ALREADY_EXISTS.error("node " + requester.id() + " is already "
-                                + "a manager of this swarm; demote it, or let it leave the swarm "
-                                + "first"));
-            }
-            return propose(
-                    nodeRecord(old.orElseGet(() -> fresh(requester.id(), addr, moment.wallClock())),
-                            Node.Role.WORKER, availability, addr)
-                    .withJoinedMs(requester.joinedMs()));
-        };
+        return WriteOperation.of((latestView, moment) -> {
+            refuseIf(!roleOf(latestView, token).equals(Optional.of(Node.Role.WORKER)), 400,
+                    Messages.INVALID_TOKEN);
+            Node before = recordOf(requester, addr, latestView, moment.wallClock());
+            refuseIf(before.manager().isPresent(), ALREADY_EXISTS, "node " + before.id() + " is "
+                    + "already a manager of this swarm; demote it, or let it leave the swarm "
+                    + "first");
+            Node worker = nodeRecord(before, Node.Role.WORKER, availability, addr);
+            return new WriteResult.Propose(put(worker.withJoinedMs(requester.joinedMs())), 200);
+        });
     }
 
     /// Makes a machine a raft member after the leader has dialled it back. This needs a manager's
     /// token, or no token if an operator has promoted the node.
     public static WriteOperation joinRaft(Optional<String> token, Requester requester,
-            Node.Manager raftMember,
-            Node.Availability availability) {
-        return (latestView, moment) -> {
+            Node.Manager raftMember, Node.Availability availability) {
+        return WriteOperation.of((latestView, moment) -> {
             NodeId id = requester.id();
             String addr = raftMember.addr();
-            Optional<Node> old = latestView.node(id);
             boolean allowed = token.map(text -> roleOf(latestView, text))
-                    .orElseGet(() -> old.map(node -> node.spec().role()))
+                    .orElseGet(() -> latestView.node(id).map(node -> node.spec().role()))
                     .equals(Optional.of(Node.Role.MANAGER));
-            if (!allowed) {
-                return invalidToken();
-            }
-            if (old.filter(requester::isGone).isPresent()) {
-                return staleRequest(old.get(), requester);
-            }
+            refuseIf(!allowed, 400, Messages.INVALID_TOKEN);
+            Node before = recordOf(requester, host(addr), latestView, moment.wallClock());
             Optional<Node> holder = latestView.nodes().stream().filter(node -> !node.id().equals(id)
                     && node.manager().filter(m -> m.addr().equals(addr)).isPresent()).findFirst();
             if (holder.filter(node -> node.status().state() != Node.State.DOWN).isPresent()) {
-                return new WriteResult.Refuse(
-                        GrpcCode.ALREADY_EXISTS.error("address " + addr + " is in use by manager "
-                                + holder.get().id()
-                                + "; choose another --advertise-addr, or wait until "
-                                + "that node is down"));
+                throw ALREADY_EXISTS.exception("address " + addr + " is in use by manager "
+                        + holder.get().id() + "; choose another --advertise-addr, or wait until "
+                        + "that node is down");
             }
-            Node before = old.orElseGet(() -> fresh(id, host(addr), moment.wallClock()));
             Node manager = nodeRecord(before, Node.Role.MANAGER, token.isPresent() ? availability
                     : before.spec().availability(), host(addr));
             List<Change> changes = new ArrayList<>();
@@ -117,7 +108,7 @@ public final class Membership {
             changes.add(put(manager.withManager(Optional.of(raftMember))
                     .withJoinedMs(requester.joinedMs())));
             return new WriteResult.Propose(changes, ApiResponse.empty(200));
-        };
+        });
     }
 
     /// Removes a node from the swarm, and the containers of its users from the networks. Its record
@@ -125,7 +116,7 @@ public final class Membership {
     /// and gets the status 202; it repeats the request until it is no longer a raft member. A node
     /// that has joined again since then stays.
     public static WriteOperation leave(Requester requester) {
-        return (latestView, _) -> {
+        return WriteOperation.of((latestView, _) -> {
             NodeId id = requester.id();
             Optional<Node> node = latestView.node(id);
             if (node.filter(stored -> stored.joinedMs() <= requester.joinedMs()).isEmpty()) {
@@ -138,12 +129,11 @@ public final class Membership {
                         node.get().status().addr()))));
                 return new WriteResult.Propose(changes, ApiResponse.empty(200));
             }
-            if (raftMembers(latestView).allMatch(other -> other.id().equals(id))) {
-                return new WriteResult.Refuse(ApiResponse.error(503, Messages.LAST_MANAGER));
-            }
+            refuseIf(raftMembers(latestView).allMatch(other -> other.id().equals(id)), 503,
+                    Messages.LAST_MANAGER);
             return new WriteResult.Propose(worker.equals(node.get()) ? List.of()
                     : List.of(put(worker)), ApiResponse.empty(202));
-        };
+        });
     }
 
     /// Returns the changes that start the next epoch, that of `cluster`, with the node `self` as
@@ -167,27 +157,21 @@ public final class Membership {
                 && node.spec().role() == Node.Role.MANAGER);
     }
 
-    private static WriteResult staleRequest(Node node, Requester requester) {
-        return new WriteResult.Refuse(
-                GrpcCode.FAILED_PRECONDITION.error("node " + node.id()
-                        + " has joined since this request (joined "
-                        + Instant.ofEpochMilli(node.joinedMs()) + ", request from "
-                        + Instant.ofEpochMilli(requester.joinedMs())
-                        + "); if its clock was set back, correct it, then join again"));
-    }
-
-    private static WriteResult invalidToken() {
-        return new WriteResult.Refuse(ApiResponse.error(400, Messages.INVALID_TOKEN));
-    }
-
     /// Compares in constant time, so that the duration does not reveal where the texts differ.
     private static boolean same(String one, String other) {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8),
                 other.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Node fresh(NodeId id, String addr, Instant now) {
-        return new Node(id, Version.NONE, now, now,
+    /// Returns the record that a joining machine has, or a new one.
+    private static Node recordOf(Requester requester, String addr, View view, Instant now)
+            throws ApiException {
+        Optional<Node> old = view.node(requester.id());
+        if (old.isPresent()) {
+            requester.checkCurrent(old.get());
+            return old.get();
+        }
+        return new Node(requester.id(), Version.NONE, now, now,
                 new Node.Spec("", new TreeMap<>(), Node.Role.WORKER, Node.Availability.ACTIVE),
                 Node.Description.EMPTY, new Node.Status(Node.State.UNKNOWN, "", addr),
                 Optional.empty());
@@ -221,9 +205,5 @@ public final class Membership {
     private static Change put(Node node) {
         return node.version().equals(Version.NONE) ? new Change.Create(node)
                 : new Change.Update(node);
-    }
-
-    private static WriteResult propose(Node node) {
-        return new WriteResult.Propose(List.of(put(node)), ApiResponse.empty(200));
     }
 }

@@ -2,7 +2,6 @@ package swarm.core.api;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /// Docker's messages that are used in more than one place.
 public final class Messages {
@@ -113,11 +112,6 @@ public final class Messages {
             case 2 -> "2 managers, neither of which may then be lost";
             default -> others + " managers";
         };
-    }
-
-    /// Returns the error if a rule is broken; otherwise empty.
-    static <T> Optional<T> when(boolean broken, T error) {
-        return broken ? Optional.of(error) : Optional.empty();
     }
 
     /// Returns a constant as Docker writes it.

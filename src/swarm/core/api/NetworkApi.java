@@ -1,5 +1,8 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.FAILED_PRECONDITION;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +30,15 @@ final class NetworkApi {
     private NetworkApi() { }
 
     static Route inspect(String id) {
-        return new Route.Read((view, _) -> Lookup.network(view, id)
-                .fold(network -> ApiResponse.json(200, json(network, peers(network, view))),
-                missed -> IngressNetwork.find(view, id).map(shown -> ApiResponse.json(200, shown))
-                        .orElse(missed)));
+        return Route.read((view, _) -> {
+            try {
+                Network network = Lookup.network(view, id);
+                return ApiResponse.json(200, json(network, peers(network, view)));
+            } catch (ApiException missed) {
+                return ApiResponse.json(200,
+                        IngressNetwork.find(view, id).orElseThrow(() -> missed));
+            }
+        });
     }
 
     /// The nodes that have containers on the network. (Docker's `PeerInfo`)
@@ -51,16 +59,23 @@ final class NetworkApi {
 
     /// A network whose services are gone can be removed while their tasks still stop.
     static Route remove(String id) {
-        return new Route.Write((latestView, moment) -> Lookup.network(latestView, id).fold(
-                network -> user(network, latestView)
-                .or(() -> Rollback.user(network, latestView, moment.wallClock()))
-                .<WriteResult>map(user -> new WriteResult.Refuse(
-                        GrpcCode.FAILED_PRECONDITION.error("network " + network.id()
-                                + " is in use by " + user)))
-                .orElseGet(() -> new WriteResult.Propose(List.of(Change.Delete.of(network)),
-                        ApiResponse.empty(204))),
-                missed -> new WriteResult.Refuse(IngressNetwork.find(latestView, id).isPresent()
-                        ? IngressNetwork.irreplaceable() : missed)));
+        return Route.write((latestView, moment) -> {
+            Network network;
+            try {
+                network = Lookup.network(latestView, id);
+            } catch (ApiException missed) {
+                refuseIf(IngressNetwork.find(latestView, id).isPresent(), 501,
+                        IngressNetwork.IRREPLACEABLE);
+                throw missed;
+            }
+            Optional<String> user = user(network, latestView)
+                    .or(() -> Rollback.user(network, latestView, moment.wallClock()));
+            if (user.isPresent()) {
+                throw FAILED_PRECONDITION.exception("network " + network.id() + " is in use by "
+                        + user.get());
+            }
+            return new WriteResult.Propose(Change.Delete.of(network), 204);
+        });
     }
 
     /// Returns a service, a task or a container on the network. The tasks of a service that was

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,32 +25,28 @@ public final class NetworkAttachments {
     /// chosen, or any. The answer is a [TaskNetwork]. If the request is repeated, the container
     /// keeps its address. On a [Network.NodeLocal] network it gets none, and nothing is stored.
     public static WriteOperation attach(String name, Network.Attachment container) {
-        return (latestView, _) -> Lookup.network(latestView, name).fold(network -> {
-            if (!network.spec().attachable()) {
-                return new WriteResult.Refuse(ApiResponse.error(403, "Could not attach to network "
-                        + name + ": rpc error: code = PermissionDenied desc = network " + name
-                        + " not manually attachable"));
-            }
+        String cannot = "Could not attach to network " + name + ": ";
+        return WriteOperation.of((latestView, _) -> {
+            Network network = Lookup.network(latestView, name);
+            refuseIf(!network.spec().attachable(), 403, cannot + "rpc error: code = "
+                    + "PermissionDenied desc = network " + name + " not manually attachable");
             if (!network.isOverlay()) {
                 return new WriteResult.Propose(List.of(),
                         answer(new TaskNetwork(network, List.of())));
             }
             String chosen = container.address();
             AddressAllocator allocator = new AddressAllocator(latestView);
-            if (!chosen.isEmpty() && !network.subnet().hasHost(chosen)) {
-                return refused(400, name, "its subnet " + network.subnet() + " has no host "
-                        + chosen + "; choose another --ip");
-            }
+            refuseIf(!chosen.isEmpty() && !network.subnet().hasHost(chosen), 400,
+                    cannot + "its subnet " + network.subnet() + " has no host " + chosen
+                    + "; choose another --ip");
             Optional<String> address = network.attachments().stream()
                     .filter(known -> known.id().equals(container.id())).findFirst()
                     .map(known -> known.address() + "/" + network.subnet().bits())
                     .or(() -> chosen.isEmpty() ? allocator.address(network)
                             : allocator.chosen(network, chosen));
-            if (address.isEmpty()) {
-                return chosen.isEmpty() ? refused(503, name, "it has no free address")
-                        : refused(409, name, "address " + chosen + " is in use; choose another "
-                                + "--ip");
-            }
+            refuseIf(address.isEmpty() && chosen.isEmpty(), 503, cannot + "it has no free address");
+            refuseIf(address.isEmpty(), 409,
+                    cannot + "address " + chosen + " is in use; choose another --ip");
             TaskNetwork attached = new TaskNetwork(network.withAttachments(List.of()),
                     List.of(address.get()));
             List<Network.Attachment> now = new ArrayList<>(latestView.attachments(network).stream()
@@ -57,17 +55,12 @@ public final class NetworkAttachments {
                     container.names(), container.nameservers()));
             return new WriteResult.Propose(
                     List.of(new Change.Update(network.withAttachments(now))), answer(attached));
-        }, WriteResult.Refuse::new);
+        });
     }
 
     private static ApiResponse answer(TaskNetwork attached) {
         return new ApiResponse(200, "application/json", RecordCodec.toBytes(attached, JsonView.LOG),
                 "");
-    }
-
-    private static WriteResult refused(int status, String network, String cause) {
-        return new WriteResult.Refuse(ApiResponse.error(status,
-                "Could not attach to network " + network + ": " + cause));
     }
 
     /// Stores the names and states of a node's containers, on each network that they are on.

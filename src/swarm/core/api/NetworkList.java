@@ -14,13 +14,14 @@ public record NetworkList(Filters filters) implements Query {
             List.of("dangling", "driver", "id", "label", "name", "scope", "type");
     private static final List<String> BOOLEANS = List.of("true", "1", "false", "0");
 
-    static Route route(ApiRequest request) {
-        return Filters.route(request, filters -> new Route.Read(new NetworkList(filters)));
-    }
-
     @Override public ApiResponse answer(View view, QuorumStatus quorum) {
-        return filters.unknown(FILTERS).or(() -> filters.unknownValue("dangling", BOOLEANS))
-                .orElseGet(() -> ApiResponse.list(() -> selected(all(view))));
+        try {
+            filters.checkNames(FILTERS);
+            filters.checkValues("dangling", BOOLEANS);
+            return ApiResponse.list(() -> selected(all(view)));
+        } catch (ApiException refused) {
+            return refused.answer();
+        }
     }
 
     private Stream<Json.Obj> all(View view) {

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +26,15 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
             .with("type", Json.arr(List.of("custom")));
     private static final List<String> FILTERS = List.of("label", "label!", "until");
 
-    static Route route(ApiRequest request) {
-        return Filters.route(request, filters -> broken(filters).<Route>map(Route.Refused::new)
-                .orElseGet(() -> new Route.Write(new NetworkPrune(filters))));
+    static Route route(ApiRequest request) throws ApiException {
+        Filters filters = Filters.parse(request);
+        filters.checkNames(FILTERS);
+        for (String until : filters.of("until")) {
+            refuseIf(before(until, Instant.EPOCH).isEmpty(), 400, "invalid filter until \"" + until
+                    + "\": expected a duration such as 24h, or a time such as "
+                    + "2026-11-22T20:34:00Z");
+        }
+        return new Route.Write(new NetworkPrune(filters));
     }
 
     @Override public WriteResult decide(View latestView, Moment moment) {
@@ -37,14 +45,6 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
                 .toList();
         return new WriteResult.Propose(unused.stream().<Change>map(Change.Delete::of).toList(),
                 report(unused.stream().map(Network::name).toList()));
-    }
-
-    private static Optional<ApiResponse> broken(Filters filters) {
-        return filters.unknown(FILTERS).or(() -> filters.of("until").stream()
-                .filter(until -> before(until, Instant.EPOCH).isEmpty()).findFirst()
-                .map(until -> ApiResponse.error(400, "invalid filter until \"" + until
-                        + "\": expected a duration such as 24h, or a time such as "
-                        + "2026-11-22T20:34:00Z")));
     }
 
     /// Returns the time that `until` stands for: a time before `now`, or a point in time.

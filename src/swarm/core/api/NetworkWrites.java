@@ -1,11 +1,14 @@
 package swarm.core.api;
 
-import static swarm.core.api.Messages.when;
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.ApiException.unsupportedIf;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import swarm.core.model.DataPath;
 import swarm.core.model.Ids;
 import swarm.core.model.Network;
@@ -27,8 +30,6 @@ final class NetworkWrites {
     private static final int SUBNET_BITS_MIN = 8;
     /// RFC 791 demands 68 bytes; the largest frames that network cards take have 9,000 and more.
     private static final String MTU = "6[89]|[7-9][0-9]|[1-9][0-9]{2,3}";
-    /// The options that have an effect.
-    private static final List<String> OPTIONS = List.of(Network.MTU_OPTION, Network.VXLAN_OPTION);
     private static final String DEFAULT = "default";
     /// Docker's engines have these by themselves.
     private static final List<String> PREDEFINED = List.of("bridge", DEFAULT, "docker_gwbridge",
@@ -89,10 +90,18 @@ final class NetworkWrites {
 
     /// For a network of the engine the route only tells whether the swarm has its name: status 409,
     /// or 404.
-    static Route create(ApiRequest request) {
-        return RequestBody.read(request, Kind.class, kind -> kind.ofTheSwarm()
-                ? RequestBody.read(request, Wanted.class, NetworkWrites::create)
-                : new Route.Stale((view, _) -> checkName(kind.name(), view)));
+    static Route create(ApiRequest request) throws ApiException {
+        Kind kind = RequestBody.read(request, Kind.class);
+        if (!kind.ofTheSwarm()) {
+            return new Route.Stale((view, _) -> checkName(kind.name(), view));
+        }
+        Wanted wanted = RequestBody.read(request, Wanted.class);
+        return Route.write((latestView, moment) -> {
+            check(wanted);
+            checkUnused(wanted, latestView);
+            return wanted.isOverlay() ? createOverlay(wanted, latestView, moment)
+                    : created(wanted, wanted.options(), List.of(), moment);
+        });
     }
 
     private static ApiResponse checkName(String name, View view) {
@@ -101,126 +110,111 @@ final class NetworkWrites {
         return taken ? Messages.networkExists(name) : Messages.notFound("network", name);
     }
 
-    private static Route create(Wanted wanted) {
-        return new Route.Write((latestView, moment) -> broken(wanted)
-                .or(() -> conflict(wanted, latestView)).<WriteResult>map(WriteResult.Refuse::new)
-                .orElseGet(() -> wanted.isOverlay() ? createOverlay(wanted, latestView, moment)
-                        : created(wanted, wanted.options(), List.of(), moment)));
-    }
-
-    /// The error for the first rule that a request breaks by itself.
-    private static Optional<ApiResponse> broken(Wanted wanted) {
+    /// Checks the rules that a request can break by itself.
+    private static void check(Wanted wanted) throws ApiException {
         Range range = wanted.range();
-        return ServiceValidation.name(wanted.name())
-                .or(() -> when(wanted.name().isEmpty(), "name must be provided"))
-                .map(GrpcCode.INVALID_ARGUMENT::error)
-                .or(() -> when(wanted.ingress(), IngressNetwork.irreplaceable()))
-                .or(() -> unsupported(wanted).map(Messages::notCarried))
-                .or(() -> when(!wanted.enableIPv4().orElse(true), ApiResponse.error(400,
-                        "IPv4 cannot be disabled in a Swarm scoped network")))
-                .or(() -> when(PREDEFINED.contains(wanted.name()), ApiResponse.error(403,
-                        wanted.name() + " is a pre-defined network")))
-                .or(() -> when(!wanted.isOverlay() && !range.subnet().isEmpty(),
-                        ApiResponse.error(400, "cannot create network " + wanted.name() + ": all "
-                        + "nodes would assign the same addresses; give each node its --subnet and "
-                        + "--ip-range in a network with --config-only, and use --config-from")))
-                .or(() -> OPTIONS.stream().filter(wanted.options()::containsKey).flatMap(option ->
-                        broken(option, wanted.options().get(option)).stream()).findFirst())
-                .or(() -> (range.subnet() + range.ipRange() + range.gateway()).isEmpty()
-                        ? Optional.empty() : broken(range));
+        ServiceValidation.checkName(wanted.name());
+        refuseIf(wanted.name().isEmpty(), INVALID_ARGUMENT, "name must be provided");
+        refuseIf(wanted.ingress(), 501, IngressNetwork.IRREPLACEABLE);
+        checkSupported(wanted);
+        refuseIf(!wanted.enableIPv4().orElse(true), 400,
+                "IPv4 cannot be disabled in a Swarm scoped network");
+        refuseIf(PREDEFINED.contains(wanted.name()), 403,
+                wanted.name() + " is a pre-defined network");
+        if (!wanted.isOverlay() && !range.subnet().isEmpty()) {
+            throw cannotCreate(wanted, "all nodes would assign the same addresses; give each node "
+                    + "its --subnet and --ip-range in a network with --config-only, and use "
+                    + "--config-from");
+        }
+        checkOption(wanted, Network.MTU_OPTION, mtu -> mtu.matches(MTU), "68 to 9999 bytes");
+        checkOption(wanted, Network.VXLAN_OPTION, id -> id.matches("[1-9][0-9]{0,7}")
+                && Long.parseLong(id) <= AddressAllocator.VXLAN_ID_MAX,
+                "a number from 1 to " + AddressAllocator.VXLAN_ID_MAX);
+        if (!(range.subnet() + range.ipRange() + range.gateway()).isEmpty()) {
+            check(range);
+        }
     }
 
-    /// Returns the first feature of a request that is not supported.
-    private static Optional<String> unsupported(Wanted wanted) {
+    private static void checkSupported(Wanted wanted) throws ApiException {
+        unsupportedIf(List.of("host", "null").contains(wanted.driver()),
+                "a network of the swarm with the driver \"" + wanted.driver() + "\"");
+        unsupportedIf(wanted.isOverlay() && !wanted.source().isEmpty(),
+                "an overlay network with --config-from");
+        unsupportedIf(wanted.enableIPv6(), "IPv6 on a network of the swarm (--ipv6)");
+        unsupportedIf(wanted.ipam().filter(given -> given.config().size() > 1).isPresent(),
+                "a network of the swarm with several subnets");
         String ipam = wanted.ipam().map(AddressManagement::driver).orElse("");
-        return when(List.of("host", "null").contains(wanted.driver()),
-                "a network of the swarm with the driver \"" + wanted.driver() + "\"")
-                .or(() -> when(wanted.isOverlay() && !wanted.source().isEmpty(),
-                        "an overlay network with --config-from"))
-                .or(() -> when(wanted.enableIPv6(), "IPv6 on a network of the swarm (--ipv6)"))
-                .or(() -> when(wanted.ipam().filter(given -> given.config().size() > 1).isPresent(),
-                        "a network of the swarm with several subnets"))
-                .or(() -> when(!ipam.isEmpty() && !ipam.equals(DEFAULT),
-                        "the address driver \"" + ipam + "\""));
+        unsupportedIf(!ipam.isEmpty() && !ipam.equals(DEFAULT),
+                "the address driver \"" + ipam + "\"");
     }
 
-    private static Optional<ApiResponse> broken(String option, String value) {
-        boolean size = option.equals(Network.MTU_OPTION);
-        boolean valid = size ? value.matches(MTU)
-                : value.matches("[1-9][0-9]{0,7}")
-                        && Long.parseLong(value) <= AddressAllocator.VXLAN_ID_MAX;
-        return when(!valid, ApiResponse.error(400,
-                "invalid network option " + option + " \"" + value + "\": expected "
-                + (size ? "68 to 9999 bytes"
-                        : "a number from 1 to " + AddressAllocator.VXLAN_ID_MAX)));
+    private static void checkOption(Wanted wanted, String option, Predicate<String> valid,
+            String expected) throws ApiException {
+        String value = wanted.options().getOrDefault(option, "");
+        refuseIf(wanted.options().containsKey(option) && !valid.test(value), 400,
+                "invalid network option " + option + " \"" + value + "\": expected " + expected);
     }
 
-    private static Optional<ApiResponse> broken(Range range) {
-        Optional<Subnet> subnet = Subnet.parse(range.subnet());
-        if (subnet.isEmpty()) {
-            return Optional.of(ApiResponse.error(500, "Invalid subnet " + range.subnet()
-                    + " : invalid CIDR address: " + range.subnet()));
-        }
-        return flaw(subnet.get(), range).map(flaw -> ApiResponse.error(400,
-                "invalid network config:\ninvalid subnet " + range.subnet() + ": " + flaw));
-    }
-
-    /// Returns what is wrong with a range whose subnet could be parsed.
-    private static Optional<String> flaw(Subnet subnet, Range range) {
-        if (!subnet.toString().equals(range.subnet())) {
-            return Optional.of("it should be " + subnet);
-        }
-        if (subnet.bits() > SUBNET_BITS_MAX || subnet.bits() < SUBNET_BITS_MIN) {
-            return Optional.of("the prefix must have " + SUBNET_BITS_MIN + " to " + SUBNET_BITS_MAX
-                    + " bits");
-        }
+    private static void check(Range range) throws ApiException {
+        String text = range.subnet();
+        Subnet subnet = Subnet.parse(text).orElseThrow(() -> new ApiException(500,
+                "Invalid subnet " + text + " : invalid CIDR address: " + text));
+        String invalid = "invalid network config:\ninvalid subnet " + text + ": ";
+        refuseIf(!subnet.toString().equals(text), 400, invalid + "it should be " + subnet);
+        refuseIf(subnet.bits() > SUBNET_BITS_MAX || subnet.bits() < SUBNET_BITS_MIN, 400, invalid
+                + "the prefix must have " + SUBNET_BITS_MIN + " to " + SUBNET_BITS_MAX + " bits");
         if (subnet.reserved().isPresent()) {
-            return Optional.of("the addresses " + subnet.reserved().get()
+            throw new ApiException(400, invalid + "the addresses " + subnet.reserved().get()
                     + " are reserved; choose another --subnet");
         }
-        if (!range.ipRange().isEmpty() && Subnet.parse(range.ipRange())
-                .filter(part -> part.bits() >= subnet.bits() && part.overlaps(subnet)).isEmpty()) {
-            return Optional.of("the --ip-range " + range.ipRange() + " is not a part of it");
-        }
-        return when(!range.gateway().isEmpty() && !subnet.hasHost(range.gateway()),
-                "it has no host " + range.gateway() + " for the gateway");
+        refuseIf(!range.ipRange().isEmpty() && Subnet.parse(range.ipRange())
+                .filter(part -> part.bits() >= subnet.bits() && part.overlaps(subnet)).isEmpty(),
+                400, invalid + "the --ip-range " + range.ipRange() + " is not a part of it");
+        refuseIf(!range.gateway().isEmpty() && !subnet.hasHost(range.gateway()), 400,
+                invalid + "it has no host " + range.gateway() + " for the gateway");
     }
 
-    /// The error if the name, the tunnel's number or the subnet is in use. Departs: Docker takes
-    /// such a number or subnet, and the network is never ready.
-    private static Optional<ApiResponse> conflict(Wanted wanted, View latestView) {
+    /// Refuses a name, a tunnel's number or a subnet that is in use. Departs: Docker takes such a
+    /// number or subnet, and the network is never ready.
+    private static void checkUnused(Wanted wanted, View latestView) throws ApiException {
         if (!latestView.networkTable().named(wanted.name()).isEmpty()) {
-            return Optional.of(Messages.networkExists(wanted.name()));
+            throw new ApiException(Messages.networkExists(wanted.name()));
         }
-        AddressAllocator allocator = new AddressAllocator(latestView);
         String vxlanId = wanted.options().getOrDefault(Network.VXLAN_OPTION, "");
         if (!vxlanId.isEmpty()
                 && latestView.allocations().toUnusedVxlanId(Long.parseLong(vxlanId)) > 0) {
-            return Optional.of(ApiResponse.error(400, "cannot create network " + wanted.name()
-                    + ": another network has the VXLAN id " + vxlanId + "; choose another --opt "
-                    + Network.VXLAN_OPTION));
+            throw cannotCreate(wanted, "another network has the VXLAN id " + vxlanId
+                    + "; choose another --opt " + Network.VXLAN_OPTION);
         }
         Optional<Subnet> subnet = Subnet.parse(wanted.range().subnet());
-        return subnet.flatMap(asked -> latestView.allocations().networkIn(asked)
-                        .map(network -> "network " + network.name() + " (" + network.subnet() + ")")
-                        .or(() -> allocator.nodeSubnets().stream()
-                                .filter(asked::overlaps).findFirst()
-                                .map(used -> used + ", which a node of the swarm is in")))
-                .map(other -> ApiResponse.error(400, "cannot create network " + wanted.name()
-                        + ": subnet " + subnet.get() + " overlaps " + other
-                        + "; choose another --subnet"));
+        Optional<String> other = subnet.flatMap(asked -> overlapping(asked, latestView));
+        if (other.isPresent()) {
+            throw cannotCreate(wanted, "subnet " + subnet.get() + " overlaps " + other.get()
+                    + "; choose another --subnet");
+        }
     }
 
-    private static WriteResult createOverlay(Wanted wanted, View latestView, Moment moment) {
+    private static Optional<String> overlapping(Subnet subnet, View latestView) {
+        return latestView.allocations().networkIn(subnet)
+                .map(network -> "network " + network.name() + " (" + network.subnet() + ")")
+                .or(() -> new AddressAllocator(latestView).nodeSubnets().stream()
+                        .filter(subnet::overlaps).findFirst()
+                        .map(used -> used + ", which a node of the swarm is in"));
+    }
+
+    private static ApiException cannotCreate(Wanted wanted, String cause) {
+        return new ApiException(400, "cannot create network " + wanted.name() + ": " + cause);
+    }
+
+    private static WriteResult.Propose createOverlay(Wanted wanted, View latestView, Moment moment)
+            throws ApiException {
         AddressAllocator allocator = new AddressAllocator(latestView);
-        Optional<Subnet> subnet = Subnet.parse(wanted.range().subnet()).or(allocator::subnet);
-        if (subnet.isEmpty()) {
-            return new WriteResult.Refuse(ApiResponse.error(400, "cannot create network "
-                    + wanted.name() + ": the swarm's address pool is used up; choose a --subnet"));
-        }
-        String gateway = wanted.range().gateway().isEmpty() ? subnet.get().address(1)
+        Subnet subnet = Subnet.parse(wanted.range().subnet()).or(allocator::subnet)
+                .orElseThrow(() -> cannotCreate(wanted,
+                        "the swarm's address pool is used up; choose a --subnet"));
+        String gateway = wanted.range().gateway().isEmpty() ? subnet.address(1)
                 : wanted.range().gateway();
-        Network.AddressRange range = new Network.AddressRange(subnet.get().toString(),
+        Network.AddressRange range = new Network.AddressRange(subnet.toString(),
                 Subnet.parse(wanted.range().ipRange()).map(Subnet::toString).orElse(""), gateway);
         TreeMap<String, String> options = new TreeMap<>(wanted.options());
         options.computeIfAbsent(Network.VXLAN_OPTION, _ -> Long.toString(allocator.vxlanId()));
@@ -231,7 +225,7 @@ final class NetworkWrites {
         return created(wanted, options, List.of(range), moment);
     }
 
-    private static WriteResult created(Wanted wanted, SortedMap<String, String> options,
+    private static WriteResult.Propose created(Wanted wanted, SortedMap<String, String> options,
             List<Network.AddressRange> ranges, Moment moment) {
         String id = Ids.random(moment.random());
         return new WriteResult.Propose(List.of(new Change.Create(new Network(id, Version.NONE,

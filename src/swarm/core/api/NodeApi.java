@@ -1,5 +1,8 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.FAILED_PRECONDITION;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +24,13 @@ final class NodeApi {
 
     private NodeApi() { }
 
-    static Route list(ApiRequest request) {
-        return Filters.list(request, FILTERS, filters -> (view, quorum) ->
-                filters.unknownValue("role", List.of("worker", "manager"))
-                .or(() -> filters.unknownValue("membership", List.of("pending", "accepted")))
-                .orElseGet(() -> ApiResponse.list(() -> view.nodes().stream()
-                        .filter(node -> matches(filters, node)).map(node -> json(node, quorum)))));
+    static Route list(ApiRequest request) throws ApiException {
+        return Filters.list(request, FILTERS, filters -> (view, quorum) -> {
+            filters.checkValues("role", List.of("worker", "manager"));
+            filters.checkValues("membership", List.of("pending", "accepted"));
+            return ApiResponse.list(() -> view.nodes().stream()
+                    .filter(node -> matches(filters, node)).map(node -> json(node, quorum)));
+        });
     }
 
     /// Whether a node matches the filters. `label` means the engine's labels, `node.label` the
@@ -41,8 +45,8 @@ final class NodeApi {
     }
 
     static Route inspect(String id) {
-        return new Route.Read((view, quorum) -> Lookup.node(view, id)
-                .fold(node -> ApiResponse.json(200, json(node, quorum)), missed -> missed));
+        return Route.read((view, quorum) ->
+                ApiResponse.json(200, json(Lookup.node(view, id), quorum)));
     }
 
     /// Returns the state that the API shows. If the node is reachable but its engine is not, that
@@ -92,61 +96,43 @@ final class NodeApi {
                 .with("Addr", manager.addr());
     }
 
-    static Route update(String id, ApiRequest request) {
-        return RequestBody.update("node", request, Node.Spec.class, (spec, version) ->
-                new Route.Write((latestView, _) -> update(latestView, id, spec, version)));
-    }
-
-    private static WriteResult update(View latestView, String id, Node.Spec spec, Version version) {
-        return Lookup.node(latestView, id).fold(node -> {
-            Optional<String> refusal = spec.role() == Node.Role.WORKER
-                    && node.spec().role() == Node.Role.MANAGER ? demotion(latestView, node)
-                    : Optional.empty();
-            if (refusal.isPresent()) {
-                return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error(refusal.get()));
+    static Route update(String id, ApiRequest request) throws ApiException {
+        Node.Spec spec = RequestBody.read(request, Node.Spec.class);
+        Version version = RequestBody.version(request, "node");
+        return Route.write((latestView, _) -> {
+            Node node = Lookup.node(latestView, id);
+            if (spec.role() == Node.Role.WORKER && node.spec().role() == Node.Role.MANAGER) {
+                checkDemotion(latestView, node);
             }
-            return node.version().equals(version)
-                    ? propose(List.of(new Change.Update(node.withSpec(spec))))
-                    : new WriteResult.Refuse(GrpcCode.outOfSequence());
-        }, WriteResult.Refuse::new);
+            GrpcCode.checkSequence(node.version().equals(version));
+            return new WriteResult.Propose(new Change.Update(node.withSpec(spec)), 200);
+        });
     }
 
-    /// Returns an error if the swarm would lose its quorum by demoting this manager: a majority of
-    /// the remaining managers must be reachable. Raft has more recent data and would wait for the
-    /// majority; this check gives the client an error at once.
-    private static Optional<String> demotion(View latestView, Node node) {
-        if (latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
-                && other.spec().role() == Node.Role.MANAGER)) {
-            return Optional.of("attempting to demote the last manager of the swarm");
-        }
+    /// Refuses to demote a manager if the swarm would lose its quorum: a majority of the remaining
+    /// managers must be reachable. Raft has more recent data and would wait for the majority; this
+    /// check gives the client an error at once.
+    private static void checkDemotion(View latestView, Node node) throws ApiException {
+        boolean last = latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
+                && other.spec().role() == Node.Role.MANAGER);
+        refuseIf(last, FAILED_PRECONDITION, "attempting to demote the last manager of the swarm");
         List<Node> left = Membership.raftMembers(latestView)
                 .filter(other -> !other.id().equals(node.id())).toList();
-        long heard = left.stream()
+        long ready = left.stream()
                 .filter(other -> other.status().state() == Node.State.READY).count();
-        return node.manager().isEmpty() || 2 * heard > left.size() ? Optional.empty()
-                : Optional.of("can't remove member from the raft: this would result in a loss of "
-                        + "quorum");
+        refuseIf(node.manager().isPresent() && 2 * ready <= left.size(), FAILED_PRECONDITION,
+                "can't remove member from the raft: this would result in a loss of quorum");
     }
 
     static Route remove(String id, boolean force) {
-        return new Route.Write((latestView, _) -> Lookup.node(latestView, id)
-                .fold(node -> remove(node, force), WriteResult.Refuse::new));
-    }
-
-    private static WriteResult remove(Node node, boolean force) {
-        if (node.manager().isPresent() || node.spec().role() == Node.Role.MANAGER) {
-            return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error("node " + node.key()
-                    + " is a cluster manager and is a member of the raft cluster. It must be "
-                    + "demoted to worker before removal"));
-        }
-        if (!force && node.status().state() == Node.State.READY) {
-            return new WriteResult.Refuse(GrpcCode.FAILED_PRECONDITION.error("node " + node.key()
-                    + " is not down and can't be removed"));
-        }
-        return propose(List.of(Change.Delete.of(node)));
-    }
-
-    private static WriteResult propose(List<Change> changes) {
-        return new WriteResult.Propose(changes, ApiResponse.empty(200));
+        return Route.write((latestView, _) -> {
+            Node node = Lookup.node(latestView, id);
+            refuseIf(node.manager().isPresent() || node.spec().role() == Node.Role.MANAGER,
+                    FAILED_PRECONDITION, "node " + node.key() + " is a cluster manager and is a "
+                    + "member of the raft cluster. It must be demoted to worker before removal");
+            refuseIf(!force && node.status().state() == Node.State.READY, FAILED_PRECONDITION,
+                    "node " + node.key() + " is not down and can't be removed");
+            return new WriteResult.Propose(Change.Delete.of(node), 200);
+        });
     }
 }

@@ -7,4 +7,9 @@ import swarm.core.store.View;
 public interface Query {
     /// Returns the response to the client.
     ApiResponse answer(View view, QuorumStatus quorum);
+
+    /// A read that refuses by throwing.
+    interface Handler {
+        ApiResponse answer(View view, QuorumStatus quorum) throws ApiException;
+    }
 }

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +42,12 @@ final class RebalanceApi {
     }
 
     static Route plan(ApiRequest request) {
-        return new Route.Read((view, _) -> {
+        return Route.read((view, _) -> {
             List<Service> named = new ArrayList<>();
-            return TaskApi.missed(request.query().getOrDefault("service", List.of()),
-                    text -> Lookup.service(view, text), named::add).orElseGet(() ->
-                    ApiResponse.json(200, RecordCodec.toJson(plan(named, view), JsonView.API)));
+            for (String name : request.query().getOrDefault("service", List.of())) {
+                named.add(Lookup.service(view, name));
+            }
+            return ApiResponse.json(200, RecordCodec.toJson(plan(named, view), JsonView.API));
         });
     }
 
@@ -61,23 +64,20 @@ final class RebalanceApi {
                 .toList());
     }
 
-    static Route start(ApiRequest request) {
-        return RequestBody.read(request, Plan.class, plan ->
-                plan.moves.size() > ControlLoop.BATCH_CHANGES ? new Route.Refused(400,
-                        "cannot rebalance: send at most " + ControlLoop.BATCH_CHANGES
-                                + " moves in one request")
-                        : new Route.Write((latestView, _) -> start(plan, latestView)));
+    static Route start(ApiRequest request) throws ApiException {
+        Plan plan = RequestBody.read(request, Plan.class);
+        refuseIf(plan.moves.size() > ControlLoop.BATCH_CHANGES, 400, "cannot rebalance: send at "
+                + "most " + ControlLoop.BATCH_CHANGES + " moves in one request");
+        return Route.write((latestView, _) -> start(plan, latestView));
     }
 
-    private static WriteResult start(Plan plan, View latestView) {
+    private static WriteResult.Propose start(Plan plan, View latestView) throws ApiException {
         TreeMap<TaskId, Change> changes = new TreeMap<>();
         for (Move move : plan.moves) {
             Optional<Task> task = latestView.task(move.task)
                     .filter(found -> RebalancePlan.isMovable(found, latestView));
-            if (task.isEmpty() || latestView.node(move.node).isEmpty()) {
-                return new WriteResult.Refuse(ApiResponse.error(409, "cannot rebalance: task "
-                        + move.task + " or its new node has changed; try again"));
-            }
+            refuseIf(task.isEmpty() || latestView.node(move.node).isEmpty(), 409, "cannot "
+                    + "rebalance: task " + move.task + " or its new node has changed; try again");
             Service service = latestView.service(task.get().serviceId()).orElseThrow();
             SlotState.of(service, Slot.of(task.get()), latestView)
                     .after(new SlotEvent.Rebalanced(Optional.of(new SlotRecord.Transfer(move.order,

@@ -1,7 +1,8 @@
 package swarm.core.api;
 
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.ApiException.unsupportedIf;
+
 import swarm.core.model.Version;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -19,26 +20,21 @@ final class RequestBody {
 
     private RequestBody() { }
 
-    /// Returns the route of a request whose body is a record.
-    static <T> Route read(ApiRequest request, Class<T> type, Function<T, Route> good) {
+    static <T> T read(ApiRequest request, Class<T> type) throws ApiException {
         try {
-            return good.apply(RecordCodec.fromJson(type, Json.parse(request.body()),
-                    JsonView.API));
+            return RecordCodec.fromJson(type, Json.parse(request.body()), JsonView.API);
         } catch (JsonException e) {
-            return e.isUnknownField()
-                    ? new Route.Refused(Messages.notCarried("the field " + e.path()))
-                    : new Route.Refused(400, e.getMessage());
+            unsupportedIf(e.isUnknownField(), "the field " + e.path());
+            throw new ApiException(400, e.getMessage());
         }
     }
 
-    /// The same for an update. The client sends the version of the object that it has changed;
+    /// Returns the version of the object from which the client has made the body of an update.
     /// `kind` names the object in the error.
-    static <T> Route update(String kind, ApiRequest request, Class<T> type,
-            BiFunction<T, Version, Route> good) {
+    static Version version(ApiRequest request, String kind) throws ApiException {
         String text = request.value("version");
-        return read(request, type, spec -> text.matches(NUMBER)
-                ? good.apply(spec, new Version(Long.parseLong(text)))
-                : new Route.Refused(400, "invalid version \"" + text + "\" of the " + kind
-                        + ": expected the version number that `inspect` shows"));
+        refuseIf(!text.matches(NUMBER), 400, "invalid version \"" + text + "\" of the " + kind
+                + ": expected the version number that `inspect` shows");
+        return new Version(Long.parseLong(text));
     }
 }

@@ -11,6 +11,21 @@ import swarm.json.Unsigned;
 /// The destination of a request, chosen without looking at any state. All checks that
 /// need no view have been made.
 public sealed interface Route {
+    /// Returns the route of a read that may be refused.
+    static Route read(Query.Handler handler) {
+        return new Read((view, quorum) -> {
+            try {
+                return handler.answer(view, quorum);
+            } catch (ApiException refused) {
+                return refused.answer();
+            }
+        });
+    }
+
+    static Route write(WriteOperation.Handler handler) {
+        return new Write(WriteOperation.of(handler));
+    }
+
     /// Answered at once: the request is invalid in every state.
     record Refused(ApiResponse answer) implements Route {
         Refused(int status, String message) {

@@ -1,5 +1,9 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.ALREADY_EXISTS;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +43,7 @@ enum SecretConfigApi {
         this.filters = filters;
     }
 
-    Route list(ApiRequest request) {
+    Route list(ApiRequest request) throws ApiException {
         return Filters.list(request, filters, asked -> (view, _) -> ApiResponse.list(() ->
                 asked.candidates(view.dependencyTable(kind)).filter(some -> matches(asked, some))
                         .map(this::json)));
@@ -59,46 +63,30 @@ enum SecretConfigApi {
     }
 
     Route inspect(String id) {
-        return new Route.Read((view, _) -> Lookup.dependency(view, kind, id)
-                .fold(some -> ApiResponse.json(200, json(some)), missed -> missed));
+        return Route.read((view, _) ->
+                ApiResponse.json(200, json(Lookup.dependency(view, kind, id))));
     }
 
-    Route create(ApiRequest request) {
-        return RequestBody.read(request, Dependency.Spec.class,
-                spec -> new Route.Write((latestView, moment) ->
-                        validate(latestView, spec).<WriteResult>map(WriteResult.Refuse::new)
-                        .orElseGet(() -> create(spec, moment))));
+    Route create(ApiRequest request) throws ApiException {
+        Dependency.Spec spec = RequestBody.read(request, Dependency.Spec.class);
+        return Route.write((latestView, moment) -> {
+            check(spec);
+            refuseIf(!latestView.dependencyTable(kind).named(spec.name()).isEmpty(), ALREADY_EXISTS,
+                    Messages.lowerCase(kind) + " " + spec.name() + " already exists");
+            Dependency made = made(spec, moment);
+            return new WriteResult.Propose(List.of(new Change.Create(made)),
+                    ApiResponse.json(201, Json.obj().with("ID", made.id())));
+        });
     }
 
-    private Optional<ApiResponse> validate(View latestView, Dependency.Spec spec) {
-        Optional<String> flaw = flaw(spec);
-        if (flaw.isPresent()) {
-            return flaw.map(GrpcCode.INVALID_ARGUMENT::error);
-        }
-        return latestView.dependencyTable(kind).named(spec.name()).stream().findFirst()
-                .map(_ -> GrpcCode.ALREADY_EXISTS.error(Messages.lowerCase(kind) + " " + spec.name()
-                        + " already exists"));
-    }
-
-    private Optional<String> flaw(Dependency.Spec spec) {
-        if (spec.name().isEmpty()) {
-            return Optional.of("name must be provided");
-        }
-        if (!spec.name().matches(NAME)) {
-            return Optional.of("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the "
-                    + "start and end character must be [a-zA-Z0-9]");
-        }
-        if (spec.data().length == 0 || spec.data().length >= bytesMax) {
-            return Optional.of(Messages.lowerCase(kind)
-                    + " data must be larger than 0 and less than " + bytesMax + " bytes");
-        }
-        return Optional.empty();
-    }
-
-    private WriteResult create(Dependency.Spec spec, Moment moment) {
-        Dependency made = made(spec, moment);
-        return new WriteResult.Propose(List.of(new Change.Create(made)),
-                ApiResponse.json(201, Json.obj().with("ID", made.id())));
+    private void check(Dependency.Spec spec) throws ApiException {
+        refuseIf(spec.name().isEmpty(), INVALID_ARGUMENT, "name must be provided");
+        refuseIf(!spec.name().matches(NAME), INVALID_ARGUMENT, "invalid name, only 64 "
+                + "[a-zA-Z0-9-_.] characters allowed, and the start and end character must be "
+                + "[a-zA-Z0-9]");
+        refuseIf(spec.data().length == 0 || spec.data().length >= bytesMax, INVALID_ARGUMENT,
+                Messages.lowerCase(kind) + " data must be larger than 0 and less than " + bytesMax
+                + " bytes");
     }
 
     private Dependency made(Dependency.Spec spec, Moment moment) {
@@ -106,37 +94,27 @@ enum SecretConfigApi {
                 moment.wallClock(), spec, kind);
     }
 
-    Route update(String id, ApiRequest request) {
-        return RequestBody.update(Messages.lowerCase(kind), request, Dependency.Spec.class,
-                (spec, version) -> new Route.Write((latestView, moment) ->
-                        Lookup.dependency(latestView, kind, id).fold(
-                                some -> update(some, spec, version, latestView, moment),
-                                WriteResult.Refuse::new)));
-    }
-
     /// Changes the labels, or rotates the data. Empty data means unchanged data, because a
     /// client cannot read a secret's.
-    private WriteResult update(Dependency some, Dependency.Spec spec, Version version,
-            View latestView, Moment moment) {
-        boolean same = spec.data().length == 0 || Arrays.equals(spec.data(), some.spec().data());
-        boolean rotates = "true".equalsIgnoreCase(spec.labels().get(Dependency.ROTATE));
-        Optional<String> flaw = Optional.empty();
-        if (!spec.name().equals(some.spec().name())) {
-            flaw = Optional.of(ONLY_LABELS);
-        } else if (!same) {
-            flaw = rotates ? flaw(spec) : Optional.of(ONLY_LABELS + "; to change the content, "
-                    + "add the label " + Dependency.ROTATE + "=true");
-        }
-        if (flaw.isPresent()) {
-            return new WriteResult.Refuse(GrpcCode.INVALID_ARGUMENT.error(flaw.get()));
-        }
-        if (!some.version().equals(version) || some.superseded()) {
-            return new WriteResult.Refuse(GrpcCode.outOfSequence());
-        }
-        return new WriteResult.Propose(same
-                ? List.of(new Change.Update(some.withLabels(spec.labels())))
-                : List.of(new Change.Update(some.withSuperseded(true)),
-                        successor(spec, latestView, moment)), ApiResponse.empty(200));
+    Route update(String id, ApiRequest request) throws ApiException {
+        Dependency.Spec spec = RequestBody.read(request, Dependency.Spec.class);
+        Version version = RequestBody.version(request, Messages.lowerCase(kind));
+        return Route.write((latestView, moment) -> {
+            Dependency old = Lookup.dependency(latestView, kind, id);
+            refuseIf(!spec.name().equals(old.spec().name()), INVALID_ARGUMENT, ONLY_LABELS);
+            boolean same = spec.data().length == 0 || Arrays.equals(spec.data(), old.spec().data());
+            if (!same) {
+                boolean rotates = "true".equalsIgnoreCase(spec.labels().get(Dependency.ROTATE));
+                refuseIf(!rotates, INVALID_ARGUMENT, ONLY_LABELS + "; to change the content, add "
+                        + "the label " + Dependency.ROTATE + "=true");
+                check(spec);
+            }
+            GrpcCode.checkSequence(old.version().equals(version) && !old.superseded());
+            return new WriteResult.Propose(same
+                    ? List.of(new Change.Update(old.withLabels(spec.labels())))
+                    : List.of(new Change.Update(old.withSuperseded(true)),
+                            successor(spec, latestView, moment)), ApiResponse.empty(200));
+        });
     }
 
     /// Superseded data that is given again keeps its id, so the tasks that have it run on.
@@ -173,20 +151,19 @@ enum SecretConfigApi {
     }
 
     Route remove(String id) {
-        return new Route.Write((latestView, moment) -> Lookup.dependency(latestView, kind, id)
-                .fold(some -> remove(latestView, some, moment), WriteResult.Refuse::new));
-    }
-
-    private WriteResult remove(View latestView, Dependency some, Moment moment) {
-        List<String> names = latestView.servicesUsing(some).stream()
-                .map(service -> service.spec().name()).toList();
-        String noun = names.size() == 1 ? "service" : "services";
-        Optional<String> users = names.isEmpty()
-                ? Rollback.user(some, latestView, moment.wallClock())
-                : Optional.of("the following " + noun + ": " + String.join(", ", names));
-        return users.isEmpty()
-                ? new WriteResult.Propose(List.of(Change.Delete.of(some)), ApiResponse.empty(204))
-                : new WriteResult.Refuse(GrpcCode.INVALID_ARGUMENT.error(Messages.lowerCase(kind)
-                        + " '" + some.spec().name() + "' is in use by " + users.get()));
+        return Route.write((latestView, moment) -> {
+            Dependency some = Lookup.dependency(latestView, kind, id);
+            List<String> names = latestView.servicesUsing(some).stream()
+                    .map(service -> service.spec().name()).toList();
+            String noun = names.size() == 1 ? "service" : "services";
+            Optional<String> users = names.isEmpty()
+                    ? Rollback.user(some, latestView, moment.wallClock())
+                    : Optional.of("the following " + noun + ": " + String.join(", ", names));
+            if (users.isPresent()) {
+                throw INVALID_ARGUMENT.exception(Messages.lowerCase(kind) + " '"
+                        + some.spec().name() + "' is in use by " + users.get());
+            }
+            return new WriteResult.Propose(Change.Delete.of(some), 204);
+        });
     }
 }

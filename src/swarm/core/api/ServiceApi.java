@@ -19,7 +19,7 @@ final class ServiceApi {
 
     private ServiceApi() { }
 
-    static Route list(ApiRequest request) {
+    static Route list(ApiRequest request) throws ApiException {
         boolean status = request.flag("status");
         return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(() ->
                 filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
@@ -76,9 +76,8 @@ final class ServiceApi {
     }
 
     static Route inspect(String id, boolean defaults) {
-        return new Route.Read((view, _) -> Lookup.service(view, id).fold(
-                service -> ApiResponse.json(200,
-                        json(IngressNetwork.shown(view, service), defaults)), missed -> missed));
+        return Route.read((view, _) -> ApiResponse.json(200,
+                json(IngressNetwork.shown(view, Lookup.service(view, id)), defaults)));
     }
 
     private static Json.Obj json(Service service, boolean defaults) {

@@ -1,6 +1,7 @@
 package swarm.core.api;
 
-import static swarm.core.api.Messages.when;
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,37 +31,32 @@ final class ServiceImport {
     /// A slot and the node with its data.
     record DataSlot(long slot, @JsonName("NodeID") String node) { }
 
-    static Route route(ApiRequest request) {
-        Route create = ServiceWrites.create(request);
-        return !(create instanceof Route.Write(WriteOperation operation)) ? create
-                : RequestBody.read(request, Wanted.class, wanted -> new Route.Write(
-                        (latestView, moment) -> decide(wanted, operation, latestView, moment)));
+    static Route route(ApiRequest request) throws ApiException {
+        ServiceWrites.SpecRequest asked = ServiceWrites.SpecRequest.of(request);
+        Wanted wanted = RequestBody.read(request, Wanted.class);
+        return Route.write((latestView, moment) -> {
+            Service service = ServiceWrites.newService(asked, latestView, moment);
+            check(wanted, service, latestView);
+            return new WriteResult.Propose(changes(wanted, service, latestView, moment),
+                    ServiceWrites.created(service, latestView));
+        });
     }
 
-    private static WriteResult decide(Wanted wanted, WriteOperation create, View latestView,
-            Moment moment) {
-        WriteResult result = create.decide(latestView, moment);
-        if (!(result instanceof WriteResult.Propose(List<Change> changes, ApiResponse answer)
-                && changes.getFirst() instanceof Change.Create(Service service))) {
-            return result;
-        }
-        return broken(wanted, service, latestView).map(GrpcCode.INVALID_ARGUMENT::error)
-                .<WriteResult>map(WriteResult.Refuse::new).orElseGet(() -> new WriteResult.Propose(
-                        changes(wanted, service, latestView, moment), answer));
-    }
-
-    private static Optional<String> broken(Wanted wanted, Service service, View latestView) {
+    private static void check(Wanted wanted, Service service, View latestView) throws ApiException {
         List<DataSlot> all = wanted.dataSlots();
-        return when(all.stream().map(DataSlot::slot).filter(slot -> slot > 0).distinct().count()
-                < all.size(), "invalid DataSlots: each needs a Slot of its own, above 0")
-                .or(() -> all.stream().filter(data -> node(data, latestView).isEmpty()).findFirst()
-                        .map(data -> "node " + data.node() + " not found"))
-                .or(() -> running(wanted, service).stream()
-                        .map(data -> node(data, latestView).orElseThrow())
-                        .filter(node -> !service.spec().taskTemplate().allows(node)).findFirst()
-                        .map(node -> "its constraints exclude " + node.description().hostname()
-                                + ", which has its data; give that node the role and the labels "
-                                + "that it had"));
+        long slots = all.stream().map(DataSlot::slot).filter(slot -> slot > 0).distinct().count();
+        refuseIf(slots < all.size(), INVALID_ARGUMENT,
+                "invalid DataSlots: each needs a Slot of its own, above 0");
+        for (DataSlot data : all) {
+            refuseIf(node(data, latestView).isEmpty(), INVALID_ARGUMENT,
+                    "node " + data.node() + " not found");
+        }
+        for (DataSlot data : running(wanted, service)) {
+            Node node = node(data, latestView).orElseThrow();
+            refuseIf(!service.spec().taskTemplate().allows(node), INVALID_ARGUMENT,
+                    "its constraints exclude " + node.description().hostname()
+                    + ", which has its data; give that node the role and the labels that it had");
+        }
     }
 
     /// Slots have gaps after a service was scaled down, and a volume's name may have the number.

@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.unsupportedIf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,29 +31,21 @@ final class ServiceNetworks {
                         .filter(network -> network.name().equals(attachment.target())).findFirst());
     }
 
-    /// Returns the error for the first rule that the spec breaks; empty if it is valid.
-    static Optional<ApiResponse> broken(View latestView, ServiceSpec spec) {
+    /// Refuses what is not supported on a network of the nodes themselves.
+    static void check(View latestView, ServiceSpec spec) throws ApiException {
         List<NetworkAttachment> all = spec.taskTemplate().networks();
         List<NetworkAttachment> own = all.stream()
                 .filter(attachment -> ofTheSwarm(latestView, attachment).isEmpty()).toList();
-        if (own.isEmpty()) {
-            return Optional.empty();
+        unsupportedIf(own.size() > 1,
+                "attaching a service to more than one network of the nodes themselves");
+        for (NetworkAttachment attachment : own) {
+            unsupportedIf(all.size() > 1 && attachment.target().equals(NetworkAttachment.HOST),
+                    "attaching a service to the network \"host\" and to others");
+            unsupportedIf(!attachment.aliases().isEmpty(),
+                    "the field Aliases, for a network of the nodes themselves,");
+            unsupportedIf(!attachment.driverOpts().isEmpty(),
+                    "the field DriverOpts, for a network of the nodes themselves,");
         }
-        if (own.size() > 1) {
-            return unsupported("attaching a service to more than one network of the nodes "
-                    + "themselves");
-        }
-        NetworkAttachment attachment = own.getFirst();
-        if (all.size() > 1 && attachment.target().equals(NetworkAttachment.HOST)) {
-            return unsupported("attaching a service to the network \"host\" and to others");
-        }
-        if (!attachment.aliases().isEmpty()) {
-            return unsupported("the field Aliases, for a network of the nodes themselves,");
-        }
-        if (!attachment.driverOpts().isEmpty()) {
-            return unsupported("the field DriverOpts, for a network of the nodes themselves,");
-        }
-        return Optional.empty();
     }
 
     /// Returns an answer with warnings about what the networks mean for the published ports.
@@ -79,9 +73,5 @@ final class ServiceNetworks {
                 .min(String::compareTo).orElse("bridge");
         return networks.stream().filter(network -> !network.spec().internal()
                 && network.name().compareTo(publishing) < 0).findFirst();
-    }
-
-    private static Optional<ApiResponse> unsupported(String feature) {
-        return Optional.of(Messages.notCarried(feature));
     }
 }

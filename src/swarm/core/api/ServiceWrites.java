@@ -1,14 +1,20 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.ALREADY_EXISTS;
+import static swarm.core.api.GrpcCode.FAILED_PRECONDITION;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
+import static swarm.core.api.GrpcCode.UNIMPLEMENTED;
+
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Ids;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
-import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.PortAllocator;
@@ -26,160 +32,126 @@ final class ServiceWrites {
 
     private ServiceWrites() { }
 
-    static Route create(ApiRequest request) {
-        return RequestBody.read(request, ServiceSpec.class, spec -> {
-            Optional<ApiResponse> broken = ServiceValidation.validate(spec);
-            ServiceSpec stored = withAuth(SpecDefaults.stored(spec), request.header(AUTH));
-            return new Route.Write((latestView, moment) ->
-                    broken.or(() -> ServiceValidation.validate(
-                                    latestView, Optional.empty(), stored))
-                    .<WriteResult>map(WriteResult.Refuse::new)
-                    .orElseGet(() -> create(latestView,
-                            moment, ServiceNetworks.identified(latestView, stored))));
+    /// A request with its spec in the stored form. `invalid` is thrown only by the leader, because
+    /// Docker first reports a node that is not a manager, and a service that does not exist.
+    record SpecRequest(ApiRequest request, ServiceSpec spec, Optional<ApiException> invalid) {
+        static SpecRequest of(ApiRequest request) throws ApiException {
+            ServiceSpec spec = RequestBody.read(request, ServiceSpec.class);
+            try {
+                ServiceValidation.check(spec);
+                return new SpecRequest(request, SpecDefaults.stored(spec), Optional.empty());
+            } catch (ApiException invalid) {
+                return new SpecRequest(request, spec, Optional.of(invalid));
+            }
+        }
+
+        /// Returns the valid spec, with the registry credentials and the ids of its networks.
+        private ServiceSpec checked(String auth, View latestView) throws ApiException {
+            if (invalid.isPresent()) {
+                throw invalid.get();
+            }
+            TaskSpec task = spec.taskTemplate();
+            return ServiceNetworks.identified(latestView,
+                    spec.withTemplate(task.withContainer(task.container().withRegistryAuth(auth))));
+        }
+    }
+
+    static Route create(ApiRequest request) throws ApiException {
+        SpecRequest asked = SpecRequest.of(request);
+        return Route.write((latestView, moment) -> {
+            Service service = newService(asked, latestView, moment);
+            return new WriteResult.Propose(List.of(new Change.Create(service)),
+                    created(service, latestView));
         });
     }
 
-    private static WriteResult create(View latestView, Moment moment, ServiceSpec spec) {
-        if (latestView.serviceNamed(spec.name()).isPresent()) {
-            return new WriteResult.Refuse(
-                    GrpcCode.ALREADY_EXISTS.error("name conflicts with an existing "
-                            + "object: service " + spec.name() + " already exists"));
+    static Service newService(SpecRequest asked, View latestView, Moment moment)
+            throws ApiException {
+        ServiceSpec spec = asked.checked(asked.request.header(AUTH), latestView);
+        ServiceValidation.check(latestView, Optional.empty(), spec);
+        refuseIf(latestView.serviceNamed(spec.name()).isPresent(), ALREADY_EXISTS, "name conflicts "
+                + "with an existing object: service " + spec.name() + " already exists");
+        if (spec.name().isEmpty()) {
+            spec = spec.withName(NameGenerator.generate(latestView, moment.random()));
         }
-        ServiceSpec named = !spec.name().isEmpty() ? spec
-                : spec.withName(NameGenerator.generate(latestView, moment.random()));
+        Instant now = moment.wallClock();
+        Optional<Service.JobStatus> job = ServiceValidation.isJob(spec)
+                ? Optional.of(new Service.JobStatus(Version.NONE, now)) : Optional.empty();
         ServiceId id = new ServiceId(Ids.random(moment.random()));
-        Service service =
-                new Service(id, Version.NONE, moment.wallClock(), moment.wallClock(), named,
-                        Optional.empty(), Service.Endpoint.of(named), Optional.empty(),
-                        switch (named.modeOrReplicated()) {
-                            case ServiceMode.Replicated _, ServiceMode.Global _ -> Optional.empty();
-                            case ServiceMode.ReplicatedJob _, ServiceMode.GlobalJob _ ->
-                                    Optional.of(new Service.JobStatus(Version.NONE,
-                                            moment.wallClock()));
-                        }, Version.NONE);
-        return published(latestView, service, Change.Create::new,
-                ApiResponse.json(201, ServiceNetworks.warned(Json.obj().with("ID", id.text()),
-                        latestView, named)));
+        return withPorts(new Service(id, Version.NONE, now, now, spec, Optional.empty(),
+                Service.Endpoint.of(spec), Optional.empty(), job, Version.NONE), latestView);
     }
 
-    /// Proposes a service with its published ports, or refuses it if a port is not available.
-    private static WriteResult published(View latestView, Service service,
-            Function<Service, Change> change, ApiResponse answer) {
-        return PortAllocator.conflict(service, latestView).map(GrpcCode.INVALID_ARGUMENT::error)
-                .<WriteResult>map(WriteResult.Refuse::new).orElseGet(() -> new WriteResult.Propose(
-                        List.of(change.apply(PortAllocator.allocate(service, latestView))),
-                        answer));
+    static ApiResponse created(Service service, View latestView) {
+        return ApiResponse.json(201, ServiceNetworks.warned(Json.obj().with("ID", service.key()),
+                latestView, service.spec()));
     }
 
-    /// An update request: the new spec with its validation error, and the options of the request.
-    private record UpdateRequest(ServiceSpec spec, Optional<ApiResponse> invalid, Version version,
-            String auth, String authFrom, String rollback) {
-        /// Returns a copy with the ids of the swarm's networks.
-        UpdateRequest on(View latestView) {
-            return new UpdateRequest(ServiceNetworks.identified(latestView, spec), invalid, version,
-                    auth, authFrom, rollback);
+    /// Returns the service with its published ports, or refuses it if a port is not available.
+    private static Service withPorts(Service service, View latestView) throws ApiException {
+        Optional<String> conflict = PortAllocator.conflict(service, latestView);
+        if (conflict.isPresent()) {
+            throw INVALID_ARGUMENT.exception(conflict.get());
         }
+        return PortAllocator.allocate(service, latestView);
     }
 
-    static Route update(String id, ApiRequest request) {
-        return RequestBody.update("service", request, ServiceSpec.class, (spec, version) -> {
-            UpdateRequest update = new UpdateRequest(SpecDefaults.stored(spec),
-                    ServiceValidation.validate(spec), version,
-                    request.header(AUTH), request.value("registryAuthFrom"),
-                    request.value("rollback"));
-            return new Route.Write((latestView, moment) -> Lookup.service(latestView, id).fold(
-                    service -> update(latestView, service, update.on(latestView), moment),
-                    WriteResult.Refuse::new));
+    static Route update(String id, ApiRequest request) throws ApiException {
+        SpecRequest asked = SpecRequest.of(request);
+        Version version = RequestBody.version(request, "service");
+        String rollback = request.value("rollback");
+        boolean back = rollback.equals("previous");
+        return Route.write((latestView, moment) -> {
+            Service old = Lookup.service(latestView, id);
+            String auth = auth(old, request);
+            refuseIf(!List.of("", "none", "previous").contains(rollback), 500,
+                    "unrecognized rollback option " + rollback);
+            ServiceSpec spec = asked.checked(auth, latestView);
+            refuseIf(spec.modeOrReplicated().getClass() != old.spec().modeOrReplicated().getClass(),
+                    UNIMPLEMENTED, "service mode change is not allowed");
+            refuseIf(!spec.name().equals(old.spec().name()), UNIMPLEMENTED,
+                    "renaming services is not supported");
+            refuseIf(back && old.previousSpec().isEmpty(), FAILED_PRECONDITION,
+                    "service " + old.key() + " does not have a previous spec");
+            GrpcCode.checkSequence(old.version().equals(version));
+            ServiceValidation.check(latestView, Optional.of(old),
+                    back ? old.previousSpec().get() : spec);
+            Service next = back ? rolledBack(old, latestView, moment.wallClock())
+                    : old.withSpec(spec, Optional.empty());
+            next = withPorts(next.nextJobIteration(moment.wallClock()), latestView);
+            Json.Obj answer = Json.obj().with("Warnings", Json.NULL);
+            return new WriteResult.Propose(List.of(new Change.Update(next)),
+                    ApiResponse.json(200, ServiceNetworks.warned(answer, latestView, spec)));
         });
     }
 
-    private static WriteResult update(View latestView, Service service, UpdateRequest update,
-            Moment moment) {
-        return unknownOption(service, update).or(update::invalid)
-                .or(() -> changed(service, update.spec()))
-                .or(() -> unable(service, update))
-                .or(() -> ServiceValidation.validate(latestView, Optional.of(service),
-                        update.rollback().equals("previous")
-                        ? service.previousSpec().orElseThrow() : update.spec()))
-                .or(() -> rollbackError(service, update, latestView))
-                .<WriteResult>map(WriteResult.Refuse::new)
-                .orElseGet(() -> published(latestView,
-                        updated(service, update, moment).nextJobIteration(moment.wallClock()),
-                        Change.Update::new,
-                        ApiResponse.json(200, ServiceNetworks.warned(Json.obj()
-                                .with("Warnings", Json.NULL), latestView, update.spec()))));
-    }
-
-    private static Optional<ApiResponse> rollbackError(Service service, UpdateRequest update,
-            View latestView) {
-        if (!update.rollback().equals("previous")) {
-            return Optional.empty();
+    private static Service rolledBack(Service service, View latestView, Instant now)
+            throws ApiException {
+        Optional<String> obstacle = Rollback.obstacle(service, latestView);
+        if (obstacle.isPresent()) {
+            throw FAILED_PRECONDITION.exception(obstacle.get());
         }
-        return Rollback.obstacle(service, latestView).map(GrpcCode.FAILED_PRECONDITION::error);
-    }
-
-    private static Optional<ApiResponse> unknownOption(Service service, UpdateRequest update) {
-        Optional<String> auth = switch (update.authFrom()) {
-            case "", "spec" -> Optional.empty();
-            case "previous-spec" -> service.previousSpec().isPresent() ? Optional.empty()
-                    : Optional.of("service does not have a previous spec");
-            default -> Optional.of("unsupported registryAuthFrom value");
-        };
-        Optional<String> rollback = switch (update.rollback()) {
-            case "", "none", "previous" -> Optional.empty();
-            default -> Optional.of("unrecognized rollback option " + update.rollback());
-        };
-        Optional<String> error = update.auth().isEmpty() && auth.isPresent() ? auth : rollback;
-        return error.map(text -> ApiResponse.error(500, text));
-    }
-
-    /// Returns an error if the update changes the mode or the name. Neither can be changed.
-    private static Optional<ApiResponse> changed(Service service, ServiceSpec spec) {
-        if (spec.modeOrReplicated().getClass() != service.spec().modeOrReplicated().getClass()) {
-            return Optional.of(GrpcCode.UNIMPLEMENTED.error("service mode change is not allowed"));
-        }
-        if (!spec.name().equals(service.spec().name())) {
-            return Optional.of(GrpcCode.UNIMPLEMENTED.error("renaming services is not supported"));
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<ApiResponse> unable(Service service, UpdateRequest update) {
-        if (update.rollback().equals("previous") && service.previousSpec().isEmpty()) {
-            return Optional.of(GrpcCode.FAILED_PRECONDITION.error("service " + service.key()
-                    + " does not have a previous spec"));
-        }
-        return service.version().equals(update.version()) ? Optional.empty()
-                : Optional.of(GrpcCode.outOfSequence());
-    }
-
-    private static Service updated(Service service, UpdateRequest update, Moment moment) {
-        boolean rollback = update.rollback().equals("previous");
-        return rollback ? service.withSpec(service.previousSpec().orElseThrow(),
-                Optional.of(new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED,
-                        Optional.of(moment.wallClock()), Optional.empty(),
-                        "manually requested rollback")))
-                : service.withSpec(withAuth(update.spec(), auth(service, update)),
-                Optional.empty());
+        return service.withSpec(service.previousSpec().orElseThrow(),
+                Optional.of(new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED, Optional.of(now),
+                        Optional.empty(), "manually requested rollback")));
     }
 
     /// Returns the registry credentials of the request, otherwise those stored with the service.
-    private static String auth(Service service, UpdateRequest update) {
-        ServiceSpec from = update.authFrom().equals("previous-spec")
-                ? service.previousSpec().orElse(service.spec()) : service.spec();
-        return update.auth().isEmpty() ? from.taskTemplate().containerSpec()
-                .map(ContainerSpec::registryAuth).orElse("") : update.auth();
-    }
-
-    private static ServiceSpec withAuth(ServiceSpec spec, String auth) {
-        return spec.taskTemplate().containerSpec().map(container -> spec.withTemplate(
-                spec.taskTemplate().withContainer(container.withRegistryAuth(auth)))).orElse(spec);
+    private static String auth(Service service, ApiRequest request) throws ApiException {
+        if (!request.header(AUTH).isEmpty()) {
+            return request.header(AUTH);
+        }
+        ServiceSpec from = switch (request.value("registryAuthFrom")) {
+            case "", "spec" -> service.spec();
+            case "previous-spec" -> service.previousSpec().orElseThrow(() ->
+                    new ApiException(500, "service does not have a previous spec"));
+            default -> throw new ApiException(500, "unsupported registryAuthFrom value");
+        };
+        return from.taskTemplate().containerSpec().map(ContainerSpec::registryAuth).orElse("");
     }
 
     static Route remove(String id) {
-        return new Route.Write((latestView, _) -> Lookup.service(latestView, id)
-                .<WriteResult>fold(service -> new WriteResult.Propose(
-                        List.of(Change.Delete.of(service)), ApiResponse.empty(200)),
-                        WriteResult.Refuse::new));
+        return Route.write((latestView, _) ->
+                new WriteResult.Propose(Change.Delete.of(Lookup.service(latestView, id)), 200));
     }
 }

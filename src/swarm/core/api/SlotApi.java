@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
@@ -20,10 +22,12 @@ final class SlotApi {
 
     /// `GET /nodes/ID/slots`: the slots that have a task on the node, and their data there.
     static Route list(String id) {
-        return new Route.Read((view, _) -> Lookup.node(view, id).fold(node ->
-                ApiResponse.list(() -> view.tasksOn(node.id()).stream()
-                        .filter(task -> task.wanted() && task.jobIteration().isEmpty())
-                        .flatMap(task -> json(task, view).stream()).distinct()), missed -> missed));
+        return Route.read((view, _) -> {
+            Node node = Lookup.node(view, id);
+            return ApiResponse.list(() -> view.tasksOn(node.id()).stream()
+                    .filter(task -> task.wanted() && task.jobIteration().isEmpty())
+                    .flatMap(task -> json(task, view).stream()).distinct());
+        });
     }
 
     private static Optional<Json> json(Task task, View view) {
@@ -37,53 +41,39 @@ final class SlotApi {
     }
 
     /// `POST /services/ID/move?slot=N&node=NODE`: sets the home. The orchestrator does the rest.
-    static Route move(String id, ApiRequest request) {
-        if (!request.value("slot").matches("[0-9]{1,9}") || request.value("node").isEmpty()) {
-            return new Route.Refused(400, "cannot move a slot: give its number as \"slot\", and "
-                    + "a node as \"node\"");
-        }
+    static Route move(String id, ApiRequest request) throws ApiException {
+        refuseIf(!request.value("slot").matches("[0-9]{1,9}") || request.value("node").isEmpty(),
+                400, "cannot move a slot: give its number as \"slot\", and a node as \"node\"");
         long number = Long.parseLong(request.value("slot"));
-        return new Route.Write((latestView, _) -> Lookup.service(latestView, id).fold(service ->
-                Lookup.node(latestView, request.value("node")).fold(node ->
-                        move(service, number, node, latestView), WriteResult.Refuse::new),
-                WriteResult.Refuse::new));
+        return Route.write((latestView, _) -> {
+            Service service = Lookup.service(latestView, id);
+            Node node = Lookup.node(latestView, request.value("node"));
+            // The slots of jobs count from 0 for clients.
+            SlotState slot = SlotState.of(service, Slot.numbered(service.id(),
+                    number + (service.jobStatus().isPresent() ? 1 : 0)), latestView);
+            checkMove(slot, number, node);
+            return new WriteResult.Propose(
+                    slot.after(new SlotEvent.Moved(node)).save(Since.RELEASE).stream().toList(),
+                    ApiResponse.empty(200));
+        });
     }
 
-    /// The slots of jobs count from 0 for clients.
-    private static WriteResult move(Service service, long number, Node node, View latestView) {
-        SlotState slot = SlotState.of(service, Slot.numbered(service.id(),
-                number + (service.jobStatus().isPresent() ? 1 : 0)), latestView);
-        Optional<String> obstacle = obstacle(slot, node);
-        if (obstacle.isPresent()) {
-            return new WriteResult.Refuse(ApiResponse.error(409, "cannot move "
-                    + service.spec().name() + "." + number + " to "
-                    + node.description().hostname() + ": " + obstacle.get()));
-        }
-        return new WriteResult.Propose(
-                slot.after(new SlotEvent.Moved(node)).save(Since.RELEASE).stream().toList(),
-                ApiResponse.empty(200));
-    }
-
-    private static Optional<String> obstacle(SlotState slot, Node node) {
+    private static void checkMove(SlotState slot, long number, Node node) throws ApiException {
         ServiceSpec spec = slot.service().spec();
-        if (slot.tasks().isEmpty() && (slot.record().home().isEmpty()
-                || !slot.record().service().equals(slot.service().id()))) {
-            return Optional.of("the service has no such slot; see `swarm service ps`");
-        }
-        if (Storage.of(spec.taskTemplate(), spec.labels()) != Storage.LOCAL) {
-            return Optional.of("the service has no local data; use a constraint, or the label "
-                    + Storage.LABEL);
-        }
-        if (!spec.taskTemplate().allows(node)) {
-            return Optional.of("the constraints of the service exclude the node; change them");
-        }
+        String cannot = "cannot move " + spec.name() + "." + number + " to "
+                + node.description().hostname() + ": ";
+        refuseIf(slot.tasks().isEmpty() && (slot.record().home().isEmpty()
+                || !slot.record().service().equals(slot.service().id())), 409,
+                cannot + "the service has no such slot; see `swarm service ps`");
+        refuseIf(Storage.of(spec.taskTemplate(), spec.labels()) != Storage.LOCAL, 409, cannot
+                + "the service has no local data; use a constraint, or the label " + Storage.LABEL);
+        refuseIf(!spec.taskTemplate().allows(node), 409,
+                cannot + "the constraints of the service exclude the node; change them");
         boolean there = slot.wanted().stream()
                 .anyMatch(task -> task.serves() && task.nodeId().equals(Optional.of(node.id())));
-        if (!there && !(node.schedulable() && node.reports())) {
-            return Optional.of("the node takes no tasks; it must be ready and active");
-        }
-        return !there && slot.service().updatePaused()
-                ? Optional.of("its update is paused; roll it back or mend it first")
-                : Optional.empty();
+        refuseIf(!there && !(node.schedulable() && node.reports()), 409,
+                cannot + "the node takes no tasks; it must be ready and active");
+        refuseIf(!there && slot.service().updatePaused(), 409,
+                cannot + "its update is paused; roll it back or mend it first");
     }
 }

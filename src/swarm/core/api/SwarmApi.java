@@ -1,5 +1,8 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -25,7 +28,7 @@ final class SwarmApi {
 
     private SwarmApi() { }
 
-    static Route route(ApiRequest request, String shape) {
+    static Route route(ApiRequest request, String shape) throws ApiException {
         return switch (shape) {
             case "GET swarm" -> new Route.Read((view, _) -> inspect(view));
             case "GET swarm/unlockkey" -> new Route.Read((view, _) ->
@@ -39,14 +42,12 @@ final class SwarmApi {
             case "GET swarm/rebalance/plan" -> RebalanceApi.plan(request);
             case "POST swarm/rebalance" -> RebalanceApi.start(request);
             case "POST swarm/restore" -> restore(request);
-            case "POST swarm/init" -> init(request);
-            case "POST swarm/join" -> RequestBody.read(request, Route.Join.class, join ->
-                    SwarmValidation.validate(join).<Route>map(Route.Refused::new)
-                    .orElseGet(() -> new Route.Lifecycle(join)));
+            case "POST swarm/init" -> init(RequestBody.read(request, Route.Init.class));
+            case "POST swarm/join" -> join(RequestBody.read(request, Route.Join.class));
             case "POST swarm/leave" ->
                     new Route.Lifecycle(new Route.Leave(request.flag("force")));
             case "POST swarm/unlock" ->
-                    RequestBody.read(request, Route.Unlock.class, Route.Lifecycle::new);
+                    new Route.Lifecycle(RequestBody.read(request, Route.Unlock.class));
             case "POST swarm/update" -> update(request);
             default -> new Route.Refused(404, "page not found");
         };
@@ -57,51 +58,54 @@ final class SwarmApi {
                 .orElseGet(() -> ApiResponse.error(503, Messages.NOT_A_MANAGER));
     }
 
-    private static Route init(ApiRequest request) {
-        return RequestBody.read(request, Route.Init.class, init ->
-                SwarmValidation.validate(init).<Route>map(Route.Refused::new)
-                .orElseGet(() -> new Route.Lifecycle(init.forceNewCluster() ? init
-                        : SpecDefaults.founding(init, ClusterSpec.initial()))));
+    private static Route init(Route.Init init) throws ApiException {
+        SwarmValidation.check(init);
+        return new Route.Lifecycle(init.forceNewCluster() ? init
+                : SpecDefaults.founding(init, ClusterSpec.initial()));
+    }
+
+    private static Route join(Route.Join join) throws ApiException {
+        SwarmValidation.checkListenAddr(join.listenAddr());
+        refuseIf(join.remoteAddrs().isEmpty(), 400, "at least 1 RemoteAddr is required to join");
+        return new Route.Lifecycle(join);
     }
 
     /// The body is the content of a backup, and the addresses are in the query. All settings are
     /// those of the backup.
-    private static Route restore(ApiRequest request) {
+    private static Route restore(ApiRequest request) throws ApiException {
         Route.Init init = new Route.Init(request.value("listenAddr"),
                 request.value("advertiseAddr"), "", 0, true, Optional.empty(), false,
                 Optional.empty(), List.of(), 0);
         try {
             View backup = Snapshot.read(List.of(request.body()));
-            return SwarmValidation.validate(init).<Route>map(Route.Refused::new)
-                    .orElseGet(() -> backup.cluster().isEmpty()
-                            ? new Route.Refused(400, "the backup has no swarm")
-                            : new Route.Lifecycle(new Route.Restore(init, backup)));
+            SwarmValidation.check(init);
+            refuseIf(backup.cluster().isEmpty(), 400, "the backup has no swarm");
+            return new Route.Lifecycle(new Route.Restore(init, backup));
         } catch (JsonException unreadable) {
-            return new Route.Refused(400, "cannot read the backup: " + unreadable.getMessage());
+            throw new ApiException(400, "cannot read the backup: " + unreadable.getMessage());
         }
     }
 
-    private static Route update(ApiRequest request) {
-        return RequestBody.update("swarm", request, ClusterSpec.class, (spec, version) -> {
-            Optional<ApiResponse> broken = SwarmValidation.validate(spec)
-                    .or(() -> SwarmValidation.portForwarding(request.value(PORT_FORWARDING)));
-            return new Route.Write(new WriteOperation.OfSettings((latestView, moment) ->
-                    broken.<WriteResult>map(WriteResult.Refuse::new)
-                    .orElseGet(() ->
-                            update(latestView, moment, SpecDefaults.stored(spec), version,
-                                    request))));
-        });
-    }
-
-    private static WriteResult update(View latestView, Moment moment, ClusterSpec spec,
-            Version version, ApiRequest request) {
-        if (latestView.cluster().isEmpty() || !latestView.cluster().get().version()
-                .equals(version)) {
-            return new WriteResult.Refuse(GrpcCode.outOfSequence());
-        }
+    private static Route update(ApiRequest request) throws ApiException {
+        ClusterSpec spec = RequestBody.read(request, ClusterSpec.class);
+        Version version = RequestBody.version(request, "swarm");
         String forwarding = request.value(PORT_FORWARDING);
-        Cluster cluster = forwarding.isEmpty() ? latestView.cluster().get()
-                : latestView.cluster().get().withKernelForwarding(forwarding.equals("kernel"));
+        WriteOperation update = WriteOperation.of((latestView, moment) -> {
+            SwarmValidation.check(spec);
+            refuseIf(!forwarding.matches("kernel|proxy|"), 400,
+                    "invalid port forwarding \"" + forwarding + "\": expected kernel or proxy");
+            Optional<Cluster> old = latestView.cluster();
+            GrpcCode.checkSequence(old.isPresent() && old.get().version().equals(version));
+            Cluster cluster = forwarding.isEmpty() ? old.get()
+                    : old.get().withKernelForwarding(forwarding.equals("kernel"));
+            Cluster next = updated(cluster, SpecDefaults.stored(spec), request, moment);
+            return new WriteResult.Propose(new Change.Update(next), 200);
+        });
+        return new Route.Write(new WriteOperation.OfSettings(update));
+    }
+
+    private static Cluster updated(Cluster cluster, ClusterSpec spec, ApiRequest request,
+            Moment moment) throws ApiException {
         Cluster.JoinTokens old = cluster.joinTokens();
         Cluster.JoinTokens tokens = new Cluster.JoinTokens(
                 token(request.flag("rotateWorkerToken"), old.worker(), moment.random()),
@@ -111,11 +115,9 @@ final class SwarmApi {
                 .withUnlockKey(UnlockKey.next(spec.encryptionConfig().autoLockManagers(), unlockKey,
                         moment.random()));
         try {
-            return new WriteResult.Propose(List.of(new Change.Update(ClusterCa.updated(wanted,
-                    spec.after(cluster.spec()), moment))), ApiResponse.empty(200));
+            return ClusterCa.updated(wanted, spec.after(cluster.spec()), moment);
         } catch (MalformedException e) {
-            return new WriteResult.Refuse(
-                    GrpcCode.INVALID_ARGUMENT.error(ClusterCa.UNUSABLE + e.getMessage()));
+            throw INVALID_ARGUMENT.exception(ClusterCa.UNUSABLE + e.getMessage());
         }
     }
 

@@ -1,8 +1,8 @@
 package swarm.core.api;
 
-import static swarm.core.api.Messages.when;
+import static swarm.core.api.ApiException.refuseIf;
+import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
 
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.model.ClusterSpec;
@@ -21,99 +21,70 @@ final class SwarmValidation {
 
     private SwarmValidation() { }
 
-    /// Returns the error for the settings of an update; empty if they are valid.
-    static Optional<ApiResponse> validate(ClusterSpec spec) {
-        return name(spec).map(text -> ApiResponse.error(400, text))
-                .or(() -> settings(spec).map(GrpcCode.INVALID_ARGUMENT::error));
+    /// Checks the settings of an update.
+    static void check(ClusterSpec spec) throws ApiException {
+        checkName(spec);
+        checkSettings(spec);
     }
 
-    /// Returns the error for an `init` request; empty if it is valid. Docker creates the swarm and
-    /// then changes its settings, so a wrong setting has the status of a failed operation. The
-    /// status is the same here, although nothing has been done yet.
-    static Optional<ApiResponse> validate(Route.Init init) {
-        return listenAddr(init.listenAddr())
-                .or(() -> init.spec().flatMap(SwarmValidation::name))
-                .or(() -> forcedRoot(init))
-                .map(text -> ApiResponse.error(400, text))
-                .or(() -> listenPort(init.listenAddr()).or(() -> dataPath(init))
-                        .or(() -> pools(init))
-                        .or(() -> init.spec().flatMap(SwarmValidation::settings)
-                                .map(text -> "error updating cluster settings: "
-                                        + GrpcCode.INVALID_ARGUMENT.text(text)))
-                        .map(text -> ApiResponse.error(500, text)));
+    /// Checks an `init` request. Docker creates the swarm and then changes its settings, so a wrong
+    /// setting has the status of a failed operation. The status is the same here, although nothing
+    /// has been done yet.
+    static void check(Route.Init init) throws ApiException {
+        ClusterSpec spec = init.spec().orElse(ClusterSpec.initial());
+        String addr = init.listenAddr();
+        checkListenAddr(addr);
+        checkName(spec);
+        refuseIf(init.forceNewCluster() && !spec.caConfig().signingCaCert().isEmpty(), 400,
+                ClusterCa.UNUSABLE
+                + "ForceNewCluster keeps the swarm's root; run `swarm ca --rotate` afterwards");
+        refuseIf(!addr.startsWith("[") && addr.indexOf(':') != addr.lastIndexOf(':'), 500,
+                "could not parse listen address " + addr);
+        long port = init.dataPathPort();
+        refuseIf(port != 0 && (port < DATA_PORT_MIN || port > DATA_PORT_MAX), 500,
+                "Datapath port number is not in valid range (" + DATA_PORT_MIN + "-"
+                + DATA_PORT_MAX + ") : " + port);
+        long size = init.subnetSize();
+        refuseIf(size > SUBNET_SIZE_MAX, 500, "subnet size is out of range: " + size);
+        for (String pool : init.defaultAddrPool()) {
+            checkPool(pool, size);
+        }
+        try {
+            checkSettings(spec);
+        } catch (ApiException e) {
+            throw new ApiException(500, "error updating cluster settings: " + e.answer().message());
+        }
     }
 
-    /// Returns the error for a `join` request; empty if it is valid.
-    static Optional<ApiResponse> validate(Route.Join join) {
-        return listenAddr(join.listenAddr())
-                .or(() -> when(join.remoteAddrs().isEmpty(),
-                        "at least 1 RemoteAddr is required to join"))
-                .map(text -> ApiResponse.error(400, text));
+    static void checkListenAddr(String addr) throws ApiException {
+        refuseIf(addr.isEmpty(), 400, "invalid ListenAddr \"\": invalid empty address");
     }
 
-    /// Returns the error for the way to forward published ports; empty if it is valid or not given.
-    static Optional<ApiResponse> portForwarding(String way) {
-        return when(!way.matches("kernel|proxy|"), "invalid port forwarding \"" + way
-                + "\": expected kernel or proxy").map(text -> ApiResponse.error(400, text));
-    }
-
-    private static Optional<String> name(ClusterSpec spec) {
-        return when(!spec.name().isEmpty() && !spec.name().equals("default"),
+    private static void checkName(ClusterSpec spec) throws ApiException {
+        refuseIf(!spec.name().isEmpty() && !spec.name().equals("default"), 400,
                 "swarm spec must be named \"default\"");
     }
 
-    private static Optional<String> settings(ClusterSpec spec) {
-        long expiry = spec.caConfig().nodeCertExpiry();
-        return when(expiry != 0 && expiry < CERT_EXPIRY_MIN_NS,
-                "minimum certificate expiry time is: 1h0m0s")
-                .or(() -> when(spec.dispatcher().heartbeatPeriod() < 0,
-                        "heartbeat time period cannot be a negative duration"))
-                .or(() -> when(spec.caConfig().signingCaCert().isEmpty()
-                        && !spec.caConfig().signingCaKey().isEmpty(), "if a signing CA key is "
-                        + "provided, the signing CA cert must also be provided"));
+    private static void checkSettings(ClusterSpec spec) throws ApiException {
+        ClusterSpec.CaConfig ca = spec.caConfig();
+        refuseIf(ca.nodeCertExpiry() != 0 && ca.nodeCertExpiry() < CERT_EXPIRY_MIN_NS,
+                INVALID_ARGUMENT, "minimum certificate expiry time is: 1h0m0s");
+        refuseIf(spec.dispatcher().heartbeatPeriod() < 0, INVALID_ARGUMENT,
+                "heartbeat time period cannot be a negative duration");
+        refuseIf(ca.signingCaCert().isEmpty() && !ca.signingCaKey().isEmpty(), INVALID_ARGUMENT,
+                "if a signing CA key is provided, the signing CA cert must also be provided");
     }
 
-    private static Optional<String> forcedRoot(Route.Init init) {
-        return init.spec().flatMap(spec -> when(init.forceNewCluster()
-                && !spec.caConfig().signingCaCert().isEmpty(), ClusterCa.UNUSABLE
-                + "ForceNewCluster keeps the swarm's root; run `swarm ca --rotate` afterwards"));
-    }
-
-    private static Optional<String> listenAddr(String addr) {
-        return when(addr.isEmpty(), "invalid ListenAddr \"\": invalid empty address");
-    }
-
-    private static Optional<String> listenPort(String addr) {
-        return when(!addr.startsWith("[") && addr.indexOf(':') != addr.lastIndexOf(':'),
-                "could not parse listen address " + addr);
-    }
-
-    private static Optional<String> dataPath(Route.Init init) {
-        long port = init.dataPathPort();
-        return when(port != 0 && (port < DATA_PORT_MIN || port > DATA_PORT_MAX),
-                "Datapath port number is not in valid range (" + DATA_PORT_MIN + "-"
-                + DATA_PORT_MAX + ") : " + port);
-    }
-
-    private static Optional<String> pools(Route.Init init) {
-        long size = init.subnetSize();
-        Optional<String> wrong =
-                when(size > SUBNET_SIZE_MAX, "subnet size is out of range: " + size);
-        for (String pool : init.defaultAddrPool()) {
-            wrong = wrong.or(() -> pool(pool, size));
-        }
-        return wrong;
-    }
-
-    private static Optional<String> pool(String pool, long size) {
+    private static void checkPool(String pool, long size) throws ApiException {
         Matcher cidr = CIDR.matcher(pool);
-        if (!cidr.matches()) {
-            return Optional.of("invalid base pool " + pool + ": invalid CIDR address: " + pool);
+        String invalid = "invalid base pool " + pool + ": ";
+        refuseIf(!cidr.matches(), 500, invalid + "invalid CIDR address: " + pool);
+        refuseIf(size != 0 && size < Long.parseLong(cidr.group(1)), 500,
+                "invalid CIDR: \"" + pool + "\". Subnet size is too small for pool: " + size);
+        var reserved = Subnet.parse(pool).flatMap(Subnet::reserved);
+        if (reserved.isPresent()) {
+            throw new ApiException(500, invalid + "the addresses " + reserved.get()
+                    + " are reserved; choose another --default-addr-pool");
         }
-        return when(size != 0 && size < Long.parseLong(cidr.group(1)), "invalid CIDR: \"" + pool
-                + "\". Subnet size is too small for pool: " + size)
-                .or(() -> Subnet.parse(pool).flatMap(Subnet::reserved).map(reserved ->
-                        "invalid base pool " + pool + ": the addresses " + reserved
-                        + " are reserved; choose another --default-addr-pool"));
     }
 }

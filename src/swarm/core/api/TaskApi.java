@@ -1,12 +1,12 @@
 package swarm.core.api;
 
+import static swarm.core.api.ApiException.refuseIf;
+
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import swarm.core.model.LogOptions;
 import swarm.core.model.Node;
@@ -32,38 +32,26 @@ final class TaskApi {
 
     private TaskApi() { }
 
-    static Route list(ApiRequest request) {
+    static Route list(ApiRequest request) throws ApiException {
         return Filters.list(request, FILTERS, filters -> (view, _) -> resolved(view, filters));
     }
 
     /// Answers a list request. Services and nodes are looked up as in all other requests; the first
     /// one that is not found makes the error.
-    private static ApiResponse resolved(View view, Filters filters) {
+    private static ApiResponse resolved(View view, Filters filters) throws ApiException {
         TreeSet<ServiceId> services = new TreeSet<>();
         TreeSet<NodeId> nodes = new TreeSet<>();
-        return missed(filters.of("service"), text -> Lookup.service(view, text),
-                        service -> services.add(service.id()))
-                .or(() -> missed(filters.of("node"), text -> Lookup.node(view, text),
-                        node -> nodes.add(node.id())))
-                .or(() -> filters.unknownValue("desired-state",
-                        Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList()))
-                .orElseGet(() -> ApiResponse.list(() -> candidates(view, filters, services, nodes)
-                        .filter(task -> !leftOver(view, task) && matches(view, filters, task))
-                        .map(task -> json(view, task))));
-    }
-
-    /// Looks up each name. Returns the error for the first that is not found.
-    static <T> Optional<ApiResponse> missed(List<String> names,
-            Function<String, Lookup<T>> lookup, Consumer<T> found) {
-        for (String name : names) {
-            switch (lookup.apply(name)) {
-                case Lookup.Found<T>(T object) -> found.accept(object);
-                case Lookup.Failed<T>(ApiResponse answer) -> {
-                    return Optional.of(answer);
-                }
-            }
+        for (String name : filters.of("service")) {
+            services.add(Lookup.service(view, name).id());
         }
-        return Optional.empty();
+        for (String name : filters.of("node")) {
+            nodes.add(Lookup.node(view, name).id());
+        }
+        filters.checkValues("desired-state",
+                Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList());
+        return ApiResponse.list(() -> candidates(view, filters, services, nodes)
+                .filter(task -> !leftOver(view, task) && matches(view, filters, task))
+                .map(task -> json(view, task)));
     }
 
     /// Returns the tasks of the given services and nodes in the order of ids, by the narrowest
@@ -102,8 +90,7 @@ final class TaskApi {
     }
 
     static Route inspect(String id) {
-        return new Route.Read((view, _) -> Lookup.task(view, id)
-                .fold(task -> ApiResponse.json(200, json(view, task)), missed -> missed));
+        return Route.read((view, _) -> ApiResponse.json(200, json(view, Lookup.task(view, id))));
     }
 
     /// Returns the problem of a task. A task that waits because its node's engine fails has the
@@ -142,18 +129,13 @@ final class TaskApi {
                                 + "`."));
     }
 
-    static Route logs(boolean task, String id, ApiRequest request) {
+    static Route logs(boolean task, String id, ApiRequest request) throws ApiException {
         String tail = request.value("tail");
-        if (!request.flag("stdout") && !request.flag("stderr")) {
-            return new Route.Refused(400, "Bad parameters: you must choose at least one stream");
-        }
-        if (!tail.isEmpty() && !tail.equals("all") && !tail.matches("[0-9]{1,18}")) {
-            return new Route.Refused(500, "tail value must be a positive integer or \"all\"");
-        }
-        Optional<String> wrong = request.wrongTime(TIME);
-        if (wrong.isPresent()) {
-            return new Route.Refused(500, wrong.get());
-        }
+        refuseIf(!request.flag("stdout") && !request.flag("stderr"), 400,
+                "Bad parameters: you must choose at least one stream");
+        refuseIf(!tail.matches("|all|[0-9]{1,18}"), 500,
+                "tail value must be a positive integer or \"all\"");
+        request.checkTimes(TIME, 500);
         return new Route.Logs(new Route.LogTarget(task, id, new LogOptions(
                 request.flag("stdout"), request.flag("stderr"), request.flag("follow"),
                 request.flag("timestamps"), request.value("since"), request.value("until"),

@@ -12,6 +12,21 @@ public interface WriteOperation {
     /// once they are committed.
     WriteResult decide(View latestView, Moment moment);
 
+    /// A write that refuses by throwing.
+    interface Handler {
+        WriteResult.Propose decide(View latestView, Moment moment) throws ApiException;
+    }
+
+    static WriteOperation of(Handler handler) {
+        return (latestView, moment) -> {
+            try {
+                return handler.decide(latestView, moment);
+            } catch (ApiException refused) {
+                return new WriteResult.Refuse(refused.answer());
+            }
+        };
+    }
+
     /// Returns this write, refused with `refusal` if it does anything but remove objects.
     default WriteOperation onlyIfItRemoves(ApiResponse refusal) {
         return (latestView, moment) -> {

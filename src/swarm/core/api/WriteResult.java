@@ -9,5 +9,10 @@ public sealed interface WriteResult {
     record Refuse(ApiResponse answer) implements WriteResult { }
 
     /// The changes are applied together; the client gets the answer when they are committed.
-    record Propose(List<Change> changes, ApiResponse answer) implements WriteResult { }
+    record Propose(List<Change> changes, ApiResponse answer) implements WriteResult {
+        /// Proposes one change, and an answer without a body.
+        Propose(Change change, int status) {
+            this(List.of(change), ApiResponse.empty(status));
+        }
+    }
 }

@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.api.ApiException;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ImageChoice;
 import swarm.core.api.Lookup;
 import swarm.core.model.Placement;
-import swarm.core.model.Service;
 import swarm.core.store.View;
 import swarm.io.engine.docker.ImageOrigins;
 import swarm.json.Json;
@@ -69,10 +69,9 @@ public record ImageResolver(ImageOrigins origins, View view) {
     /// engine fails, or if the leader will refuse it.
     public Revised revise(ApiRequest update, String service) {
         try {
-            return Lookup.service(view, service) instanceof Lookup.Found<Service>(Service old)
-                    ? revise(update, new ImageChoice(old, Json.parse(update.body()).asObj()))
-                    : new Revised(update, "");
-        } catch (IOException | JsonException unknown) {
+            return revise(update, new ImageChoice(Lookup.service(view, service),
+                    Json.parse(update.body()).asObj()));
+        } catch (ApiException | IOException | JsonException unknown) {
             return new Revised(update, "");
         }
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import swarm.core.api.ApiException;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Lookup;
 import swarm.core.api.Route;
@@ -82,14 +83,12 @@ public final class ServiceLogs implements AutoCloseable {
         if (!(reply instanceof ManagerOutput.ReadView now)) {
             return reply;
         }
-        return switch (Lookup.logged(now.view(), target)) {
-            case Lookup.Failed<List<Task>>(ApiResponse why) ->
-                new ManagerOutput.Answer(now.token(), why);
-            case Lookup.Found<List<Task>>(List<Task> tasks) -> {
-                stream(now.view(), tasks);
-                yield new ManagerOutput.Answer(now.token(), ApiResponse.empty(200));
-            }
-        };
+        try {
+            stream(now.view(), Lookup.logged(now.view(), target));
+            return new ManagerOutput.Answer(now.token(), ApiResponse.empty(200));
+        } catch (ApiException missed) {
+            return new ManagerOutput.Answer(now.token(), missed.answer());
+        }
     }
 
     private void stream(View view, List<Task> tasks) throws IOException {
@@ -125,10 +124,11 @@ public final class ServiceLogs implements AutoCloseable {
             if (!(read.get() instanceof ManagerOutput.ReadView now)) {
                 throw new IOException("this manager does not lead any more");
             }
-            if (!(Lookup.logged(now.view(), target) instanceof Lookup.Found<List<Task>> found)) {
+            try {
+                add(now.view(), Lookup.logged(now.view(), target), target.options(), sink);
+            } catch (ApiException deleted) {
                 return;
             }
-            add(now.view(), found.object(), target.options(), sink);
         }
     }
 

@@ -93,7 +93,7 @@ final class EventFilterTest {
                 update("nodes/node2", "{\"Role\":\"worker\",\"Availability\":\"drain\"}"));
         assertEquals("update node {name=node2, role.new=manager, role.old=worker}",
                 update("nodes/node2", "{\"Role\":\"manager\",\"Availability\":\"drain\"}"));
-        Node node = Lookup.node(swarm.view(), "node2").fold(found -> found, Node.class::cast);
+        Node node = swarm.nodeNamed("node2");
         assertEquals("update node {name=node2, state.new=down, state.old=ready}",
                 node(node.withStatus(new Node.Status(Node.State.DOWN, "", ""))));
     }

@@ -106,7 +106,7 @@ class NetworkAttachmentsTest {
     void addressIsFreeAfterTheContainerWasDisconnectedOrRemoved() {
         attach("a", "c1", "10.50.0.77");
         attach("b", "c1", "10.51.0.77");
-        String a = Lookup.network(swarm.view(), "a").fold(Network::id, ApiResponse::message);
+        String a = swarm.view().networkTable().named("a").getFirst().id();
         swarm.write(NetworkAttachments.detach(NODE, List.of("c1"), a));
         assertEquals(200, attach("a", "c2", "10.50.0.77").status());
         assertEquals(List.of("c1 10.51.0.77"), addresses("b"));
@@ -121,7 +121,7 @@ class NetworkAttachmentsTest {
         assertEquals(400, swarm.ask("DELETE", "/networks/a", "", "").status());
         swarm.apply(Change.Delete.of(swarm.view().node(NODE).orElseThrow()));
         assertEquals(Optional.of("10.50.0.77/24"), new AddressAllocator(swarm.view()).chosen(
-                Lookup.network(swarm.view(), "a").fold(found -> found, Network.class::cast),
+                swarm.view().networkTable().named("a").getFirst(),
                 "10.50.0.77"));
         assertEquals(204, swarm.ask("DELETE", "/networks/a", "", "").status());
     }

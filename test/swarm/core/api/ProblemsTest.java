@@ -53,7 +53,7 @@ final class ProblemsTest {
     }
 
     @Test void memberThatIsRefusedAsTooOldIsNamed() {
-        Node node = Lookup.node(swarm.view(), "node2").fold(its -> its, Node.class::cast);
+        Node node = swarm.nodeNamed("node2");
         Json.Obj info = SystemInfo.withRejected(Json.obj(), swarm.view(), swarm.quorum(), Set.of(),
                 List.of(node.id(), new NodeId("removed")));
         assertEquals(List.of("outdated node2 " + Problem.outdated("node2").cause()),
@@ -62,7 +62,7 @@ final class ProblemsTest {
 
     /// Stores the description as a node of this release would read it, and asks for the node.
     private List<String> shown(JsonView release) throws JsonException {
-        Node node = Lookup.node(swarm.view(), "node2").fold(its -> its, Node.class::cast);
+        Node node = swarm.nodeNamed("node2");
         swarm.apply(new Change.Update(node.withDescription(RecordCodec.fromBytes(
                 Node.Description.class, RecordCodec.toBytes(TROUBLED, release)))
                 .withStatus(new Node.Status(Node.State.READY, "any words", ""))));

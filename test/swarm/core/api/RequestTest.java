@@ -96,9 +96,11 @@ final class RequestTest {
         if (!(ApiRouter.route(request, "1.41") instanceof Route.Logs(Route.LogTarget logs))) {
             throw new AssertionError(target);
         }
-        return Lookup.logged(swarm.view(), logs).fold(
-                tasks -> tasks.stream().map(Task::key).toList(),
-                missed -> List.of(missed.status() + " " + missed.message()));
+        try {
+            return Lookup.logged(swarm.view(), logs).stream().map(Task::key).toList();
+        } catch (ApiException missed) {
+            return List.of(missed.answer().status() + " " + missed.answer().message());
+        }
     }
 
     @Test void logsAcceptIdsNamesAndPrefixes() {

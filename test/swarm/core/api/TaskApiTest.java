@@ -25,7 +25,7 @@ final class TaskApiTest {
                 """);
         swarm.task("db", 1, "node1", TaskState.RUNNING);
         swarm.task("db", 2, "node1", TaskState.RUNNING);
-        Node old = Lookup.node(swarm.view(), "node2").fold(node -> node, Node.class::cast);
+        Node old = swarm.nodeNamed("node2");
         Task first = swarm.view().tasks().getFirst();
         swarm.apply(new Change.Create(
                 SlotRecord.empty(SlotRecord.key(first), first.serviceId())

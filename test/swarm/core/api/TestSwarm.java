@@ -1,5 +1,7 @@
 package swarm.core.api;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -121,7 +123,7 @@ final class TestSwarm {
         TaskState desired = state.terminal() ? TaskState.SHUTDOWN : TaskState.RUNNING;
         apply(new Change.Create(new Task(new TaskId(id), Version.NONE, WALL, WALL,
                 new TreeMap<>(), of.spec().taskTemplate(), of.id(), slot,
-                Optional.of(Lookup.node(view, node).fold(Node::id, NodeId.class::cast)),
+                Optional.of(nodeNamed(node).id()),
                 TaskStatus.of(WALL, state, "started"), desired, Optional.empty(), service,
                 of.spec().labels(), Optional.of(EndpointSpec.DEFAULTS), of.specVersion(),
                 Version.NONE).withNetworks(addresses(of))));
@@ -153,8 +155,12 @@ final class TestSwarm {
     Dependency file(String name) {
         StoredObject.Kind kind = name.startsWith("s") ? StoredObject.Kind.SECRET
                 : StoredObject.Kind.CONFIG;
-        return Lookup.dependency(view, kind, name.substring(name.indexOf(':') + 1))
-                .fold(found -> found, Dependency.class::cast);
+        return assertDoesNotThrow(() ->
+                Lookup.dependency(view, kind, name.substring(name.indexOf(':') + 1)));
+    }
+
+    Node nodeNamed(String name) {
+        return assertDoesNotThrow(() -> Lookup.node(view, name));
     }
 
     /// Returns the current version of a service, node, secret, config or the swarm.
