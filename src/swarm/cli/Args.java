@@ -17,9 +17,9 @@ final class Args {
     /// What word processors and web pages make of `-` and `--`.
     private static final String DASHES = "\u2010\u2011\u2012\u2013\u2014\u2212";
 
-    final CommandSpec command;
+    final Command command;
     final List<Flag> flags;
-    private final GlobalFlags global;
+    final GlobalFlags global;
     private final Environment environment;
     /// The values of each flag, in the order of its first use. Filled by `parse`.
     private final LinkedHashMap<String, List<Json>> given = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class Args {
     /// The index in `words` of the next word to read.
     private int next;
 
-    Args(CommandSpec command, GlobalFlags global, Environment environment) {
+    Args(Command command, GlobalFlags global, Environment environment) {
         this.command = command;
         this.flags = Flag.table(command.flags());
         this.global = global;

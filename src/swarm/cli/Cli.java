@@ -3,34 +3,52 @@ package swarm.cli;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import swarm.Program;
 
 /// The command line program. Finds and runs the command, and converts its result to an exit status.
 /// The commands of Docker's group `swarm` exist at the top level too: `swarm init` and
 /// `swarm swarm init` are the same.
 public final class Cli {
-    static final CommandSpec PROGRAM = new CommandSpec("swarm", "[COMMAND] [ARG...]",
-            "Docker Swarm mode in one jar", "--version|Show the version\n");
-    static final String GROUPS = """
-        config|Manage configs (files mounted into service containers)|COMMAND
-        docker-socket|Let the daemon listen on Docker's socket, or the engine again|on, off
-        events|Show events as they happen (runs docker)|
-        exec|Run a command in a task on any node (runs docker)|TASK COMMAND
-        info|Show this node and its engine (runs docker)|
-        network|Manage networks (runs docker)|COMMAND
-        node|Manage nodes|COMMAND
-        raft|Show this manager's part in the consensus, and its log|COMMAND
-        secret|Manage secrets (like configs, but never readable through the API)|COMMAND
-        service|Manage services|COMMAND
-        stack|Manage stacks, the services of Compose files (runs docker)|COMMAND
-        swarm|Manage the swarm (the word \"swarm\" may be omitted)|COMMAND
-        version|Show the version|
-        """;
-    static final List<String> GROUP_NAMES =
-            List.of("config", "node", "raft", "secret", "service", "swarm");
-    /// The commands that are left to Docker's client.
-    private static final List<String> OF_DOCKER =
-            List.of("events", "exec", "info", "network", "stack");
+    static final Command PROGRAM = new Command("swarm", "[COMMAND] [ARG...]",
+            "Docker Swarm mode in one jar", Cli::dispatch, "--version|Show the version\n");
+    private static final Command.Action DOCKER = Cli::docker;
+    /// The first words. Their actions get all words as arguments, with the flags not parsed.
+    static final List<Command> COMMANDS = List.of(
+            group("config", "Manage configs (files mounted into service containers)",
+                    () -> SecretCommands.of("config")),
+            new Command("docker-socket", "on, off",
+                    "Let the daemon listen on Docker's socket, or the engine again", _ -> {
+                        throw CommandException.of("docker-socket is a command of an installed "
+                                + "swarm: run `make install`, then `swarm docker-socket`");
+                    }),
+            new Command("events", "", "Show events as they happen (runs docker)", DOCKER),
+            new Command("exec", "TASK COMMAND", "Run a command in a task on any node (runs docker)",
+                    DOCKER),
+            new Command("info", "", "Show this node and its engine (runs docker)", DOCKER),
+            new Command("network", "COMMAND", "Manage networks (runs docker)", DOCKER),
+            group("node", "Manage nodes", () -> NodeCommands.COMMANDS),
+            group("raft", "Show this manager's part in the consensus, and its log",
+                    () -> RaftCommands.COMMANDS),
+            group("secret", "Manage secrets (like configs, but never readable through the API)",
+                    () -> SecretCommands.of("secret")),
+            group("service", "Manage services", () -> ServiceCommands.COMMANDS),
+            new Command("stack", "COMMAND",
+                    "Manage stacks, the services of Compose files (runs docker)", DOCKER),
+            group("swarm", "Manage the swarm (the word \"swarm\" may be omitted)",
+                    () -> SwarmCommands.COMMANDS),
+            new Command("version", "", "Show the version", Cli::version));
+
+    /// Runs the command that the second word names. A group's table is loaded only when needed.
+    private interface Group extends Command.Action {
+        List<Command> commands();
+
+        @Override default void run(CommandContext context) throws CommandException {
+            List<String> words = context.args.positional;
+            inGroup(words.getFirst(), "swarm " + words.getFirst(), words.subList(1, words.size()),
+                    context);
+        }
+    }
 
     private Cli() {
     }
@@ -65,82 +83,91 @@ public final class Cli {
             throws CommandException {
         Args args = new Args(PROGRAM, global, environment);
         boolean asksHelp = !args.parse(words);
-        String first = args.positional.isEmpty() ? "" : args.first();
-        List<String> others =
-                args.positional.subList(Math.min(1, args.positional.size()),
-                args.positional.size());
-        if (args.isSet("version") || first.equals("version")) {
-            environment.print("swarm version " + Program.VERSION + "\n");
-        } else if (asksHelp || first.isEmpty()) {
-            environment.print(Help.of(PROGRAM, GROUPS + SwarmCommands.COMMANDS,
+        CommandContext context = new CommandContext(args, environment);
+        if (args.isSet("version")) {
+            version(context);
+        } else if (asksHelp || args.positional.isEmpty() || args.first().isEmpty()) {
+            context.print(Help.of(PROGRAM, topLevel(),
                     Flag.table(PROGRAM.flags() + GlobalFlags.table(environment))));
-        } else if (first.equals("help")) {
-            ArrayList<String> asked = new ArrayList<>(others);
-            asked.add("--help");
-            program(asked, global, environment);
-        } else if (first.equals("docker-socket")) {
-            throw CommandException.of("docker-socket is a command of an installed swarm: run `make "
-                    + "install`, then `swarm docker-socket`");
-        } else if (OF_DOCKER.contains(first)) {
-            global.complete(environment);
-            int status = environment.runDocker(args.positional);
-            if (status != 0) {
-                throw CommandException.silent(status);
-            }
-        } else if (GROUP_NAMES.contains(first)) {
-            inGroup(first, "swarm " + first, others, global, environment);
+        } else if (args.first().equals("help")) {
+            args.positional.removeFirst();
+            args.positional.add("--help");
+            program(args.positional, global, environment);
         } else {
-            inGroup("swarm", "swarm", args.positional, global, environment);
+            PROGRAM.action().run(context);
         }
     }
 
-    static String commands(String group) {
-        return switch (group) {
-            case "node" -> NodeCommands.COMMANDS;
-            case "raft" -> RaftCommands.COMMANDS;
-            case "service" -> ServiceCommands.COMMANDS;
-            case "secret", "config" -> SecretCommands.COMMANDS;
-            default -> SwarmCommands.COMMANDS;
-        };
+    private static void dispatch(CommandContext context) throws CommandException {
+        for (Command command : COMMANDS) {
+            if (command.name().equals(context.args.first())) {
+                command.action().run(context);
+                return;
+            }
+        }
+        inGroup("swarm", "swarm", context.args.positional, context);
+    }
+
+    private static void inGroup(String group, String path, List<String> words, CommandContext outer)
+            throws CommandException {
+        Environment environment = outer.environment;
+        List<Command> commands = commands(group);
+        String typed = words.isEmpty() ? "--help" : words.getFirst();
+        if (typed.equals("--help")) {
+            environment.print(Help.of(Command.find(COMMANDS, "swarm", group), commands, List.of()));
+            return;
+        }
+        String name = typed.equals("list") ? "ls" : typed.equals("remove") ? "rm" : typed;
+        Command command = Command.find(commands, path, name);
+        Args args = new Args(command, outer.args.global, environment);
+        if (!args.parse(words.subList(1, words.size()))) {
+            environment.print(Help.of(command, List.of(), Flag.table(command.flags()
+                    + (name.equals("daemon") ? GlobalFlags.table(environment) : ""))));
+            return;
+        }
+        args.global.complete(environment);
+        command.action().run(new CommandContext(args, environment));
+    }
+
+    private static void version(CommandContext context) {
+        context.print("swarm version " + Program.VERSION + "\n");
+    }
+
+    private static void docker(CommandContext context) throws CommandException {
+        context.args.global.complete(context.environment);
+        int status = context.environment.runDocker(context.args.positional);
+        if (status != 0) {
+            throw CommandException.silent(status);
+        }
+    }
+
+    private static Command group(String name, String purpose, Group group) {
+        return new Command(name, "COMMAND", purpose, group);
+    }
+
+    /// Returns the commands of a group; none if the word is not the name of a group.
+    static List<Command> commands(String word) {
+        for (Command command : COMMANDS) {
+            if (command.name().equals(word) && command.action() instanceof Group group) {
+                return group.commands();
+            }
+        }
+        return List.of();
+    }
+
+    static List<Command> topLevel() {
+        return Stream.concat(COMMANDS.stream(), SwarmCommands.COMMANDS.stream()).toList();
     }
 
     /// Returns the command lines that a user may have meant at `path`, whose own commands are
     /// `commands`. At the top level that includes commands whose group was left out.
-    static List<String> known(String path, String commands) {
-        boolean top = path.equals(PROGRAM.path());
+    static List<String> known(String path, List<Command> commands) {
+        boolean top = path.equals(PROGRAM.name());
         ArrayList<String> known = new ArrayList<>();
-        CommandSpec.names(top ? GROUPS + commands : commands)
-                .forEach(name -> known.add(path + " " + name));
+        (top ? topLevel() : commands).forEach(command -> known.add(path + " " + command.name()));
         for (String group : top ? List.of("service", "node") : List.<String>of()) {
             known.addAll(known(path + " " + group, commands(group)));
         }
         return known;
-    }
-
-    private static void inGroup(String group, String path, List<String> words, GlobalFlags global,
-            Environment environment) throws CommandException {
-        String commands = commands(group);
-        String typed = words.isEmpty() ? "--help" : words.getFirst();
-        if (typed.equals("--help")) {
-            environment.print(Help.of(CommandSpec.in(GROUPS, "swarm", group), commands, List.of()));
-            return;
-        }
-        String name = typed.equals("list") ? "ls" : typed.equals("remove") ? "rm" : typed;
-        CommandSpec command = CommandSpec.in(commands, path, name);
-        Args args = new Args(command, global, environment);
-        if (!args.parse(words.subList(1, words.size()))) {
-            environment.print(Help.of(command, "", Flag.table(command.flags()
-                    + (name.equals("daemon") ? GlobalFlags.table(environment) : ""))));
-            return;
-        }
-        global.complete(environment);
-        CommandContext context = new CommandContext(args, environment);
-        switch (group) {
-            case "node" -> NodeCommands.run(name, context);
-            case "raft" -> RaftCommands.run(name, context);
-            case "service" -> ServiceCommands.run(name, context);
-            case "secret", "config" -> SecretCommands.run(group, name, context);
-            default -> SwarmCommands.run(name, context);
-        }
     }
 }

@@ -56,30 +56,23 @@ final class Completion {
     }
 
     /// Returns the words that may follow each command path.
-    private static TreeMap<String, String> words() throws CommandException {
+    private static TreeMap<String, String> words() {
         TreeMap<String, String> words = new TreeMap<>();
-        ArrayList<String> first = new ArrayList<>(CommandSpec.names(Cli.GROUPS));
-        first.addAll(CommandSpec.names(SwarmCommands.COMMANDS));
-        words.put("swarm", join(first, Cli.PROGRAM.flags() + GlobalFlags.TABLE));
-        addCommands(words, "swarm", SwarmCommands.COMMANDS);
-        for (String group : Cli.GROUP_NAMES) {
-            String commands = Cli.commands(group);
-            words.put("swarm " + group, join(CommandSpec.names(commands), ""));
-            addCommands(words, "swarm " + group, commands);
-        }
+        add(words, "swarm", SwarmCommands.COMMANDS);
+        Cli.COMMANDS.forEach(row -> add(words, "swarm " + row.name(), Cli.commands(row.name())));
+        words.put("swarm", join(Cli.topLevel(), Cli.PROGRAM.flags() + GlobalFlags.TABLE));
         return words;
     }
 
-    private static void addCommands(TreeMap<String, String> words, String path, String commands)
-            throws CommandException {
-        for (String name : CommandSpec.names(commands)) {
-            CommandSpec command = CommandSpec.in(commands, path, name);
-            words.put(command.path(), join(List.of(), command.flags()));
+    private static void add(TreeMap<String, String> words, String path, List<Command> group) {
+        if (!group.isEmpty()) {
+            words.put(path, join(group, ""));
         }
+        group.forEach(row -> words.put(path + " " + row.name(), join(List.of(), row.flags())));
     }
 
-    private static String join(List<String> commands, String flags) {
-        ArrayList<String> words = new ArrayList<>(commands);
+    private static String join(List<Command> commands, String flags) {
+        ArrayList<String> words = new ArrayList<>(commands.stream().map(Command::name).toList());
         words.addAll(Flag.names(flags));
         words.add("--help");
         return String.join(" ", words);

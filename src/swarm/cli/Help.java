@@ -11,18 +11,12 @@ final class Help {
     private Help() {
     }
 
-    /// Returns the help for one command, or for a group with the lines
-    /// `commands` (`CommandSpec.in`).
-    static String of(CommandSpec command, String commands, List<Flag> flags) {
+    /// Returns the help for one command, or for a group with these `commands`.
+    static String of(Command command, List<Command> commands, List<Flag> flags) {
         StringBuilder out = new StringBuilder(command.usage());
         out.append('\n').append(command.purpose()).append('\n');
         out.append(commands.isEmpty() ? "" : "\nCommands:\n");
-        for (String line : commands.split("\n")) {
-            if (!line.isEmpty() && Character.isLetter(line.charAt(0))) {
-                String[] parts = line.split("\\|");
-                row(out, "  " + parts[0], COMMANDS_COLUMN, parts[1]);
-            }
-        }
+        commands.forEach(each -> row(out, "  " + each.name(), COMMANDS_COLUMN, each.purpose()));
         int column = 0;
         for (Flag flag : flags) {
             column = Math.max(column, flag.usage().length() + 3);

@@ -6,27 +6,29 @@ import swarm.json.Json;
 
 /// `swarm node …`: the nodes of the swarm.
 final class NodeCommands {
-    static final String COMMANDS = """
-        demote|Make managers workers|NODE [NODE...]
-        inspect|Show details of nodes|self|NODE [NODE...]
-        """ + ResourceCommands.INSPECT_FLAGS + ResourceCommands.STALE + """
-        ls|List the nodes of the swarm|
-        """ + ResourceCommands.LIST_FLAGS + ResourceCommands.STALE + """
-        promote|Make workers managers|NODE [NODE...]
-        ps|List the tasks on nodes, on this one if none is named|[NODE...]
-        """ + TaskCommands.FLAGS + """
-        rm|Remove nodes from the swarm|NODE [NODE...]
-        -f, --force|Remove them even if they are not down
-        update|Change a node|NODE
-        --availability string|"active", "pause" or "drain"|=Availability
-        --label-rm list|Remove a label by its key|}Labels
-        --label-add list|Add or change a label, NAME=VALUE|{Labels
-        --role string|"worker" or "manager"|=Role
-        """;
     private static final ResourceCommands KIND =
             new ResourceCommands("/nodes", "Hostname", "ID=ID,Hostname=HOSTNAME,"
             + "Status=STATUS,Availability=AVAILABILITY,ManagerStatus=MANAGER STATUS,"
             + "EngineVersion=ENGINE VERSION", InspectTemplates.NODE);
+    static final List<Command> COMMANDS = List.of(
+            new Command("demote", "NODE [NODE...]", "Make managers workers",
+                    context -> changeRoles(context, false)),
+            new Command("inspect", "self|NODE [NODE...]", "Show details of nodes",
+                    context -> KIND.inspect(context, ""), ResourceCommands.INSPECT_FLAGS),
+            new Command("ls", "", "List the nodes of the swarm", NodeCommands::list,
+                    ResourceCommands.LIST_FLAGS),
+            new Command("promote", "NODE [NODE...]", "Make workers managers",
+                    context -> changeRoles(context, true)),
+            new Command("ps", "[NODE...]", "List the tasks on nodes, on this one if none is named",
+                    context -> TaskCommands.list(context, "node"), TaskCommands.FLAGS),
+            new Command("rm", "NODE [NODE...]", "Remove nodes from the swarm", KIND::remove,
+                    "-f, --force|Remove them even if they are not down\n"),
+            new Command("update", "NODE", "Change a node", NodeCommands::update, """
+                --availability string|"active", "pause" or "drain"|=Availability
+                --label-rm list|Remove a label by its key|}Labels
+                --label-add list|Add or change a label, NAME=VALUE|{Labels
+                --role string|"worker" or "manager"|=Role
+                """));
     private static final long POLL_MS = 100;
     /// How long `promote` waits for the node to be a manager.
     private static final long PROMOTED_MS = 10_000;
@@ -36,33 +38,25 @@ final class NodeCommands {
     private NodeCommands() {
     }
 
-    static void run(String name, CommandContext context) throws CommandException {
-        switch (name) {
-            case "ls" -> list(context, context.args);
-            case "inspect" -> KIND.inspect(context, "");
-            case "ps" -> TaskCommands.list(context, "node");
-            case "update" -> {
-                String node = context.node(context.args.first());
-                String warnings = context.args.text("availability").equalsIgnoreCase("drain")
-                        ? SlotCommands.drainWarnings(context, node) : "";
-                context.update("/nodes/", node, "", spec -> {
-                    for (Json key : context.args.all("label-rm")) {
-                        if (spec.obj("Labels").find(key.asStr()).isEmpty()) {
-                            throw CommandException.of("key " + key.asStr()
-                                    + " doesn't exist in node's labels");
-                        }
-                    }
-                    return SpecPatch.apply(spec, context.args);
-                });
-                context.environment.printError(warnings);
-                context.print(context.args.first() + "\n");
+    private static void update(CommandContext context) throws CommandException {
+        String node = context.node(context.args.first());
+        String warnings = context.args.text("availability").equalsIgnoreCase("drain")
+                ? SlotCommands.drainWarnings(context, node) : "";
+        context.update("/nodes/", node, "", spec -> {
+            for (Json key : context.args.all("label-rm")) {
+                if (spec.obj("Labels").find(key.asStr()).isEmpty()) {
+                    throw CommandException.of("key " + key.asStr()
+                            + " doesn't exist in node's labels");
+                }
             }
-            case "rm" -> KIND.remove(context, context.args.isSet("force") ? "?force=1" : "");
-            default -> changeRoles(context, name.equals("promote"));
-        }
+            return SpecPatch.apply(spec, context.args);
+        });
+        context.environment.printError(warnings);
+        context.print(context.args.first() + "\n");
     }
 
-    private static void list(CommandContext context, Args args) throws CommandException {
+    private static void list(CommandContext context) throws CommandException {
+        Args args = context.args;
         List<Json.Obj> nodes = KIND.find(context, "");
         Json.Obj swarm = args.isSet("quiet") ? Json.obj() : context.get("/info").obj("Swarm");
         ArrayList<Json.Obj> rows = new ArrayList<>();

@@ -11,14 +11,17 @@ import swarm.json.Json;
 
 /// `swarm raft`: the state and the log of the manager that answers, with or without a leader.
 final class RaftCommands {
-    static final String COMMANDS = """
-        log|Show the entries of this manager's log|
-        -f, --follow|Go on showing new entries
-        --no-trunc|Show all changes of a large entry
-        -n, --tail uint|Show only the last entries
-        status|Show this manager's term, role, vote and indexes|
-        --format string|Format with a Go template, or "json"
-        """;
+    static final List<Command> COMMANDS = List.of(
+            new Command("log", "", "Show the entries of this manager's log", RaftCommands::log,
+                    """
+                -f, --follow|Go on showing new entries
+                --no-trunc|Show all changes of a large entry
+                -n, --tail uint|Show only the last entries
+                """),
+            new Command("status", "", "Show this manager's term, role, vote and indexes",
+                    RaftCommands::status, """
+                --format string|Format with a Go template, or "json"
+                """));
     /// The changes of one entry that are shown; an entry may have hundreds.
     private static final int CHANGES_MAX = 3;
     private static final String FOLLOWERS =
@@ -27,11 +30,7 @@ final class RaftCommands {
     private RaftCommands() {
     }
 
-    static void run(String name, CommandContext context) throws CommandException {
-        if (name.equals("log")) {
-            log(context);
-            return;
-        }
+    private static void status(CommandContext context) throws CommandException {
         Json.Obj raft = context.get("/swarm/raft");
         context.print(context.args.has("format")
                 ? ListFormatter.of(context.args.text("format"), "Node=NODE", List.of(raft))

@@ -21,9 +21,9 @@ record ResourceCommands(String path, String order, String columns, String pretty
             " string|\"json\", \"table\", \"table TEMPLATE\" or a Go template\n";
     static final String LIST_FLAGS =
             "-f, --filter filter|Filter the list, NAME=VALUE\n"
-                    + "--format" + FORMAT + "-q, --quiet|Show only ids\n";
+                    + "--format" + FORMAT + "-q, --quiet|Show only ids\n" + STALE;
     static final String INSPECT_FLAGS =
-            "-f, --format" + FORMAT + "--pretty|Readable text instead of JSON\n";
+            "-f, --format" + FORMAT + "--pretty|Readable text instead of JSON\n" + STALE;
 
     /// Returns the objects that pass the filters of `ls`. `query` has further parameters.
     List<Json.Obj> find(CommandContext context, String query) throws CommandException {
@@ -34,8 +34,9 @@ record ResourceCommands(String path, String order, String columns, String pretty
 
     /// Prints the list. A row has all fields that a template can use.
     void list(CommandContext context, List<Json.Obj> rows) throws CommandException {
-        rows.sort(this);
-        print(context, columns, rows);
+        List<Json.Obj> sorted = new ArrayList<>(rows);
+        sorted.sort(this);
+        print(context, columns, sorted);
     }
 
     static void print(CommandContext context, String columns, List<Json.Obj> rows)
@@ -77,7 +78,8 @@ record ResourceCommands(String path, String order, String columns, String pretty
 
     /// Removes each of the objects and prints its name. Errors are reported at the
     /// end, after all were tried.
-    void remove(CommandContext context, String query) throws CommandException {
+    void remove(CommandContext context) throws CommandException {
+        String query = context.args.isSet("force") ? "?force=1" : "";
         CommandException.unless(CommandContext.each(context.args.positional, name -> {
             String id = path.equals("/nodes") ? context.node(name) : name;
             context.call("DELETE", path + "/" + Request.escaped(id) + query, Json.NULL,

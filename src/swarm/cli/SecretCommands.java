@@ -8,17 +8,6 @@ import swarm.json.Json;
 
 /// `secret …` and `config …`, which differ only in a word, and the references of services to both.
 final class SecretCommands {
-    static final String COMMANDS = """
-        create|Keep what a file holds, or standard input, under a name|NAME FILE|-
-        -l, --label list|Label|{Labels
-        --template-driver string|"golang" if each task is to expand it as a template\
-        |=Templating.Name
-        inspect|Show all about them, but for what a secret holds|NAME [NAME...]
-        """ + ResourceCommands.INSPECT_FLAGS + ResourceCommands.STALE + """
-        ls|List them|
-        """ + ResourceCommands.LIST_FLAGS + ResourceCommands.STALE + """
-        rm|Remove them|NAME [NAME...]
-        """;
     private static final String PRETTY = """
         ID:              {{.ID}}
         Name:            {{.Spec.Name}}
@@ -41,23 +30,26 @@ final class SecretCommands {
     private SecretCommands() {
     }
 
-    static void run(String group, String name, CommandContext context) throws CommandException {
+    /// Returns the commands of the group `secret` or `config`.
+    static List<Command> of(String group) {
         String driver = group.equals("secret") ? "Driver=DRIVER," : "";
-        ResourceCommands resourceCommands =
-                new ResourceCommands("/" + group + "s", "Name", "ID=ID,Name=NAME," + driver
-                + "CreatedAt=CREATED,UpdatedAt=UPDATED", PRETTY);
-        switch (name) {
-            case "create" -> create(context, context.args, resourceCommands.path());
-            case "inspect" -> resourceCommands.inspect(context, "");
-            case "ls" -> {
-                ArrayList<Json.Obj> rows = new ArrayList<>();
-                for (Json.Obj found : resourceCommands.find(context, "")) {
-                    rows.add(row(context, found));
-                }
-                resourceCommands.list(context, rows);
-            }
-            default -> resourceCommands.remove(context, "");
-        }
+        ResourceCommands kind = new ResourceCommands("/" + group + "s", "Name",
+                "ID=ID,Name=NAME," + driver + "CreatedAt=CREATED,UpdatedAt=UPDATED", PRETTY);
+        return List.of(
+                new Command("create", "NAME FILE|-",
+                        "Keep what a file holds, or standard input, under a name",
+                        context -> create(context, context.args, kind.path()), """
+                    -l, --label list|Label|{Labels
+                    --template-driver string|"golang" if each task is to expand it as a template\
+                    |=Templating.Name
+                    """),
+                new Command("inspect", "NAME [NAME...]",
+                        "Show all about them, but for what a secret holds",
+                        context -> kind.inspect(context, ""), ResourceCommands.INSPECT_FLAGS),
+                new Command("ls", "", "List them",
+                        context -> kind.list(context, kind.find(context, "").stream()
+                        .map(found -> row(context, found)).toList()), ResourceCommands.LIST_FLAGS),
+                new Command("rm", "NAME [NAME...]", "Remove them", kind::remove));
     }
 
     private static Json.Obj row(CommandContext context, Json.Obj found) {

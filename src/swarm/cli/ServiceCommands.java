@@ -9,53 +9,39 @@ import swarm.json.Json;
 final class ServiceCommands {
     private static final String DETACH =
             "-d, --detach|Do not wait until the service has converged\n";
-    static final String COMMANDS = """
-        create|Create a service|IMAGE [COMMAND] [ARG...]
-        """ + ServiceFlags.of('c') + """
-        inspect|Show all about services|SERVICE [SERVICE...]
-        """ + ResourceCommands.INSPECT_FLAGS + ResourceCommands.STALE + """
-        logs|Show what a service or a task has written|SERVICE|TASK
-        """ + LogCommand.FLAGS + """
-        ls|List the services|
-        """ + ResourceCommands.LIST_FLAGS + ResourceCommands.STALE + """
-        move|Run a slot with local data on a node; copies nothing|SERVICE.SLOT NODE
-        """ + DETACH + """
-        ps|List the tasks of services|SERVICE [SERVICE...]
-        """ + TaskCommands.FLAGS + """
-        rebalance|Move the fewest tasks that spread services evenly|[SERVICE...]
-        --dry-run|Only show the moves
-        """ + DETACH + """
-        rm|Remove services|SERVICE [SERVICE...]
-        rollback|Go back to what a service was before its last update|SERVICE
-        -q, --quiet|Show no progress
-        """ + DETACH + """
-        scale|Scale one or multiple replicated services|SERVICE=REPLICAS [SERVICE=REPLICAS...]
-        """ + DETACH + """
-        update|Change a service|SERVICE
-        """ + ServiceFlags.of('u');
     private static final ResourceCommands KIND =
             new ResourceCommands("/services", "Name", "ID=ID,Name=NAME,Mode=MODE,"
             + "Replicas=REPLICAS,Image=IMAGE,Ports=PORTS", InspectTemplates.SERVICE);
+    static final List<Command> COMMANDS = List.of(
+            new Command("create", "IMAGE [COMMAND] [ARG...]", "Create a service",
+                    ServiceCommands::create, ServiceFlags.of('c')),
+            new Command("inspect", "SERVICE [SERVICE...]", "Show all about services",
+                    context -> KIND.inspect(context, "?insertDefaults=true"),
+                    ResourceCommands.INSPECT_FLAGS),
+            new Command("logs", "SERVICE|TASK", "Show what a service or a task has written",
+                    LogCommand::run, LogCommand.FLAGS),
+            new Command("ls", "", "List the services", ServiceCommands::list,
+                    ResourceCommands.LIST_FLAGS),
+            new Command("move", "SERVICE.SLOT NODE",
+                    "Run a slot with local data on a node; copies nothing", SlotCommands::move,
+                    DETACH),
+            new Command("ps", "SERVICE [SERVICE...]", "List the tasks of services",
+                    context -> TaskCommands.list(context, "service"), TaskCommands.FLAGS),
+            new Command("rebalance", "[SERVICE...]",
+                    "Move the fewest tasks that spread services evenly",
+                    context -> new RebalanceCommand(context).run(),
+                    "--dry-run|Only show the moves\n" + DETACH),
+            new Command("rm", "SERVICE [SERVICE...]", "Remove services", KIND::remove),
+            new Command("rollback", "SERVICE",
+                    "Go back to what a service was before its last update",
+                    ServiceCommands::rollBack, "-q, --quiet|Show no progress\n" + DETACH),
+            new Command("scale", "SERVICE=REPLICAS [SERVICE=REPLICAS...]",
+                    "Scale one or multiple replicated services", ServiceCommands::scale, DETACH),
+            new Command("update", "SERVICE", "Change a service", ServiceCommands::change,
+                    ServiceFlags.of('u')));
     static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
     private ServiceCommands() {
-    }
-
-    static void run(String name, CommandContext context) throws CommandException {
-        Args args = context.args;
-        switch (name) {
-            case "create" -> create(context, args);
-            case "update" -> change(context, args);
-            case "inspect" -> KIND.inspect(context, "?insertDefaults=true");
-            case "logs" -> LogCommand.run(context);
-            case "ls" -> list(context);
-            case "move" -> SlotCommands.move(context);
-            case "ps" -> TaskCommands.list(context, "service");
-            case "rebalance" -> new RebalanceCommand(context).run();
-            case "rollback" -> rollBack(context, args.first());
-            case "scale" -> scale(context, args);
-            default -> KIND.remove(context, "");
-        }
     }
 
     private static void list(CommandContext context) throws CommandException {
@@ -86,7 +72,8 @@ final class ServiceCommands {
                 : most > 0 ? " (max " + most + " per node)" : "");
     }
 
-    private static void create(CommandContext context, Args args) throws CommandException {
+    private static void create(CommandContext context) throws CommandException {
+        Args args = context.args;
         Json.Obj spec = Json.obj().with("Mode", mode(args));
         spec = SpecPatch.put(spec, IMAGE,
                 ValueParser.read("image", args.first(), context.environment));
@@ -123,7 +110,8 @@ final class ServiceCommands {
         };
     }
 
-    private static void change(CommandContext context, Args args) throws CommandException {
+    private static void change(CommandContext context) throws CommandException {
+        Args args = context.args;
         if (!args.isSet("rollback")) {
             ResolvedImage image = args.has("image")
                     ? ResolvedImage.of(context, args.last("image").asStr()) : ResolvedImage.NONE;
@@ -131,23 +119,24 @@ final class ServiceCommands {
                     image.into(changed(context, spec)))), args.first());
             watch(context, List.of(args.first()));
         } else if (args.hasOnly("rollback", "detach", "quiet", "no-resolve-image")) {
-            rollBack(context, args.first());
+            rollBack(context);
         } else {
             throw CommandException.of("other flags may not be combined with --rollback");
         }
     }
 
-    private static void rollBack(CommandContext context, String name) throws CommandException {
+    private static void rollBack(CommandContext context) throws CommandException {
+        String name = context.args.first();
         done(context, context.update("/services/", name, "rollback=previous&", spec -> spec), name);
         watch(context, List.of(name));
     }
 
-    private static void scale(CommandContext context, Args args) throws CommandException {
-        for (String pair : args.positional) {
+    private static void scale(CommandContext context) throws CommandException {
+        for (String pair : context.args.positional) {
             ValueParser.read("uint", ValueParser.pair(pair)[1], context.environment);
         }
         ArrayList<String> scaled = new ArrayList<>();
-        String problems = CommandContext.each(args.positional, pair -> {
+        String problems = CommandContext.each(context.args.positional, pair -> {
             String name = ValueParser.pair(pair)[0];
             Json replicas = ValueParser.read("uint", ValueParser.pair(pair)[1],
                     context.environment);

@@ -33,58 +33,77 @@ final class SwarmCommands {
         --data-path-addr string|Address or interface for the traffic of containers|=DataPathAddr
         --listen-addr string|Address or interface to listen at (default 0.0.0.0:2377)|=ListenAddr
         """;
-    static final String COMMANDS = """
-        backup|Write the whole state of the swarm to a sealed file|FILE
-        ca|Show or replace the root certificate|
-        """ + CERTIFICATES + """
-        --ca-cert pem|Root certificate to use (default: a new one)|=Spec.CAConfig.SigningCACert
-        --ca-key pem|Key of that certificate (ECDSA on P-256)|=Spec.CAConfig.SigningCAKey
-        -d, --detach|Do not wait until all nodes have new certificates
-        -q, --quiet|Do not show the new root certificate
-        --rotate|Replace the root certificate and all node certificates
-        completion|Print the completion script for a shell|(bash|zsh)
-        daemon|Run the daemon in the foreground|
-        --advertise-addr string|New advertised address
-        --api-addr string|Serve the API over TLS at ADDRESS:PORT (SWARM_API_ADDR)
-        --listen-addr string|New listen address
-        --metrics-addr string|Serve /metrics at ADDRESS:PORT (SWARM_METRICS_ADDR)
-        --stop|Stop the running daemon instead; containers keep running
-        --tlscacert string|CA of the clients that may use the API (SWARM_TLSCACERT)
-        --tlscert string|Certificate of the API (SWARM_TLSCERT)
-        --tlskey string|Key of that certificate (SWARM_TLSKEY)
-        export|Write what the swarm runs, with its secrets, to a sealed file|FILE
-        import|Create what an export has in this swarm|FILE
-        --accept-loss|Create also what loses a part of its effect in this swarm
-        --no-resolve-image|Let each host run its own build of an image without a registry
-        --partial|Leave out what cannot be created, or needs a missing host
-        --with-registry-auth|Send your registry logins with the services
-        init|Start a swarm on this node|
-        """ + JOINING + SETTINGS + """
-        --data-path-port uint|UDP port for networks (default 4789)|=DataPathPort
-        --default-addr-pool list|Addresses for networks|+DefaultAddrPool
-        --default-addr-pool-mask-length uint|Size of one network (default 24)|=SubnetSize
-        --force-new-cluster|Recover from lost quorum with this manager's state|=ForceNewCluster
-        join|Join a swarm as worker or manager|HOST:PORT
-        """ + JOINING + """
-        --token string|What `swarm join-token` showed|=JoinToken
-        --token-file string|File with the token, - for standard input
-        join-token|Show or rotate what a node needs to join|(worker|manager)
-        -q, --quiet|Show only the token
-        --rotate|Replace the token first
-        leave|Leave the swarm|
-        -f, --force|Leave even if the swarm loses quorum
-        restore|Continue a lost swarm on this node from a backup|FILE
-        --advertise-addr string|Address or interface that others reach this node at
-        --listen-addr string|Address or interface to listen at (default 0.0.0.0:2377)
-        status|Show the nodes, the services and what is wrong|
-        """ + StatusCommand.FLAGS + """
-        unlock|Unlock this manager|
-        unlock-key|Show or rotate the key that unlocks managers|
-        -q, --quiet|Show only the key
-        --rotate|Replace the key first
-        update|Change the swarm's settings|
-        --port-forwarding string|"kernel" or "proxy": what forwards published ports
-        """ + SETTINGS;
+    static final List<Command> COMMANDS = List.of(
+            new Command("backup", "FILE", "Write the whole state of the swarm to a sealed file",
+                    context -> BackupCommands.backup(context, context.args.first())),
+            new Command("ca", "", "Show or replace the root certificate", SwarmCommands::ca,
+                    CERTIFICATES + """
+                --ca-cert pem|Root certificate to use (default: a new one)\
+                |=Spec.CAConfig.SigningCACert
+                --ca-key pem|Key of that certificate (ECDSA on P-256)|=Spec.CAConfig.SigningCAKey
+                -d, --detach|Do not wait until all nodes have new certificates
+                -q, --quiet|Do not show the new root certificate
+                --rotate|Replace the root certificate and all node certificates
+                """),
+            new Command("completion", "(bash|zsh)", "Print the completion script for a shell",
+                    context -> context.print(Completion.script(context.args.first()))),
+            new Command("daemon", "", "Run the daemon in the foreground", SwarmCommands::daemon,
+                    """
+                --advertise-addr string|New advertised address
+                --api-addr string|Serve the API over TLS at ADDRESS:PORT (SWARM_API_ADDR)
+                --listen-addr string|New listen address
+                --metrics-addr string|Serve /metrics at ADDRESS:PORT (SWARM_METRICS_ADDR)
+                --stop|Stop the running daemon instead; containers keep running
+                --tlscacert string|CA of the clients that may use the API (SWARM_TLSCACERT)
+                --tlscert string|Certificate of the API (SWARM_TLSCERT)
+                --tlskey string|Key of that certificate (SWARM_TLSKEY)
+                """),
+            new Command("export", "FILE",
+                    "Write what the swarm runs, with its secrets, to a sealed file",
+                    call -> Export.run(call.newest(call.environment), call.args.first())),
+            new Command("import", "FILE", "Create what an export has in this swarm",
+                    call -> Import.run(call.newest(call.environment), call.args.first()), """
+                --accept-loss|Create also what loses a part of its effect in this swarm
+                --no-resolve-image|Let each host run its own build of an image without a registry
+                --partial|Leave out what cannot be created, or needs a missing host
+                --with-registry-auth|Send your registry logins with the services
+                """),
+            new Command("init", "", "Start a swarm on this node", SwarmCommands::init,
+                    JOINING + SETTINGS + """
+                --data-path-port uint|UDP port for networks (default 4789)|=DataPathPort
+                --default-addr-pool list|Addresses for networks|+DefaultAddrPool
+                --default-addr-pool-mask-length uint|Size of one network (default 24)|=SubnetSize
+                --force-new-cluster|Recover from lost quorum with this manager's state\
+                |=ForceNewCluster
+                """),
+            new Command("join", "HOST:PORT", "Join a swarm as worker or manager",
+                    SwarmCommands::join, JOINING + """
+                --token string|What `swarm join-token` showed|=JoinToken
+                --token-file string|File with the token, - for standard input
+                """),
+            new Command("join-token", "(worker|manager)",
+                    "Show or rotate what a node needs to join", SwarmCommands::joinToken, """
+                -q, --quiet|Show only the token
+                --rotate|Replace the token first
+                """),
+            new Command("leave", "", "Leave the swarm", SwarmCommands::leave,
+                    "-f, --force|Leave even if the swarm loses quorum\n"),
+            new Command("restore", "FILE", "Continue a lost swarm on this node from a backup",
+                    SwarmCommands::restore, """
+                --advertise-addr string|Address or interface that others reach this node at
+                --listen-addr string|Address or interface to listen at (default 0.0.0.0:2377)
+                """),
+            new Command("status", "", "Show the nodes, the services and what is wrong",
+                    StatusCommand::run, StatusCommand.FLAGS),
+            new Command("unlock", "", "Unlock this manager", SwarmCommands::unlock),
+            new Command("unlock-key", "", "Show or rotate the key that unlocks managers",
+                    SwarmCommands::unlockKey, """
+                -q, --quiet|Show only the key
+                --rotate|Replace the key first
+                """),
+            new Command("update", "", "Change the swarm's settings", SwarmCommands::update, """
+                --port-forwarding string|"kernel" or "proxy": what forwards published ports
+                """ + SETTINGS));
     static final String ANYWHERE = "0.0.0.0:2377";
     private static final long POLL_MS = 200;
     /// The status of a request that was valid, but could not be performed.
@@ -93,47 +112,37 @@ final class SwarmCommands {
     private SwarmCommands() {
     }
 
-    static void run(String name, CommandContext context) throws CommandException {
-        Args args = context.args;
-        switch (name) {
-            case "backup" -> BackupCommands.backup(context, args.first());
-            case "ca" -> ca(context, args);
-            case "completion" -> context.print(Completion.script(args.first()));
-            case "daemon" -> {
-                if (args.isSet("stop")) {
-                    context.print(context.environment.stopDaemon() + "\n");
-                } else {
-                    context.environment.runDaemon(args.words("advertise-addr", "listen-addr",
-                            "api-addr", "metrics-addr", "tlscacert", "tlscert", "tlskey"));
-                }
-            }
-            case "export" -> Export.run(context.newest(context.environment), args.first());
-            case "import" -> Import.run(context.newest(context.environment), args.first());
-            case "init" -> init(context, args);
-            case "join" -> join(context, args);
-            case "join-token" -> joinToken(context, args);
-            case "leave" -> {
-                context.post("/swarm/leave" + (args.isSet("force") ? "?force=1" : ""), Json.NULL);
-                context.print("Node left the swarm.\n");
-            }
-            case "restore" -> {
-                String id = BackupCommands.restore(context, args.first());
-                context.print("Swarm restored: current node (" + id + ") is now a manager.\n\n");
-                printJoin(context, id, "Worker", "If an old worker does not come back by itself, "
-                        + "run the following command there");
-                printJoin(context, id, "Manager");
-            }
-            case "status" -> StatusCommand.run(context);
-            case "unlock" -> context.post("/swarm/unlock", Json.obj().with("UnlockKey",
-                    context.environment.readSecret("Enter unlock key: ")));
-            case "unlock-key" -> unlockKey(context, args);
-            default -> update(context, args);
+    private static void daemon(CommandContext context) throws CommandException {
+        if (context.args.isSet("stop")) {
+            context.print(context.environment.stopDaemon() + "\n");
+        } else {
+            context.environment.runDaemon(context.args.words("advertise-addr", "listen-addr",
+                    "api-addr", "metrics-addr", "tlscacert", "tlscert", "tlskey"));
         }
+    }
+
+    private static void leave(CommandContext context) throws CommandException {
+        context.post("/swarm/leave" + (context.args.isSet("force") ? "?force=1" : ""), Json.NULL);
+        context.print("Node left the swarm.\n");
+    }
+
+    private static void restore(CommandContext context) throws CommandException {
+        String id = BackupCommands.restore(context, context.args.first());
+        context.print("Swarm restored: current node (" + id + ") is now a manager.\n\n");
+        printJoin(context, id, "Worker", "If an old worker does not come back by itself, "
+                + "run the following command there");
+        printJoin(context, id, "Manager");
+    }
+
+    private static void unlock(CommandContext context) throws CommandException {
+        context.post("/swarm/unlock",
+                Json.obj().with("UnlockKey", context.environment.readSecret("Enter unlock key: ")));
     }
 
     /// Prints the root certificate. With `--rotate` replaces it first, and waits until all nodes
     /// have certificates from the new one.
-    private static void ca(CommandContext context, Args args) throws CommandException {
+    private static void ca(CommandContext context) throws CommandException {
+        Args args = context.args;
         if (args.isSet("rotate")) {
             context.update("/swarm", "", "", spec -> {
                 Json.Obj changed = settings(spec, args);
@@ -155,7 +164,8 @@ final class SwarmCommands {
         return SpecPatch.apply(Json.obj().with("Spec", spec), args).obj("Spec");
     }
 
-    private static void init(CommandContext context, Args args) throws CommandException {
+    private static void init(CommandContext context) throws CommandException {
+        Args args = context.args;
         Json.Obj body = joining(args).with("AutoLockManagers", args.isSet("autolock"));
         boolean started = context.environment.startDaemon();
         String id = "";
@@ -223,7 +233,8 @@ final class SwarmCommands {
                 + token + " " + address + "\n\n");
     }
 
-    private static void join(CommandContext context, Args args) throws CommandException {
+    private static void join(CommandContext context) throws CommandException {
+        Args args = context.args;
         String file = args.text("token-file");
         String token = file.isEmpty() ? args.text("token") : file.equals("-")
                 ? context.environment.readSecret("Token: ")
@@ -253,7 +264,8 @@ final class SwarmCommands {
         }
     }
 
-    private static void joinToken(CommandContext context, Args args) throws CommandException {
+    private static void joinToken(CommandContext context) throws CommandException {
+        Args args = context.args;
         String role = HumanFormat.capital(args.first());
         if (!role.equals("Worker") && !role.equals("Manager")) {
             throw CommandException.of("unknown role " + args.first());
@@ -266,9 +278,9 @@ final class SwarmCommands {
         }
     }
 
-    private static void unlockKey(CommandContext context, Args args) throws CommandException {
-        rotate(context, args, "ManagerUnlockKey", "manager unlock key");
-        printKey(context, args.isSet("quiet"));
+    private static void unlockKey(CommandContext context) throws CommandException {
+        rotate(context, context.args, "ManagerUnlockKey", "manager unlock key");
+        printKey(context, context.args.isSet("quiet"));
     }
 
     /// Replaces a secret if `--rotate` is given.
@@ -291,9 +303,10 @@ final class SwarmCommands {
                 + "will not be able to restart the manager.\n");
     }
 
-    private static void update(CommandContext context, Args args) throws CommandException {
+    private static void update(CommandContext context) throws CommandException {
+        Args args = context.args;
         if (!args.hasAny("")) {
-            context.print(Help.of(args.command, "", args.flags));
+            context.print(Help.of(args.command, List.of(), args.flags));
             return;
         }
         String forwarding = args.text("port-forwarding", "");

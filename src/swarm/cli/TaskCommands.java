@@ -10,7 +10,7 @@ import swarm.json.Json;
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,
 /// with its predecessors indented below it.
 final class TaskCommands {
-    static final String FLAGS = ResourceCommands.LIST_FLAGS + ResourceCommands.STALE
+    static final String FLAGS = ResourceCommands.LIST_FLAGS
             + "--no-resolve|Show ids instead of names\n--no-trunc|Do not shorten ids and texts\n";
     private static final String COLUMNS = "ID=ID,Name=NAME,Image=IMAGE,Node=NODE,"
             + "DesiredState=DESIRED STATE,CurrentState=CURRENT STATE,Error=ERROR,Ports=PORTS";

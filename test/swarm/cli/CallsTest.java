@@ -289,18 +289,14 @@ class CallsTest {
 
     @Test
     void everyCommandHasHelp() throws CommandException {
-        for (String group : Cli.GROUP_NAMES) {
-            String commands = Cli.commands(group);
-            for (String line : commands.split("\n")) {
-                if (!Character.isLetter(line.charAt(0))) {
-                    continue;
-                }
-                String name = line.substring(0, line.indexOf('|'));
+        for (String group : Cli.COMMANDS.stream().map(Command::name).toList()) {
+            for (Command command : Cli.commands(group)) {
+                String name = command.name();
                 world.out.setLength(0);
                 assertEquals(0, run(group, name, "--help"));
                 String help = world.out.toString();
                 assertTrue(help.startsWith("Usage:  swarm " + group + " " + name), help);
-                for (Flag flag : Flag.table(CommandSpec.in(commands, "swarm", name).flags())) {
+                for (Flag flag : Flag.table(command.flags())) {
                     assertTrue(flag.rule().matches("([=?+{}-][A-Z].*)?"), flag.toString());
                 }
                 assertFalse(help.contains("refused"), help);

@@ -123,9 +123,9 @@ class InputTest {
                 "{{.}}", "table ", "1e999999999", "-", "a=", "=", "\n", "a:b@c d", "self", "0");
         for (int i = 0; i < Fuzz.rounds(); i++) {
             String group = List.of("service", "node", "secret").get(random.nextInt(3));
-            List<String> names = CommandSpec.names(Cli.commands(group));
-            String name = names.get(random.nextInt(names.size()));
-            List<String> flags = Flag.names(CommandSpec.in(Cli.commands(group), "", name).flags());
+            Command command = Cli.commands(group).get(random.nextInt(Cli.commands(group).size()));
+            String name = command.name();
+            List<String> flags = Flag.names(command.flags());
             world.pausesMax = 1;
             try {
                 world.run(group, name, flags.isEmpty() ? "--" : flags.get(random.nextInt(

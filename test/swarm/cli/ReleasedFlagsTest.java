@@ -49,7 +49,7 @@ class ReleasedFlagsTest {
     private static void checkCommand(List<String> words) throws CommandException {
         List<String> path = words.stream().filter(word -> !word.startsWith("-")).toList();
         String table = path.isEmpty() ? Cli.PROGRAM.flags()
-                : CommandSpec.in(Cli.commands(path.getFirst()), "swarm", path.getLast()).flags();
+                : Command.find(Cli.commands(path.getFirst()), "swarm", path.getLast()).flags();
         List<Flag> flags = Flag.table(table + GlobalFlags.TABLE);
         for (String word : words.subList(path.size(), words.size())) {
             String name = word.replaceAll("^--?|=$", "");

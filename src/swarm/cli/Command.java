@@ -2,30 +2,30 @@ package swarm.cli;
 
 import java.util.List;
 
-/// The syntax of one command, as shown by its help: arguments, purpose, and the table of its flags
-/// (`Flag`). `path` is the program and the words that select the command.
+/// One row of a table of commands: what its help shows, what it does, and the table of its flags
+/// (`Flag`). In a table `name` is one word; [#find] adds the words before it.
 ///
 /// Usage errors have Docker's messages and exit codes.
-record CommandSpec(String path, String arguments, String purpose, String flags) {
+record Command(String name, String arguments, String purpose, Action action, String flags) {
     /// At the end of `arguments`: flags end at the first argument, because the rest
     /// belongs to the container.
     private static final String TRAILING = "[ARG...]";
 
-    /// Returns the command of that name in a group. A group is a text with a line
-    /// `name|purpose|arguments` for each command, followed by the lines of its flags.
-    static CommandSpec in(String group, String path, String name) throws CommandException {
-        for (int from = 0; from < group.length(); ) {
-            int end = group.indexOf('\n', from) + 1;
-            int next = end;
-            while (group.startsWith("-", next) || group.startsWith(" ", next)) {
-                next = group.indexOf('\n', next) + 1;
+    interface Action {
+        void run(CommandContext context) throws CommandException;
+    }
+
+    Command(String name, String arguments, String purpose, Action action) {
+        this(name, arguments, purpose, action, "");
+    }
+
+    /// Returns the command of that name in a group, which the words in `path` select.
+    static Command find(List<Command> group, String path, String name) throws CommandException {
+        for (Command row : group) {
+            if (row.name.equals(name)) {
+                return new Command(path + " " + name, row.arguments, row.purpose, row.action,
+                        row.flags);
             }
-            String[] parts = group.substring(from, end - 1).split("\\|", 3);
-            if (parts[0].equals(name)) {
-                return new CommandSpec(path + " " + name, parts[2], parts[1],
-                        group.substring(end, next));
-            }
-            from = next;
         }
         String hint = "\n\nRun '" + path + " --help' for more information";
         throw name.startsWith("-") ? CommandException.badFlags("unknown flag: " + name + hint)
@@ -33,18 +33,12 @@ record CommandSpec(String path, String arguments, String purpose, String flags) 
                         + Suggestion.of(name, Cli.known(path, group)) + hint);
     }
 
-    /// Returns the names of a group's commands.
-    static List<String> names(String group) {
-        return group.lines().filter(line -> Character.isLetter(line.charAt(0)))
-                .map(line -> line.substring(0, line.indexOf('|'))).toList();
-    }
-
     boolean flagsEndAtArgument() {
         return arguments.endsWith(TRAILING);
     }
 
     String usage() {
-        return "Usage:  " + path + (flags.isEmpty() ? "" : " [OPTIONS]")
+        return "Usage:  " + name + (flags.isEmpty() ? "" : " [OPTIONS]")
                 + (arguments.isEmpty() ? "" : " " + arguments) + "\n";
     }
 
@@ -62,7 +56,7 @@ record CommandSpec(String path, String arguments, String purpose, String flags) 
             least += word.isEmpty() || word.startsWith("[") ? 0 : 1;
         }
         if (count < least || count > least && !any) {
-            throw CommandException.of("swarm: '" + path + "' "
+            throw CommandException.of("swarm: '" + name + "' "
                     + (least == 0 ? "accepts no arguments"
                     : "requires " + (any ? "at least " : "") + least + " argument") + "\n\n"
                     + usage());
