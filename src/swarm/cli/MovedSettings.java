@@ -1,7 +1,9 @@
 package swarm.cli;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -73,8 +75,8 @@ final class MovedSettings {
             boolean differs = !now.find(name).equals(Optional.of(value))
                     && (!target.isDocker() || name.matches(DOCKER_KNOWS));
             if (differs && (repeated || present.obj("Chosen").find(name).isPresent())) {
-                target.warn().accept("the swarm keeps its " + name + "; the file has "
-                        + value.text());
+                target.warn().accept("the swarm keeps its " + typed(name) + "; the file has "
+                        + typed(name, value));
             } else if (differs) {
                 missing.add(name);
             }
@@ -94,7 +96,23 @@ final class MovedSettings {
 
     private static List<String> lostInDocker(Json.Obj chosen) {
         return chosen.members().keySet().stream().filter(name -> !name.matches(DOCKER_KNOWS))
-                .map(name -> "Docker does not have the setting " + name).toList();
+                .map(name -> "Docker does not have the setting " + typed(name)).toList();
+    }
+
+    private static Optional<Flag> flag(String name) {
+        return Flag.table(SwarmCommands.SETTINGS).stream()
+                .filter(flag -> flag.rule().equals("=Spec." + name)).findFirst();
+    }
+
+    /// Returns a setting as an operator types it: its flag, or else its name in the API.
+    private static String typed(String name) {
+        return flag(name).map(flag -> "--" + flag.name()).orElse(name);
+    }
+
+    private static String typed(String name, Json value) {
+        return flag(name).filter(flag -> flag.kind().equals("duration")).isEmpty() ? value.text()
+                : Duration.ofNanos(value.asNum()).toString().substring("PT".length())
+                        .toLowerCase(Locale.ROOT);
     }
 
     private static Json.Obj with(Json.Obj spec, List<String> names, Json.Obj values) {

@@ -13,7 +13,7 @@ final class SwarmCommands {
         --external-ca external-ca|Certificate authority outside the swarm (not supported)\
         |+Spec.CAConfig.ExternalCAs
         """;
-    private static final String SETTINGS = CERTIFICATES + """
+    static final String SETTINGS = CERTIFICATES + """
         --autolock|Lock managers when they stop, so that a key is needed to start them\
         |=Spec.EncryptionConfig.AutoLockManagers
         --dispatcher-heartbeat duration|Heartbeat interval of nodes\

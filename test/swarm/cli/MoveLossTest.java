@@ -176,13 +176,24 @@ class MoveLossTest {
         assertSaid("cannot set --autolock --data-path-port 7777;");
         updateNext("", "{'Raft':{'SnapshotInterval':9}}");
         assertEquals(0, mover.into(next), mover.err());
-        assertSaid("this has no --autolock", "keeps its Raft.SnapshotInterval; the file has 7");
+        assertSaid("this has no --autolock", "keeps its --snapshot-interval; the file has 7");
         ClusterSpec spec = next.leader.view.cluster().orElseThrow().spec();
         assertEquals(List.of(0L, 9L, Map.of("a.b", ""), "local"), List.of(spec.taskHistory(),
                 spec.raft().snapshotInterval(), spec.labels(),
                 spec.taskDefaults().logDriver().orElseThrow().name()));
         assertEquals(ClusterSpec.initial().dispatcher(), spec.dispatcher());
         assertEquals(ClusterSpec.initial().caConfig(), spec.caConfig());
+    }
+
+    @Test void keptSettingsAreNamedAsTheyAreTyped() {
+        old.ofDocker().fix("GET /swarm", "{'Spec':{'Dispatcher':{'HeartbeatPeriod':2500000000},"
+                + "'CAConfig':{'NodeCertExpiry':174600000000000},'Labels':{'a':'old'}}}");
+        mover.export(old);
+        updateNext("", "{'Dispatcher':{'HeartbeatPeriod':3000000000},'Labels':{'a':'new'},"
+                + "'CAConfig':{'NodeCertExpiry':7200000000000}}");
+        assertEquals(0, mover.into(next), mover.err());
+        assertSaid("its --dispatcher-heartbeat; the file has 2.5s",
+                "its --cert-expiry; the file has 48h30m", "its Labels.a; the file has \"old\"");
     }
 
     @Test void proxyStaysTheWayToForwardPorts() {
@@ -197,8 +208,8 @@ class MoveLossTest {
         old.fix("GET /services",
                 "[{'Spec':" + spec("db", "", ",'Labels':{'swarm.data':'pinned'}") + "}]");
         mover.export(old);
-        assertSaid("Orchestration.PinVolumes", "swarm.data=pinned");
-        assertRefused(docker(next, "1.52"), "Orchestration.PinVolumes", "swarm.data=pinned");
+        assertSaid("--pin-volumes", "swarm.data=pinned");
+        assertRefused(docker(next, "1.52"), "--pin-volumes", "swarm.data=pinned");
     }
 
     @Test void ruleThatWillNotCloseItsPortIsNamed() {
