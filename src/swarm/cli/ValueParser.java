@@ -74,7 +74,7 @@ final class ValueParser {
             case "env" -> new Json.Str(env(text, environment));
             case "pem" -> new Json.Str(Text.file(text, environment));
             case "external-ca" -> fields(Json.obj(), EXTERNAL_CA, text, environment);
-            case "env-file" -> EnvFile.read(text, environment);
+            case "env-file" -> envFile(text, environment);
             case "network" -> NetworkFlags.read(text, environment);
             case "filter" -> new Json.Str(pair(text)[0].strip().toLowerCase(Locale.ROOT) + "="
                     + pair(text)[1].strip());
@@ -276,5 +276,30 @@ final class ValueParser {
             words.add(word.toString());
         }
         return words;
+    }
+
+    /// Reads the file of `--env-file`: one `NAME=value` per line. `#` starts a comment. The value
+    /// is the rest of the line, with its quotes and spaces. A name without a value is left out
+    /// unless this process has the variable. (Docker CLI, pkg/kvfile)
+    private static Json envFile(String path, Environment environment) throws CommandException {
+        ArrayList<Json> variables = new ArrayList<>();
+        List<String> lines = Text.lines(path, environment);
+        for (int at = 0; at < lines.size(); at++) {
+            String line = lines.get(at).replaceFirst("^[\\s\\p{Z}\\p{Cf}]+", "");
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            String name = line.split("=", 2)[0];
+            if (name.isEmpty() || !Text.pasted(name).equals(name)) {
+                throw CommandException.of("cannot read " + path + ": line " + (at + 1) + " has "
+                        + (name.isEmpty() ? "no name" : "whitespace or an invisible character in "
+                        + "the name \"" + name + "\"") + "; write NAME=value");
+            }
+            String variable = env(line, environment);
+            if (variable.contains("=")) {
+                variables.add(new Json.Str(variable));
+            }
+        }
+        return new Json.Arr(variables);
     }
 }

@@ -444,6 +444,9 @@ public final class Agent {
         return made;
     }
 
+    /// Steps one task, in three parts. The machine first gets what the routes and the host know
+    /// now. It then changes its state. `writers` and `routes` get that state before the next call
+    /// is chosen, because they may delay a start and choose its ports.
     private void advance(TaskMachine machine, long now, Instant wallClock, List<AgentOutput> made) {
         machine.abandonPull().ifPresent(calls::end);
         machine.planStop(routes.stillRouted(machine.id()), now);

@@ -1,6 +1,7 @@
 package swarm.core.agent;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.Container;
@@ -16,6 +17,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.runtime.Backoff;
+import swarm.runtime.Invariant;
 
 /// Runs one task on its node: makes the engine calls of its [TaskRun], repeats those that fail,
 /// stops and removes the container, and begins another run if no manager answers.
@@ -43,11 +45,16 @@ final class TaskMachine {
     /// take the network and later the image; what is still missing then cannot be made.
     private static final int REPAIRS_MAX = 2;
 
-    private final ObservedStatus statuses;
+    /// How long a task that should stop runs on after the last node has stopped routing clients to
+    /// it, so that it answers the requests in progress. Departs: Docker waits two seconds in all,
+    /// whatever the other nodes have applied.
+    private static final long LEAVE_MS = 1_000;
+    /// The longest that it runs on in all. It covers an election and a node's missed heartbeats.
+    private static final long LEAVE_MAX_MS = 10_000;
+
     private final ObservedContainer observed;
     private final LocalRestarts restarts;
     private final TaskBoot boot;
-    private final StopDelay stopDelay = new StopDelay();
     private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
 
     /// Replaced by [#onHost].
@@ -55,6 +62,13 @@ final class TaskMachine {
 
     /// The last assignment from a manager. Replaced by [#assign].
     private Task task;
+
+    /// The status on this node, and when its state was entered, in monotonic ms.
+    private TaskStatus status;
+    private long enteredAt;
+
+    /// The statuses that the agent has not taken yet, in order.
+    private final List<TaskStatus> moves = new ArrayList<>();
 
     /// Replaced by [#startOver].
     private TaskRun run;
@@ -77,10 +91,16 @@ final class TaskMachine {
     /// not.
     private long pollAt = Long.MAX_VALUE;
 
+    /// When to stop the container, and the limit of that time, in monotonic ms. MAX_VALUE until the
+    /// task should stop.
+    private long leaveAt = Long.MAX_VALUE;
+    private long leaveBy = Long.MAX_VALUE;
+
     TaskMachine(AgentConfig self, SavedTasks.SavedTask savedTask, boolean doubted, long now) {
         this.self = self;
         this.task = savedTask.task();
-        this.statuses = new ObservedStatus(savedTask.status(), now);
+        this.status = savedTask.status();
+        this.enteredAt = now;
         this.observed = new ObservedContainer(doubted);
         this.restarts = new LocalRestarts(status().run(), now);
         this.boot = new TaskBoot(savedTask.boot());
@@ -98,7 +118,7 @@ final class TaskMachine {
     }
 
     TaskStatus status() {
-        return statuses.current();
+        return status;
     }
 
     SavedTasks.SavedTask saved() {
@@ -122,7 +142,7 @@ final class TaskMachine {
         run.mayHaveRun |= assigned.status().newerThan(status())
                 && assigned.state().after(TaskState.READY);
         if (assigned.status().run() > status().run()) {
-            statuses.adopt(assigned.status());
+            status = assigned.status();
             observed.markStale();
         }
     }
@@ -259,7 +279,9 @@ final class TaskMachine {
 
     /// Returns the statuses since the last call, in order.
     List<TaskStatus> takeMoves() {
-        return statuses.takeMoves();
+        List<TaskStatus> taken = List.copyOf(moves);
+        moves.clear();
+        return taken;
     }
 
     /// Sets the time at which a task that should stop does. `routed` tells whether some node may
@@ -267,7 +289,8 @@ final class TaskMachine {
     void planStop(boolean routed, long now) {
         if (task.shouldStop()) {
             boolean found = !status().portStatus().inner().isEmpty() || !task.networks().isEmpty();
-            stopDelay.plan(found, routed, now);
+            leaveBy = Math.min(leaveBy, now + (found ? LEAVE_MAX_MS : 0));
+            leaveAt = Math.min(leaveBy, routed ? leaveBy : Math.min(leaveAt, now + LEAVE_MS));
         }
     }
 
@@ -334,7 +357,7 @@ final class TaskMachine {
                     run.mayHaveRun && canFinish() && !mustEnd()));
         }
         if (observed.alive() && mustEnd()) {
-            boolean leaves = task.shouldStop() && !run.unhealthy && !stopDelay.over(now);
+            boolean leaves = task.shouldStop() && !run.unhealthy && now < leaveAt;
             return leaves ? Optional.empty() : observed.id()
                     .map(id -> new EngineCall.Stop(id, task.spec().container().graceNs()));
         }
@@ -368,7 +391,7 @@ final class TaskMachine {
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
             case EngineAnswer.Created created -> observed.onCreated(created.containerId());
             case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> statuses.explain(waits.message());
+            case EngineAnswer.InProgress waits -> explain(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _ -> { }
         }
         if (!(answer instanceof EngineAnswer.Failed)) {
@@ -384,13 +407,14 @@ final class TaskMachine {
     /// Returns when [#advance] is due if nothing happens before.
     long deadline(long now, boolean alone) {
         long again = call.isPresent() ? Long.MAX_VALUE : backoff.deadline(now);
-        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), stopDelay.deadline(now)));
+        long stop = now < leaveAt ? leaveAt : Long.MAX_VALUE;
+        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), stop));
     }
 
     /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
     private long rerunAt(boolean alone) {
         return alone && boot.confirmed() && state().terminal() && settled() && !forgotten
-                ? restarts.dueAt(task, state(), statuses.movedAt()) : Long.MAX_VALUE;
+                ? restarts.dueAt(task, state(), enteredAt) : Long.MAX_VALUE;
     }
 
     private TaskState state() {
@@ -425,11 +449,11 @@ final class TaskMachine {
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
         if (state() != TaskState.PREPARING || task.shouldStop()
-                || !run.preparation.awaitsPlan() || !held.completeFor(task)) {
+                || !run.hasImage || run.plan.isPresent() || !held.completeFor(task)) {
             return false;
         }
         try {
-            run.preparation.onPlan(ContainerPlan.of(task, status().run(), self, platform, held));
+            run.plan = Optional.of(ContainerPlan.of(task, status().run(), self, platform, held));
             volumes = ContainerPlan.volumes(task, self, platform);
             return false;
         } catch (DependencyStore.UnusableException wrong) {
@@ -455,7 +479,7 @@ final class TaskMachine {
 
     private void onDone(EngineCall made) {
         switch (made) {
-            case EngineCall.EnsureImage _ -> run.preparation.onImage();
+            case EngineCall.EnsureImage _ -> run.hasImage = true;
             case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
             case EngineCall.Remove _ -> observed.onRemoved();
             case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
@@ -514,7 +538,7 @@ final class TaskMachine {
 
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
     private void startOver(Instant wallClock, long number) {
-        statuses.beginRun(number, wallClock);
+        move(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(number));
         run = new TaskRun(observed, boot);
     }
 
@@ -528,7 +552,23 @@ final class TaskMachine {
     }
 
     private boolean enter(TaskStatus next, long now) {
-        statuses.move(observed.addedTo(next, self.address()), now);
+        enteredAt = now;
+        move(observed.addedTo(next, self.address()));
         return true;
+    }
+
+    private void move(TaskStatus next) {
+        Invariant.check(next.newerThan(status), "a task's (run, state) only goes forward");
+        status = next;
+        moves.add(next);
+    }
+
+    /// Reports what the task waits for.
+    private void explain(String err) {
+        TaskStatus next = status.withErr(err);
+        if (next.explains(status)) {
+            status = next;
+            moves.add(next);
+        }
     }
 }

@@ -3,6 +3,7 @@ package swarm.core.agent;
 import java.time.Instant;
 import java.util.Optional;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -17,7 +18,10 @@ final class TaskRun {
     private final ObservedContainer container;
     /// After a reboot of the host, the task starts only once a manager has assigned it again.
     private final TaskBoot boot;
-    final Preparation preparation = new Preparation();
+    /// True if the engine has confirmed that the image is present.
+    boolean hasImage;
+    /// The container to create. Set once, when its image is present.
+    Optional<EngineCall.ContainerRequest> plan = Optional.empty();
     /// Why the engine could not start the container; empty if it did not fail.
     Optional<String> startError = Optional.empty();
     /// True once the health check has failed. The container is then stopped.
@@ -50,7 +54,10 @@ final class TaskRun {
     /// Returns the call that ends this state: pull and create while PREPARING, then start.
     Optional<EngineCall> nextCall(Task task, TaskState state) {
         if (state == TaskState.PREPARING && container.id().isEmpty()) {
-            return preparation.nextCall(task);
+            ContainerSpec spec = task.spec().container();
+            return hasImage ? plan.map(EngineCall.Create::new)
+                    : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
+                            task.serviceId().text() + " " + task.specVersion().index()));
         }
         boolean started = container.alive() || container.ended() || container.leaving();
         return state == TaskState.STARTING && !started && boot.confirmed()
