@@ -16,5 +16,5 @@
 /// and keys but cannot write certificates, so this package does.
 ///
 /// Start with [swarm.ca.RootCa].
-/// Next: `io.disk`.
+/// Next: `runtime`.
 package swarm.ca;

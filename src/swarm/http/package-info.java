@@ -5,5 +5,5 @@
 ///
 /// Start with [swarm.http.HttpServer] and [swarm.http.Exchange]. The client is
 /// [swarm.http.HttpClient].
-/// Next: `core.api`.
+/// Next: `ca`.
 package swarm.http;

@@ -3,5 +3,5 @@
 /// A state machine may use only its pure classes, such as `Backoff`, `Deadline` and `Invariant`.
 ///
 /// Start with [swarm.runtime.Mailbox].
-/// Next: `core.model`.
+/// Next: `json`, the last.
 package swarm.runtime;

@@ -6,5 +6,5 @@
 /// It must not touch sockets, threads or a clock.
 ///
 /// Start with [swarm.core.api.ApiRouter].
-/// Next: `core.manager`.
+/// Next: `core.slots`.
 package swarm.core.api;

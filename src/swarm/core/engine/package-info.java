@@ -2,5 +2,5 @@
 /// only data. `io.engine` performs the calls.
 ///
 /// Start with [swarm.core.engine.EngineCall].
-/// Next: `io.engine`.
+/// Next: `core.roles`.
 package swarm.core.engine;

@@ -6,5 +6,5 @@
 /// It must not do anything else.
 ///
 /// Start with [swarm.core.model.Task].
-/// Next: `json`, the last.
+/// Next: `core.raft`.
 package swarm.core.model;

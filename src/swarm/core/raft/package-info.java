@@ -9,5 +9,5 @@
 ///
 /// Start with [swarm.core.raft.Raft], then RaftState, Follower, Candidate and Leader, next
 /// to Figure 2 of the paper.
-/// Next: `core.store`.
+/// Next: `core.manager`.
 package swarm.core.raft;

@@ -4,5 +4,5 @@
 /// It only decides. [swarm.node.RoleReconciler] performs its outputs.
 ///
 /// Start with [swarm.core.roles.RoleMachine].
-/// Next: `node.recovery`.
+/// Next: `node`.
 package swarm.core.roles;

@@ -6,5 +6,5 @@
 /// commands to the same state, so these values are in the command.
 ///
 /// Start with [swarm.core.store.Store].
-/// Next: `core.slots`.
+/// Next: `core.model`.
 package swarm.core.store;

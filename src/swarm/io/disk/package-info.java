@@ -16,5 +16,5 @@
 /// not interpret log entries.
 ///
 /// Start with [swarm.io.disk.Wal].
-/// Next: `node`.
+/// Next: `io.transport`.
 package swarm.io.disk;

@@ -10,5 +10,5 @@
 /// the port may refuse the link.
 ///
 /// Start with [swarm.io.wire.Protocol] and [swarm.io.wire.Link].
-/// Next: `ca`.
+/// Next: `io.engine`.
 package swarm.io.wire;

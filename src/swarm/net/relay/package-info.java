@@ -5,5 +5,5 @@
 /// This package must not decide which packets take the relay; the kernel's tables do (`overlay`).
 ///
 /// Start with [swarm.net.relay.Relay].
-/// Next: `io.transport`.
+/// Next: `cli`.
 package swarm.net.relay;

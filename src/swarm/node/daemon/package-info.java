@@ -3,5 +3,5 @@
 /// It opens the other parts in order, and must not know how they work.
 ///
 /// Start with [swarm.node.daemon.Daemon].
-/// Next: `runtime`.
+/// Next: `io.disk`.
 package swarm.node.daemon;

@@ -4,5 +4,5 @@
 /// This package starts no thread; `node` does that for a member.
 ///
 /// Start with [swarm.node.membership.SwarmInit].
-/// Next: `core.roles`.
+/// Next: `node.recovery`.
 package swarm.node.membership;
