@@ -1,7 +1,5 @@
 package swarm.core.dispatcher;
 
-import static swarm.runtime.Deadline.NEVER;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +43,6 @@ public final class Dispatcher implements ControlLoop {
     /// Maximum number of undecided registrations: more than the largest swarm has nodes.
     private static final int REGISTERING_MAX = 10_000;
 
-    /// A change of routes may go to every node. So with many nodes, changes are collected for a
-    /// millisecond per this many sessions, and sent together. While more keep coming, the time
-    /// doubles up to a millisecond per session. Docker gossips every 200 ms.
-    private static final int SESSIONS_PER_MS = 4;
-    private static final long COLLECT_MS_MAX = 250;
-
     private final Liveness liveness = new Liveness();
     private final FlapDamping damping = new FlapDamping();
 
@@ -67,8 +59,8 @@ public final class Dispatcher implements ControlLoop {
     /// Nodes created under this leader that have no heartbeat deadline yet.
     private final List<NodeId> fresh = new ArrayList<>();
 
-    /// Replies that need no commit. Emptied by each [#nextMessages].
-    private final List<Outgoing> replies = new ArrayList<>();
+    /// The messages for the next [#nextMessages] to return.
+    private final List<Outgoing> outgoing = new ArrayList<>();
 
     /// The committed addresses of the managers, in the order in which they start elections after
     /// the loss of a leader. Recomputed when `moved` is set.
@@ -81,16 +73,8 @@ public final class Dispatcher implements ControlLoop {
     private boolean certified = true;
 
     private final RoutePublisher routes = new RoutePublisher();
+    private final RouteBatches batches = new RouteBatches(routes);
     private final FullSets fullSets = new FullSets();
-
-    /// No changes of routes are sent before this time, in monotonic ms.
-    private long collectUntil = Long.MIN_VALUE;
-    /// How long before that time the last ones were sent.
-    private long collectMs;
-
-    /// When to continue with routes that the last step has held back, and with all assignments,
-    /// which must follow them; NEVER if it has held back none.
-    private long routesAt = NEVER;
 
     /// The current heartbeat period in ms, from the cluster's spec.
     private long periodMs = 1_000;
@@ -195,7 +179,7 @@ public final class Dispatcher implements ControlLoop {
             session.spokeFrom(addr);
             hear(from, session, message, now);
             busy.put(from.node(), session);
-        }, () -> replies.add(new Outgoing(from,
+        }, () -> outgoing.add(new Outgoing(from,
                 new AgentMessage.SessionRefused(message.session(), "session invalid", true))));
     }
 
@@ -241,7 +225,7 @@ public final class Dispatcher implements ControlLoop {
             case StoreEvent.Deleted _ -> {
                 moved |= node.manager().isPresent();
                 endSession(node.id()).ifPresent(session ->
-                        replies.add(new Outgoing(session.agent(),
+                        outgoing.add(new Outgoing(session.agent(),
                                 new AgentMessage.SessionRefused(session.id(),
                                         "the node was removed from the swarm", false))));
             }
@@ -263,80 +247,63 @@ public final class Dispatcher implements ControlLoop {
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
-    /// Returns the messages that may be sent to agents now.
+    /// Returns the messages that may be sent to agents now. Assignments must follow the routes of
+    /// the same view, so they wait while routes are held back.
     public List<Outgoing> nextMessages(View committed, Moment moment) {
-        liveness.tick(moment.nowMs());
-        List<Outgoing> told = new ArrayList<>(replies);
-        replies.clear();
-        findManagers(committed);
-        if (certified) {
-            certified = false;
-            List<NodeId> due = RootRotation.due(committed);
-            if (!due.equals(renewing)) {
-                renewing = due;
-                wakeAll(_ -> { });
-            }
+        long now = moment.nowMs();
+        liveness.tick(now);
+        fullSets.tick(now);
+        sendSessionUpdates(committed);
+        batches.take(committed, sessions.size(), now)
+                .ifPresent(changes -> wakeAll(session -> session.routes.onChanges(changes)));
+        if (!batches.holdsBack()) {
+            sendAssignments(committed, now);
+            releaseWithdrawnTasks(committed, now);
         }
-        NodeSession.SharedState shared =
-                new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
-        fullSets.tick(moment.nowMs());
-        if (!publishRoutes(committed, moment.nowMs())) {
-            busy.values().forEach(session -> send(session, session.tell(committed, shared), told));
-            return told;
-        }
-        tell(committed, shared, moment, told);
-        if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
-            routes.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
-                    .min().orElse(Long.MAX_VALUE)).forEach(node -> markBusy(node, _ -> { }));
-            tell(committed, shared, moment, told);
-        }
-        return told;
+        List<Outgoing> messages = List.copyOf(outgoing);
+        outgoing.clear();
+        return messages;
     }
 
     /// Whether [#nextMessages] will continue with routes that an earlier step has held back.
     public boolean routesDue(long now) {
-        return routesAt <= now;
+        return batches.deadline() <= now;
     }
 
-    /// Hands the changes of routes to the sessions. Returns false if they are held back.
-    private boolean publishRoutes(View committed, long now) {
-        if (!routes.refresh(committed)) {
-            routesAt = 0;
-        } else if (routes.hasChanges() && now < collectUntil) {
-            routesAt = collectUntil;
-        } else {
-            routesAt = NEVER;
+    /// Grants sessions, and sends roles, certificates and the acknowledgements of statuses.
+    private void sendSessionUpdates(View committed) {
+        findManagers(committed);
+        findRenewals(committed);
+        NodeSession.SharedState shared =
+                new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
+        busy.values().forEach(session -> send(session, session.tell(committed, shared)));
+    }
+
+    private void sendAssignments(View committed, long now) {
+        for (NodeSession session : busy.values()) {
+            send(session, session.assign(committed, fullSets, periodMs, now));
         }
-        if (routesAt == NEVER && routes.hasChanges()) {
-            routes.takeChanges(committed).ifPresent(changes -> {
-                long least = sessions.size() / SESSIONS_PER_MS;
-                collectMs = Math.min(COLLECT_MS_MAX, now >= collectUntil + least ? least
-                        : Math.clamp(2 * collectMs, least, sessions.size()));
-                collectUntil = now + collectMs;
-                wakeAll(session -> session.routes.onChanges(changes));
-            });
+        busy.values().removeIf(NodeSession::idle);
+    }
+
+    /// Lets the tasks stop to which no node routes any longer.
+    private void releaseWithdrawnTasks(View committed, long now) {
+        if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
+            long settled = sessions.values().stream().mapToLong(NodeSession::settledRound)
+                    .min().orElse(Long.MAX_VALUE);
+            routes.release(settled).forEach(node -> markBusy(node, _ -> { }));
+            sendAssignments(committed, now);
         }
-        return routesAt == NEVER;
     }
 
-    private void tell(View committed, NodeSession.SharedState shared, Moment moment,
-            List<Outgoing> told) {
-        busy.values().removeIf(session -> {
-            send(session, session.tell(committed, shared), told);
-            send(session, session.assign(committed, fullSets, periodMs, moment.nowMs()), told);
-            return session.idle();
-        });
-    }
-
-    private static void send(NodeSession to, List<AgentMessage.ToAgent> messages,
-            List<Outgoing> told) {
-        messages.forEach(message -> told.add(new Outgoing(to.agent(), message)));
+    private void send(NodeSession to, List<AgentMessage.ToAgent> messages) {
+        messages.forEach(message -> outgoing.add(new Outgoing(to.agent(), message)));
     }
 
     @Override public long deadline() {
         boolean pending = !registering.isEmpty() || !fresh.isEmpty()
                 || busy.values().stream().anyMatch(NodeSession::pending);
-        long sendAt = Math.min(routesAt, fullSets.deadline());
+        long sendAt = Math.min(batches.deadline(), fullSets.deadline());
         return pending ? 0 : Math.min(liveness.deadline(), sendAt);
     }
 
@@ -348,6 +315,15 @@ public final class Dispatcher implements ControlLoop {
                     .sorted((a, b) -> Long.compareUnsigned(a.raftId(), b.raftId()))
                     .map(Node.Manager::addr).toList();
             wakeAll(NodeSession::membershipChanged);
+        }
+    }
+
+    private void findRenewals(View committed) {
+        List<NodeId> due = certified ? RootRotation.due(committed) : renewing;
+        certified = false;
+        if (!due.equals(renewing)) {
+            renewing = due;
+            wakeAll(_ -> { });
         }
     }
 
@@ -368,7 +344,7 @@ public final class Dispatcher implements ControlLoop {
                 liveness.heard(from.node(), now, periodMs);
                 awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
-                replies.add(new Outgoing(from,
+                outgoing.add(new Outgoing(from,
                         new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
             }
             case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
@@ -402,7 +378,7 @@ public final class Dispatcher implements ControlLoop {
 
     private void register(View latestView, Moment moment) {
         registering.forEach((node, waiting) -> refusal(latestView, node, waiting).ifPresentOrElse(
-                refused -> replies.add(new Outgoing(waiting.agent(), refused)), () -> {
+                refused -> outgoing.add(new Outgoing(waiting.agent(), refused)), () -> {
                     String id = Ids.random(moment.random());
                     sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
                             waiting.request(), routes));
