@@ -27,6 +27,7 @@ import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.json.Since;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -35,11 +36,6 @@ import swarm.core.store.View;
 /// the new leader. Only nodes that do not appear are marked down. (Departs: swarmkit marks all
 /// nodes unknown.) (swarmkit manager/dispatcher/dispatcher.go)
 public final class Dispatcher implements ControlLoop {
-    private static final long NS_PER_MS = 1_000_000;
-    /// Minimum heartbeat period. This loop checks no more often; with a shorter period all
-    /// nodes would seem to be down.
-    private static final long PERIOD_MS_MIN = 250;
-
     /// Maximum number of undecided registrations: more than the largest swarm has nodes.
     private static final int REGISTERING_MAX = 10_000;
 
@@ -76,7 +72,7 @@ public final class Dispatcher implements ControlLoop {
     private final RouteBatches batches = new RouteBatches(routes);
     private final FullSets fullSets = new FullSets();
 
-    /// The current heartbeat period in ms, from the cluster's spec.
+    /// The current heartbeat period in ms; see [HeartbeatPeriod].
     private long periodMs = 1_000;
 
     /// How much longer nodes may be silent, because this leader is short of processor time; in ms.
@@ -96,7 +92,8 @@ public final class Dispatcher implements ControlLoop {
     @Override public void onStart(View view, Moment moment) {
         liveness.tick(moment.nowMs());
         routes.onStart(view);
-        view.cluster().ifPresent(this::follow);
+        // The former leader may have known more about the releases of the managers.
+        periodMs = HeartbeatPeriod.ms(view, Since.RELEASE);
         for (Node node : view.nodes()) {
             if (node.down()) {
                 liveness.down(node.id(), moment.nowMs());
@@ -119,7 +116,6 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event.object()) {
-            case Cluster cluster -> follow(cluster);
             case Node node -> {
                 switch (event) {
                     case StoreEvent.Created _ -> fresh.add(node.id());
@@ -130,7 +126,7 @@ public final class Dispatcher implements ControlLoop {
                     case StoreEvent.Updated updated -> follow(node, updated.before());
                 }
             }
-            case Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
+            case Cluster _, Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
         }
     }
 
@@ -234,6 +230,7 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public List<Transaction> decide(View latestView, Moment moment) {
         liveness.tick(moment.nowMs());
+        setPeriod(HeartbeatPeriod.ms(latestView, moment.release()));
         for (NodeId node : fresh) {
             liveness.unheard(node, moment.nowMs(), periodMs);
         }
@@ -329,12 +326,11 @@ public final class Dispatcher implements ControlLoop {
 
     /// Applies the heartbeat period. A longer one takes effect at once. For a shorter one the
     /// deadlines stay until the agents know it.
-    private void follow(Cluster cluster) {
-        long before = periodMs;
-        periodMs = Math.max(PERIOD_MS_MIN,
-                cluster.spec().dispatcher().heartbeatPeriod() / NS_PER_MS);
-        liveness.extendAll(Math.max(0,
-                Liveness.silenceMs(periodMs) - Liveness.silenceMs(before)));
+    private void setPeriod(long ms) {
+        if (ms > periodMs) {
+            liveness.extendAll(Liveness.silenceMs(ms) - Liveness.silenceMs(periodMs));
+        }
+        periodMs = ms;
     }
 
     private void hear(AgentId from, NodeSession session, AgentMessage.ToManager message, long now) {

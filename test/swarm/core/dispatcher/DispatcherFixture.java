@@ -22,6 +22,7 @@ import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.json.Since;
 
 /// A dispatcher with two nodes and a latest view. The test decides when changes are committed.
 public class DispatcherFixture {
@@ -37,6 +38,7 @@ public class DispatcherFixture {
     public View latestView = View.empty();
     public View committed = View.empty();
     public long now = 1_000_000;
+    int release = Since.RELEASE;
 
     @BeforeEach
     void twoNodesAreKnown() {
@@ -125,7 +127,7 @@ public class DispatcherFixture {
     }
 
     Moment moment() {
-        return new Moment(now, WALL, random);
+        return new Moment(now, WALL, random, release);
     }
 
     public Node node(View view) {

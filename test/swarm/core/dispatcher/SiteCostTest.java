@@ -90,7 +90,7 @@ class SiteCostTest extends DispatcherFixture {
         grow(3_000);
         largestStep = 0;
         sessions.clear();
-        pass(5_000, false);
+        pass(15_000, false);
         assertEquals(NODES + 2, committed.nodes().stream().filter(Node::down).count());
         assertTrue(largestStep < STEP_BYTES_MAX, largestStep + " bytes");
     }

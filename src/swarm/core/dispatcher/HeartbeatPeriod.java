@@ -1,0 +1,33 @@
+package swarm.core.dispatcher;
+
+import swarm.core.store.View;
+
+/// The period of the agents' heartbeats: that of the swarm's settings, or a longer one in a large
+/// swarm. There a drain or an election keeps the leader and the agents busy for seconds, and each
+/// node that is wrongly marked down adds to their work. Nomad, too, bounds the rate of heartbeats.
+///
+/// The period follows from the store, so a new leader expects the one that the agents have. Nodes
+/// that are down count, so an outage does not shorten it.
+final class HeartbeatPeriod {
+    private static final long NS_PER_MS = 1_000_000;
+    /// The dispatcher checks no more often; with a shorter period all nodes would seem to be down.
+    private static final long MIN_MS = 250;
+    /// A swarm with more nodes than this sends this many heartbeats a second.
+    private static final int PER_SECOND = 50;
+    /// Docker's default, so that no swarm detects a loss much later than Docker does.
+    private static final long SCALED_MAX_MS = 5_000;
+    /// A leader of an earlier release expects the period of the settings.
+    private static final int SCALED_SINCE = 5;
+
+    private HeartbeatPeriod() { }
+
+    /// Returns the period for a swarm whose oldest manager is of this release.
+    static long ms(View view, int release) {
+        long setMs = Math.max(MIN_MS, view.settings().dispatcher().heartbeatPeriod() / NS_PER_MS);
+        int nodes = view.nodes().size();
+        if (nodes <= PER_SECOND || release < SCALED_SINCE) {
+            return setMs;
+        }
+        return Math.max(setMs, Math.min(SCALED_MAX_MS, nodes * 1_000L / PER_SECOND));
+    }
+}
