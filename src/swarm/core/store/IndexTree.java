@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 /// It holds ids instead of objects, so it changes only when an object's keys change.
 ///
 /// Invariant: each key has at least one id.
-record IndexTree(ImmutableTreeMap<Key, ImmutableTreeMap<String, String>> byKey) {
-    static final IndexTree EMPTY = new IndexTree(ImmutableTreeMap.empty());
-    private static final ImmutableTreeMap<String, String> NO_IDS = ImmutableTreeMap.empty();
+record IndexTree(SharedMap<Key, SharedMap<String, String>> byKey) {
+    static final IndexTree EMPTY = new IndexTree(SharedMap.empty());
+    private static final SharedMap<String, String> NO_IDS = SharedMap.empty();
 
     /// A text, a number, or a number among those of one text, such as a port of a protocol.
     record Key(String text, long number) implements Comparable<Key> {
@@ -39,9 +39,9 @@ record IndexTree(ImmutableTreeMap<Key, ImmutableTreeMap<String, String>> byKey) 
 
     /// Returns the index after an object's keys have changed.
     IndexTree moved(String id, List<Key> before, List<Key> after) {
-        ImmutableTreeMap<Key, ImmutableTreeMap<String, String>> changed = byKey;
+        SharedMap<Key, SharedMap<String, String>> changed = byKey;
         for (Key key : before) {
-            ImmutableTreeMap<String, String> left = changed.find(key).orElse(NO_IDS).without(id);
+            SharedMap<String, String> left = changed.find(key).orElse(NO_IDS).without(id);
             changed = left.size() == 0 ? changed.without(key) : changed.with(key, left);
         }
         for (Key key : after) {
@@ -52,7 +52,7 @@ record IndexTree(ImmutableTreeMap<Key, ImmutableTreeMap<String, String>> byKey) 
 
     /// Returns the objects with a key, in the order of their ids.
     <T> List<T> find(Key key, Function<String, T> object) {
-        ImmutableTreeMap<String, String> ids = byKey.find(key).orElse(NO_IDS);
+        SharedMap<String, String> ids = byKey.find(key).orElse(NO_IDS);
         return new Slice<>(ids, 0, ids.size(), object);
     }
 

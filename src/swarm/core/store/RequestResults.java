@@ -14,12 +14,12 @@ public final class RequestResults {
     /// The outcome of one write. `number` counts the writes and orders them by age.
     public record RequestResult(long number, String requestId, Outcome outcome) { }
 
-    private final ImmutableTreeMap<String, RequestResult> byRequest;
-    private final ImmutableTreeMap<Long, RequestResult> byAge;
+    private final SharedMap<String, RequestResult> byRequest;
+    private final SharedMap<Long, RequestResult> byAge;
     private final long next;
 
-    private RequestResults(ImmutableTreeMap<String, RequestResult> byRequest,
-            ImmutableTreeMap<Long, RequestResult> byAge, long next) {
+    private RequestResults(SharedMap<String, RequestResult> byRequest,
+            SharedMap<Long, RequestResult> byAge, long next) {
         this.byRequest = byRequest;
         this.byAge = byAge;
         this.next = next;
@@ -27,7 +27,7 @@ public final class RequestResults {
 
     /// Returns a collection without outcomes.
     static RequestResults none() {
-        return new RequestResults(ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 1);
+        return new RequestResults(SharedMap.empty(), SharedMap.empty(), 1);
     }
 
     /// Returns the outcome of a request; empty if it is unknown or too old.
@@ -41,9 +41,9 @@ public final class RequestResults {
     }
 
     private RequestResults with(RequestResult result) {
-        ImmutableTreeMap<String, RequestResult> requests =
+        SharedMap<String, RequestResult> requests =
                 byRequest.with(result.requestId(), result);
-        ImmutableTreeMap<Long, RequestResult> ages = byAge.with(result.number(), result);
+        SharedMap<Long, RequestResult> ages = byAge.with(result.number(), result);
         if (ages.size() > KEPT) {
             RequestResult oldest = ages.first();
             requests = requests.without(oldest.requestId());

@@ -11,18 +11,18 @@ import swarm.core.model.StoredObject;
 /// It is immutable. Every change passes through one method, which keeps the three in agreement.
 final class Tables {
     private static final List<Index> INDEXES = List.of(Index.values());
-    private static final ImmutableTreeMap<String, StoredObject> NONE = ImmutableTreeMap.empty();
+    private static final SharedMap<String, StoredObject> NONE = SharedMap.empty();
     static final Tables EMPTY = new Tables(
             Collections.nCopies(StoredObject.Kind.values().length, NONE),
             Collections.nCopies(INDEXES.size(), IndexTree.EMPTY), Totals.ZERO);
 
     /// In the order of the kinds.
-    private final List<ImmutableTreeMap<String, StoredObject>> objects;
+    private final List<SharedMap<String, StoredObject>> objects;
     /// In the order of the indexes.
     private final List<IndexTree> trees;
     private final Totals totals;
 
-    private Tables(List<ImmutableTreeMap<String, StoredObject>> objects, List<IndexTree> trees,
+    private Tables(List<SharedMap<String, StoredObject>> objects, List<IndexTree> trees,
             Totals totals) {
         this.objects = objects;
         this.trees = trees;
@@ -30,7 +30,7 @@ final class Tables {
     }
 
     /// Returns the objects of a kind by id.
-    ImmutableTreeMap<String, StoredObject> of(StoredObject.Kind kind) {
+    SharedMap<String, StoredObject> of(StoredObject.Kind kind) {
         return objects.get(kind.ordinal());
     }
 
@@ -44,7 +44,7 @@ final class Tables {
 
     /// Returns a copy in which the object replaces the one with its id, or the swarm's only record.
     Tables with(StoredObject object) {
-        ImmutableTreeMap<String, StoredObject> table =
+        SharedMap<String, StoredObject> table =
                 object.kind() == StoredObject.Kind.CLUSTER ? NONE : of(object.kind());
         return changed(object, table.with(object.key(), object), Optional.of(object));
     }
@@ -53,10 +53,10 @@ final class Tables {
         return changed(object, of(object.kind()).without(object.key()), Optional.empty());
     }
 
-    private Tables changed(StoredObject object, ImmutableTreeMap<String, StoredObject> table,
+    private Tables changed(StoredObject object, SharedMap<String, StoredObject> table,
             Optional<StoredObject> after) {
         Optional<StoredObject> before = of(object.kind()).find(object.key());
-        List<ImmutableTreeMap<String, StoredObject>> newObjects = new ArrayList<>(objects);
+        List<SharedMap<String, StoredObject>> newObjects = new ArrayList<>(objects);
         newObjects.set(object.kind().ordinal(), table);
         List<IndexTree> newTrees = new ArrayList<>(trees);
         for (Index index : INDEXES) {

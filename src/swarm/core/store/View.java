@@ -55,7 +55,7 @@ public final class View {
 
     /// The swarm; empty until the entry that creates it is applied.
     public Optional<Cluster> cluster() {
-        ImmutableTreeMap<String, StoredObject> only = tables.of(StoredObject.Kind.CLUSTER);
+        SharedMap<String, StoredObject> only = tables.of(StoredObject.Kind.CLUSTER);
         return only.size() == 0 ? Optional.empty() : Optional.of((Cluster) only.first());
     }
 
