@@ -1,5 +1,6 @@
 package swarm.core.manager;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,11 +23,17 @@ final class ClientRequests {
     private final Releases releases;
     private final Consumer<ManagerOutput> outputs;
     private final PendingWrites writes = new PendingWrites();
-    private final PendingReads reads = new PendingReads();
+
+    /// The reads that wait for a leader, and those for which raft determines the read index.
+    private final RequestQueue<PendingRead> parkedReads = new RequestQueue<>();
+    private final RequestQueue<PendingRead> askedReads = new RequestQueue<>();
     /// The tokens of leadership transfers, by the number of the request to raft.
     private final TreeMap<Long, Long> transfers = new TreeMap<>();
     /// The last number given to a request. Numbers begin at 1.
     private long lastNumber;
+
+    /// A client's read. `number` is the token of its request to raft. It fails at `giveUpAt`.
+    private record PendingRead(long number, long token, long giveUpAt) { }
 
     ClientRequests(Raft raft, QuorumMonitor quorum, Releases releases,
             Consumer<ManagerOutput> outputs) {
@@ -42,7 +49,8 @@ final class ClientRequests {
     }
 
     void add(ManagerInput.Read read, long now) {
-        reads.add(new PendingReads.PendingRead(nextNumber(), read.token(),
+        long number = nextNumber();
+        parkedReads.put(number, new PendingRead(number, read.token(),
                 Math.min(now + Manager.LEADER_MS, read.deadline())));
     }
 
@@ -64,12 +72,17 @@ final class ClientRequests {
 
     /// Returns the numbers of the reads for which a leader must request a read index now.
     List<Long> readsToAsk() {
-        return reads.ask().stream().map(PendingReads.PendingRead::number).toList();
+        List<Long> numbers = new ArrayList<>();
+        for (PendingRead read : parkedReads.takeAll()) {
+            askedReads.put(read.number(), read);
+            numbers.add(read.number());
+        }
+        return numbers;
     }
 
     /// Answers a read from the committed view, because raft has confirmed its read index.
     void onReadReady(long number, View committed, Moment moment) {
-        reads.ready(number).ifPresent(read -> outputs.accept(new ManagerOutput.ReadView(
+        askedReads.take(number).ifPresent(read -> outputs.accept(new ManagerOutput.ReadView(
                 read.token(), committed,
                 releases.withVersions(quorum.facts(committed, moment), committed))));
     }
@@ -80,7 +93,7 @@ final class ClientRequests {
 
     /// Takes a refusal of raft. A read is requested again; a transfer fails.
     void onRefused(RaftOutput.Refused refused) {
-        reads.refused(refused.token());
+        askedReads.take(refused.token()).ifPresent(read -> parkedReads.put(read.number(), read));
         transferred(refused.token(), WriteAnswers.notHandedOver(refused.reason()));
     }
 
@@ -125,7 +138,7 @@ final class ClientRequests {
     }
 
     private boolean anyWaiting() {
-        return writes.anyParked() || reads.anyUnasked();
+        return !writes.parked.isEmpty() || !parkedReads.isEmpty();
     }
 
     /// Answers a write from the log if it is done, otherwise by its refusal if there is one. All
@@ -133,23 +146,26 @@ final class ClientRequests {
     private void answerWaiting(View committed,
             Function<ManagerInput.Write, Optional<ApiResponse>> refusal,
             LongFunction<ManagerOutput> otherwise) {
-        for (ManagerInput.Write write : writes.takeAllParked()) {
+        for (PendingWrites.PendingWrite pending : writes.parked.takeAll()) {
+            ManagerInput.Write write = pending.write();
             answer(committed, write).or(() -> refusal.apply(write)).ifPresentOrElse(
                     answer -> answer(write.token(), answer),
                     () -> outputs.accept(otherwise.apply(write.token())));
         }
-        reads.takeUnasked().forEach(read -> outputs.accept(otherwise.apply(read.token())));
+        parkedReads.takeAll().forEach(read -> outputs.accept(otherwise.apply(read.token())));
     }
 
     /// Answers the requests whose time is over. `leading` tells whether this manager leads.
     void expire(boolean leading, View committed, long now) {
         String problem = quorum.quorumLost(now) ? quorum.noLeader(committed, now) : "";
-        writes.expiredWaiting(now).forEach(write ->
-                answer(write.token(), WriteAnswers.outcomeUnknown(problem)));
-        writes.expiredParked(leading, now).forEach(write ->
-                outputs.accept(noLeader(write.token(), committed, now)));
-        reads.expired(now).forEach(read ->
-                outputs.accept(noLeader(read.token(), committed, now)));
+        writes.waiting.takeExpired(PendingWrites.DecidedWrite::due, now).forEach(late ->
+                answer(late.writer().write().token(), WriteAnswers.outcomeUnknown(problem)));
+        writes.parked.takeExpired(pending -> pending.due(leading), now).forEach(late ->
+                outputs.accept(noLeader(late.write().token(), committed, now)));
+        for (RequestQueue<PendingRead> reads : List.of(parkedReads, askedReads)) {
+            reads.takeExpired(PendingRead::giveUpAt, now).forEach(late ->
+                    outputs.accept(noLeader(late.token(), committed, now)));
+        }
     }
 
     private ManagerOutput noLeader(long token, View committed, long now) {
@@ -163,7 +179,10 @@ final class ClientRequests {
 
     /// Returns when a request must be requested from raft, redirected or failed.
     long deadline(boolean leading, long now) {
+        long reads = leading && !parkedReads.isEmpty() ? now
+                : Math.min(parkedReads.deadline(PendingRead::giveUpAt),
+                        askedReads.deadline(PendingRead::giveUpAt));
         return Math.min(anyWaiting() ? quorum.deadline() : Long.MAX_VALUE,
-                Math.min(writes.deadline(leading), reads.deadline(leading, now)));
+                Math.min(writes.deadline(leading), reads));
     }
 }

@@ -124,7 +124,7 @@ final class Leadership {
         }
         for (int i = 0; i < WRITES_PER_STEP && held.isEmpty() && !paused(moment)
                 && writes.anyToDecide(); i++) {
-            PendingWrites.PendingWrite pending = writes.takeParked();
+            PendingWrites.PendingWrite pending = writes.parked.takeFirst();
             answer(pending.write(), moment).ifPresentOrElse(answer -> writes.await(
                     new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
                             answer)), () -> writes.park(pending));
