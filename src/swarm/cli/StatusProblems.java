@@ -41,11 +41,7 @@ final class StatusProblems {
         found.checkNodes();
         TreeMap<String, String> names = new TreeMap<>();
         state.nodes().forEach(node -> names.put(node.str("ID"), SwarmState.hostname(node)));
-        TreeMap<String, List<Json.Obj>> byService = new TreeMap<>();
-        state.tasks().forEach(task ->
-                byService.computeIfAbsent(task.str("ServiceID"), _ -> new ArrayList<>()).add(task));
-        state.services().forEach(service -> found.checkService(service,
-                byService.getOrDefault(service.str("ID"), List.of()), names));
+        state.services().forEach(service -> found.checkService(service, names));
         return found.problems;
     }
 
@@ -127,14 +123,15 @@ final class StatusProblems {
         });
     }
 
-    private void checkService(Json.Obj service, List<Json.Obj> tasks,
-            TreeMap<String, String> names) {
+    private void checkService(Json.Obj service, TreeMap<String, String> names) {
+        List<Json.Obj> tasks = service.arr("Tasks").stream().map(Json::asObj).toList();
         String name = SwarmState.name(service);
         Json.Obj count = service.obj("ServiceStatus");
         Json.Obj update = service.obj("UpdateStatus");
         List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task)).toList();
         boolean isJob = !service.find("JobStatus").isEmpty();
-        boolean lacks = !isJob && count.num("RunningTasks") < count.num("DesiredTasks");
+        boolean lacks = !isJob
+                && count.num("RunningTasks") + service.num("DoneSlots") < count.num("DesiredTasks");
         boolean paused = update.str("State").endsWith("paused");
         problems.addAll(ReportedProblems.typed(count));
         boolean waits = checkData(name, tasks);
@@ -196,7 +193,7 @@ final class StatusProblems {
                 && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
                 && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
-                && (task.str("DesiredState").matches("ready|running")
+                && (List.of("ready", "running").contains(task.str("DesiredState"))
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }
 

@@ -2,7 +2,7 @@ package swarm.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.model.Problem;
@@ -52,9 +52,10 @@ final class StatusScreen {
         int servicesMax = Math.max(left - left / 2, left - state.nodes().size());
         boolean mixed = state.nodes().stream().anyMatch(node -> !version(node).isEmpty());
         return summary + listed + "\n" + table(NODES + (mixed ? VERSION : ""), nodes(state, mixed),
-                nodesMax)
+                state.nodes().size(), nodesMax)
                 + (state.services().isEmpty() ? ""
-                : "\n" + table(SERVICES, services(state), servicesMax));
+                : "\n" + table(SERVICES, services(state, servicesMax), state.services().size(),
+                        servicesMax));
     }
 
     private static String count(long number, String noun) {
@@ -96,12 +97,13 @@ final class StatusScreen {
         return plain.length() <= most ? plain : plain.substring(0, most - 1) + "…";
     }
 
-    private static String table(String columns, List<Json.Obj> rows, int most)
+    /// Formats at most `most` lines for `total` items, of which `rows` are the first.
+    private static String table(String columns, List<Json.Obj> rows, int total, int most)
             throws CommandException {
-        boolean fits = rows.size() <= most;
-        int shown = fits ? rows.size() : most - 1;
+        boolean fits = total <= most;
+        int shown = fits ? total : most - 1;
         return ListFormatter.of("", columns, rows.subList(0, shown))
-                + (fits ? "" : more(rows.size() - shown));
+                + (fits ? "" : more(total - shown));
     }
 
     private static String version(Json.Obj node) {
@@ -110,26 +112,23 @@ final class StatusScreen {
 
     private static List<Json.Obj> nodes(SwarmState state, boolean mixed) {
         int nameMax = mixed ? NAME_MAX - VERSION_MAX : NAME_MAX;
-        TreeMap<String, TreeMap<String, Integer>> running = state.running("NodeID", "ServiceID");
+        Map<String, Long> running = state.runningByNode();
         ArrayList<Json.Obj> rows = new ArrayList<>();
         for (Json.Obj node : state.nodes()) {
-            int tasks = running.getOrDefault(node.str("ID"), new TreeMap<>()).values().stream()
-                    .mapToInt(Integer::intValue).sum();
             rows.add(NodeCommands.row(node, Json.obj(), "")
                     .with("Name", shortened(SwarmState.hostname(node), nameMax))
-                    .with("Tasks", Integer.toString(tasks))
+                    .with("Tasks", Long.toString(running.getOrDefault(node.str("ID"), 0L)))
                     .with("Version", version(node).isEmpty() ? "unknown"
                             : shortened(version(node), VERSION_MAX)));
         }
         return rows;
     }
 
-    private static List<Json.Obj> services(SwarmState state) {
-        TreeMap<String, TreeMap<String, Integer>> running = state.running("ServiceID", "NodeID");
+    private static List<Json.Obj> services(SwarmState state, int most) {
         ArrayList<Json.Obj> rows = new ArrayList<>();
         int names = ListFormatter.width("SERVICE");
         int counts = ListFormatter.width("REPLICAS");
-        for (Json.Obj service : state.services()) {
+        for (Json.Obj service : state.services().stream().limit(most).toList()) {
             Json.Obj row = Json.obj().with("Name", shortened(SwarmState.name(service), NAME_MAX))
                     .with("Replicas", ServiceCommands.replicas(
                             service.obj("ServiceStatus"), service.obj("Spec")));
@@ -138,8 +137,7 @@ final class StatusScreen {
             rows.add(row);
         }
         for (int at = 0; at < rows.size(); at++) {
-            TreeMap<String, Integer> tasks = running.getOrDefault(
-                    state.services().get(at).str("ID"), new TreeMap<>());
+            Json.Obj tasks = state.services().get(at).obj("TasksByNode");
             rows.set(at, rows.get(at).with("Nodes", nodes(state, tasks, WIDTH - names - counts)));
         }
         return rows;
@@ -147,11 +145,11 @@ final class StatusScreen {
 
     /// Returns the nodes of a service's tasks, with the number of tasks if it is not one, as far as
     /// they fit.
-    private static String nodes(SwarmState state, TreeMap<String, Integer> tasks, int width) {
+    private static String nodes(SwarmState state, Json.Obj tasks, int width) {
         StringBuilder out = new StringBuilder();
-        int left = tasks.size();
+        int left = tasks.members().size();
         for (Json.Obj node : state.nodes()) {
-            int count = tasks.getOrDefault(node.str("ID"), 0);
+            long count = tasks.num(node.str("ID"));
             String item = shortened(SwarmState.hostname(node), NAME_MAX)
                     + (count > 1 ? " (" + count + ")" : "");
             String rest = left > 1 ? ", +" + (left - 1) : "";

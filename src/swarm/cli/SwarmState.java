@@ -2,17 +2,17 @@ package swarm.cli;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Map;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
-/// and of the managers. A worker has only those.
+/// and of the managers. A worker has only those. `services` are the items of `/tasks?summary=1`.
 record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
-        List<Json.Obj> services, List<Json.Obj> tasks, Instant now) {
+        List<Json.Obj> services, Instant now) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 
@@ -39,18 +39,12 @@ record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
         return node.obj("Status").str("State").equals("down");
     }
 
-    /// Returns how many tasks run, by the field `by` and then by the field `each`, which are
-    /// `ServiceID` and `NodeID`. Tasks on nodes that are down do not count.
-    TreeMap<String, TreeMap<String, Integer>> running(String by, String each) {
-        TreeSet<String> down = new TreeSet<>();
-        nodes.stream().filter(SwarmState::isDown).forEach(node -> down.add(node.str("ID")));
-        TreeMap<String, TreeMap<String, Integer>> running = new TreeMap<>();
-        for (Json.Obj task : tasks) {
-            if (task.obj("Status").str("State").equals("running")
-                    && !down.contains(task.str("NodeID"))) {
-                running.computeIfAbsent(task.str(by), _ -> new TreeMap<>())
-                        .merge(task.str(each), 1, Integer::sum);
-            }
+    /// Returns how many tasks run, by node id. Tasks on nodes that are down do not count.
+    Map<String, Long> runningByNode() {
+        Map<String, Long> running = new LinkedHashMap<>();
+        for (Json.Obj service : services) {
+            service.obj("TasksByNode").members()
+                    .forEach((node, count) -> running.merge(node, count.asNum(), Long::sum));
         }
         return running;
     }

@@ -7,13 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -95,7 +92,8 @@ class StatusTest {
         world.respondWith("GET /nodes" + query, 200, new Json.Arr(nodes));
         world.respondWith("GET /services?status=true" + query.replace('?', '&'), 200,
                 new Json.Arr(services));
-        world.respondWith("GET /tasks" + query, 200, new Json.Arr(tasks));
+        world.respondWith("GET /tasks?summary=1" + query.replace('?', '&'), 200,
+                new Json.Arr(tasks));
     }
 
     private void assertShown(String recording) throws IOException {
@@ -103,28 +101,6 @@ class StatusTest {
         String shown = ScriptedEnvironment.text(world.out);
         shown.lines().forEach(line -> assertTrue(line.length() <= WIDTH, line));
         Recording.assertSame("cli/status/" + recording, shown);
-    }
-
-    @Test
-    void tasksAreNotReadOnceForEachService() throws CommandException {
-        have(3, 0);
-        IntStream.range(0, 100).forEach(at -> serve("web" + at, "Replicated", 3, 1, 2, 3));
-        AtomicInteger reads = new AtomicInteger();
-        List<Json.Obj> counted = new AbstractList<>() {
-            @Override public Json.Obj get(int at) {
-                reads.incrementAndGet();
-                return tasks.get(at).asObj();
-            }
-
-            @Override public int size() {
-                return tasks.size();
-            }
-        };
-        StatusScreen.of(new SwarmState(
-                Json.obj().with("Swarm", Json.obj().with("ControlAvailable", true)), List.of(),
-                nodes.stream().map(Json::asObj).toList(),
-                services.stream().map(Json::asObj).toList(), counted, Instant.parse(EARLIER)), 40);
-        assertTrue(reads.get() <= 5 * tasks.size(), reads + " reads of " + tasks.size() + " tasks");
     }
 
     @Test

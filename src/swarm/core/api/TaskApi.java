@@ -33,6 +33,9 @@ final class TaskApi {
     private TaskApi() { }
 
     static Route list(ApiRequest request) {
+        if (request.flag("summary")) {
+            return Filters.list(request, List.of(), _ -> (view, _) -> TaskSummary.list(view));
+        }
         return Filters.list(request, FILTERS, filters -> (view, _) -> resolved(view, filters));
     }
 

@@ -1,0 +1,126 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import swarm.core.model.NodeId;
+import swarm.core.model.Placement;
+import swarm.core.model.Problem;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceMode;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Slot;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.View;
+import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// `GET /tasks?summary=1`: the tasks summed up by service, for `swarm status`. Each item is a part
+/// of what `/services?status=true` lists, with these further members:
+///
+/// - `TasksByNode`: the number of running tasks on each node that is not down.
+/// - `DoneSlots`: the number of slots whose task has succeeded and is not meant to restart.
+/// - `Tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
+///   task that should run and of one that should not.
+final class TaskSummary {
+    private static final List<Problem.Kind> OF_DATA =
+            List.of(Problem.Kind.DATA_AWAITED, Problem.Kind.DATA_IN_USE, Problem.Kind.DATA_LEFT);
+    private static final BinaryOperator<Task> LATER =
+            BinaryOperator.maxBy(Comparator.comparing(task -> task.status().timestamp()));
+
+    private TaskSummary() { }
+
+    static ApiResponse list(View view) {
+        return ApiResponse.list(() -> view.services().stream().map(service -> of(service, view)));
+    }
+
+    private static Json of(Service service, View view) {
+        List<Task> tasks = List.copyOf(view.tasksOf(service.id()));
+        LinkedHashMap<String, Json> members = new LinkedHashMap<>();
+        members.put("ID", new Json.Str(service.key()));
+        members.put("Spec", spec(service.spec()));
+        service.updateStatus().ifPresent(update -> members.put("UpdateStatus",
+                json(update).without("StartedAt").without("CompletedAt")));
+        service.jobStatus().ifPresent(job -> members.put("JobStatus", json(job)));
+        members.put("ServiceStatus", ProblemsJson.added(ServiceApi.status(view, service).asObj(),
+                SecretConfigApi.oldContent(service, view)));
+        members.put("TasksByNode", byNode(tasks, view));
+        members.put("DoneSlots", Json.Num.of(doneSlots(service, tasks, view)));
+        members.put("Tasks", new Json.Arr(withErrors(tasks, view).stream()
+                .map(task -> brief(task, view)).toList()));
+        return new Json.Obj(members);
+    }
+
+    private static Json.Obj json(Record value) {
+        return RecordCodec.toJson(value, JsonView.API).asObj();
+    }
+
+    private record BriefSpec(String name, ServiceMode mode) { }
+
+    private static Json spec(ServiceSpec spec) {
+        Json.Obj brief = json(new BriefSpec(spec.name(), spec.modeOrReplicated()));
+        long most = spec.taskTemplate().placement().map(Placement::maxReplicas).orElse(0L);
+        return most == 0 ? brief : brief.with("TaskTemplate",
+                Json.obj().with("Placement", Json.obj().with("MaxReplicas", most)));
+    }
+
+    private static Json byNode(List<Task> tasks, View view) {
+        TreeMap<String, Json> counts = new TreeMap<>();
+        for (Task task : tasks) {
+            if (task.state() == TaskState.RUNNING) {
+                view.nodeOf(task).filter(node -> !node.down()).ifPresent(node -> counts.merge(
+                        node.key(), Json.Num.of(1), (sum, _) -> Json.Num.of(sum.asNum() + 1)));
+            }
+        }
+        return new Json.Obj(counts);
+    }
+
+    /// Only numbered slots count, because a global service does not desire a task that is done.
+    private static long doneSlots(Service service, List<Task> tasks, View view) {
+        return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
+                .distinct().map(slot -> SlotState.of(service, slot, view))
+                .filter(slot -> !slot.tasks().isEmpty() && isDone(slot.last())).count();
+    }
+
+    private static boolean isDone(Task task) {
+        return task.state() == TaskState.COMPLETE && task.jobIteration().isEmpty()
+                && task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+    }
+
+    private static List<Task> withErrors(List<Task> tasks, View view) {
+        List<Task> found = new ArrayList<>();
+        TreeMap<Boolean, Task> latest = new TreeMap<>();
+        for (Task task : tasks) {
+            Optional<Problem> problem = TaskApi.problem(view, task);
+            if (problem.isPresent() && OF_DATA.stream().anyMatch(problem.get()::is)) {
+                if (task.wanted()) {
+                    found.add(task);
+                }
+            } else if (problem.isPresent() || !task.status().err().isEmpty()) {
+                latest.merge(task.desiredState().after(TaskState.RUNNING), task, LATER);
+            }
+        }
+        found.addAll(latest.values());
+        found.sort(Comparator.comparing(Task::id));
+        return found;
+    }
+
+    /// Returns the members of a task that describe its error. The slots of jobs count from 0.
+    private static Json brief(Task task, View view) {
+        Optional<Problem> problem = TaskApi.problem(view, task);
+        Json.Obj status = json(problem.map(task.status()::withProblem).orElse(task.status()));
+        return Json.obj()
+                .with("Slot", Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0)))
+                .with("NodeID", task.nodeId().map(NodeId::text).orElse(""))
+                .with("DesiredState", Messages.lowerCase(task.desiredState()))
+                .with("Status", ProblemsJson.added(status, problem.stream().toList()));
+    }
+}

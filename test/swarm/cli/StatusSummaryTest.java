@@ -1,0 +1,83 @@
+package swarm.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.scheduler.LeaderFixture;
+
+/// `swarm status` with the summary of a real store.
+class StatusSummaryTest {
+    private final MemorySwarm swarm = new MemorySwarm("id-", "one", "two");
+    private final LeaderFixture leader = swarm.leader;
+
+    /// Returns the exit status and the output. An `old` leader does not know the summary.
+    private String status(boolean old, String... words) {
+        swarm.fix("GET /info", "{'Swarm':{'ControlAvailable':true}}");
+        ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+        world.daemon = Optional.of((method, target, body, headers) -> swarm.ask(method,
+                target.substring("/v1.41".length()).replace(old ? "?summary=1" : "", ""), body,
+                headers));
+        return world.run(words) + " " + world.out + world.err;
+    }
+
+    private List<Task> run(String name, int replicas, String template) {
+        swarm.call("POST /services/create", """
+                {'Name':'%s','Mode':{'Replicated':{'Replicas':%d}},'TaskTemplate':{%s,
+                'ContainerSpec':{'Image':'x','Mounts':[{'Type':'volume','Source':'v',
+                'Target':'/v'}]}}}""".formatted(name, replicas, template));
+        return leader.tasks(leader.view.serviceNamed(name).orElseThrow().id());
+    }
+
+    private void assertCheck(int expected) {
+        String shown = status(false, "status", "--check");
+        assertTrue(shown.startsWith(expected + " 2 nodes"), shown);
+    }
+
+    @Test
+    void summaryShowsWhatTheWholeListsShow() {
+        run("db", 4, "'Placement':{'MaxReplicas':3}");
+        run("nowhere", 5, "'Placement':{'Constraints':['node.labels.a==b']}");
+        leader.setStatus(swarm.id("two"), Node.State.DOWN);
+        String shown = status(false, "status");
+        assertTrue(shown.contains("and 1 more: waiting for data on two")
+                && shown.contains("is pending: no suitable node"), shown);
+        assertEquals(status(true, "status"), shown);
+        assertEquals(status(true, "status", "--format", "json"),
+                status(false, "status", "--format", "json"));
+    }
+
+    @Test
+    void summaryDoesNotGrowWithTheTasks() {
+        run("web", 100, "'Placement':{'MaxReplicas':25}");
+        String summary = swarm.call("GET /tasks?summary=1", "").text();
+        assertTrue(summary.length() < 1_000, summary);
+    }
+
+    @Test
+    void tasksThatHaveSucceededAndAreNotMeantToRestartPassTheCheck() {
+        leader.configure(0, false);
+        List<Task> once = run("once", 2, "'RestartPolicy':{'Condition':'none'}");
+        leader.report(once.getFirst(), TaskState.COMPLETE);
+        run("migrate", 2, "'RestartPolicy':{'Condition':'on-failure'}")
+                .forEach(task -> leader.report(task, TaskState.COMPLETE));
+        leader.pass(10_000);
+        assertCheck(0);
+        leader.report(once.getLast(), TaskState.FAILED);
+        assertCheck(1);
+    }
+
+    @Test
+    void serviceThatShouldAlwaysRunFailsTheCheckAfterItsLastAttempt() {
+        Task first = run("web", 1, "'RestartPolicy':{'MaxAttempts':1}").getFirst();
+        leader.report(first, TaskState.COMPLETE);
+        leader.pass(10_000);
+        leader.report(leader.desired(first.serviceId()).getLast(), TaskState.COMPLETE);
+        assertCheck(1);
+    }
+}
