@@ -157,7 +157,11 @@ public final class RecordCodec {
             if (to.release() < field.since || to.api() && field.hidden) {
                 continue;
             }
-            Json json = field.codec.writing().json(field.of(record), to);
+            Object value = field.of(record);
+            if (!field.always && hasNoItems(value)) {
+                continue;
+            }
+            Json json = field.codec.writing().json(value, to);
             if (json instanceof Json.Null && !field.isOptional()) {
                 return Json.NULL;
             }
@@ -166,6 +170,12 @@ public final class RecordCodec {
             }
         }
         return new Json.Obj(members);
+    }
+
+    /// Most components are absent or empty lists, and need no conversion to be left out.
+    private static boolean hasNoItems(Object value) {
+        return value instanceof Optional<?> optional ? optional.isEmpty()
+                : value instanceof List<?> list && list.isEmpty();
     }
 
     /// Returns the components of a record. `given` has the member of each, and `unknown` the other
@@ -244,13 +254,13 @@ public final class RecordCodec {
             Class<?> variant = value.getClass();
             Json json = to.release() < since(variant) ? Json.NULL
                     : CODECS.get(variant).writing().json(value, to);
-            return json.equals(Json.NULL) ? json
+            return json instanceof Json.Null ? json
                     : Json.obj().with(name(variant, variant.getSimpleName()), json);
         }, (json, from) -> {
             ArrayList<Object> found = new ArrayList<>();
             for (Map.Entry<String, Json> member : TypeCodec.members(json).entrySet()) {
                 String name = member.getKey();
-                if (variants.containsKey(name) && !member.getValue().equals(Json.NULL)) {
+                if (variants.containsKey(name) && !(member.getValue() instanceof Json.Null)) {
                     found.add(CODECS.get(variants.get(name)).read(name, member.getValue(), from));
                 }
             }
@@ -274,16 +284,19 @@ public final class RecordCodec {
         }
 
         private boolean isWritten(Json json) {
-            return always || json != codec.empty() && !json.equals(codec.empty());
+            return always || !TypeCodec.same(json, codec.empty());
         }
 
         /// Returns the lowest release that can read this component of `record`. Earlier ones ignore
         /// an unknown field if nothing in it is set.
         private int release(Object record) {
             Object value = of(record);
-            if (since > 1) {
+            if (hasNoItems(value) && !(always && isOptional())) {
+                return 1;
+            }
+            if (since > 1 && !isOptional() && !(value instanceof List)) {
                 Json json = codec.writing().json(value, JsonView.LOG);
-                if (!isWritten(json) || !isOptional() && !isSet(json)) {
+                if (!isWritten(json) || !isSet(json)) {
                     return 1;
                 }
             }

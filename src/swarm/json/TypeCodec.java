@@ -3,14 +3,11 @@ package swarm.json;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,11 +50,8 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
             json -> Base64.getDecoder().decode(json.asStr()));
     static final TypeCodec TIME = leaf(new Json.Str("0001-01-01T00:00:00Z"),
             new Json.Str("0001-01-01T00:00:00Z"), "a time as in RFC 3339",
-            value -> new Json.Str(TypeCodec.FORMAT.format((Instant) value)),
+            value -> new Json.Str(Rfc3339.format((Instant) value)),
             json -> Rfc3339.parse(json.asStr()));
-
-    private static final DateTimeFormatter FORMAT =
-            new DateTimeFormatterBuilder().appendInstant(-1).toFormatter(Locale.ROOT);
 
     /// Converts a value to JSON. Returns `null` for one that the reader's release does not know.
     interface Writing {
@@ -106,7 +100,7 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
         return new TypeCodec(Json.NULL, Json.NULL,
                 (value, to) -> ((Optional<?>) value).map(some -> inner.writing.json(some, to))
                 .orElse(Json.NULL),
-                (json, from) -> json instanceof Json.Null || json.equals(inner.none)
+                (json, from) -> json instanceof Json.Null || same(json, inner.none)
                 ? Optional.empty() : Optional.of(inner.reading.value(json, from)),
                 inner.highest(value -> value instanceof Optional<?> some && some.isPresent()
                         ? List.of(some.get()) : List.of()));
@@ -115,18 +109,26 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
     static TypeCodec list(TypeCodec inner) {
         return new TypeCodec(new Json.Arr(List.of()), Json.NULL, (value, to) -> {
             ArrayList<Json> items = new ArrayList<>();
-            ((List<?>) value).forEach(item -> items.add(inner.writing.json(item, to)));
-            items.removeIf(Json.NULL::equals);
+            for (Object item : (List<?>) value) {
+                Json json = inner.writing.json(item, to);
+                if (!(json instanceof Json.Null)) {
+                    items.add(json);
+                }
+            }
             return new Json.Arr(items);
         }, (json, from) -> {
             if (!(json instanceof Json.Arr(List<Json> items))) {
                 throw JsonException.wrong(json, "a list");
             }
-            ArrayList<Object> values = new ArrayList<>();
-            for (Json item : items) {
-                values.add(inner.read("[" + values.size() + "]", item, from));
+            Object[] values = new Object[items.size()];
+            for (int at = 0; at < values.length; at++) {
+                try {
+                    values[at] = inner.read(items.get(at), from);
+                } catch (JsonException wrong) {
+                    throw wrong.inside("[" + at + "]");
+                }
             }
-            return List.copyOf(values);
+            return List.of(values);
         }, inner.highest(value -> (List<?>) value));
     }
 
@@ -136,14 +138,15 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
             LinkedHashMap<String, Json> members = new NewMembers();
             ((SortedMap<?, ?>) value).forEach(
                     (key, item) -> members.put((String) key, inner.writing.json(item, to)));
-            members.values().removeIf(Json.NULL::equals);
+            members.values().removeIf(Json.Null.class::isInstance);
             return new Json.Obj(members);
         }, (json, from) -> {
             TreeMap<String, Object> values = new TreeMap<>();
             for (Map.Entry<String, Json> member : members(json).entrySet()) {
                 values.put(member.getKey(), inner.read(member.getKey(), member.getValue(), from));
             }
-            return Collections.unmodifiableSortedMap(values);
+            return values.isEmpty() ? Collections.emptySortedMap()
+                    : Collections.unmodifiableSortedMap(values);
         }, inner.highest(value -> ((SortedMap<?, ?>) value).values()));
     }
 
@@ -161,14 +164,23 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
     /// Reads a value. `name` is its position in the paths of errors.
     Object read(String name, Json json, JsonView from) throws JsonException {
         try {
-            return reading.value(json instanceof Json.Null ? empty : json, from);
+            return read(json, from);
         } catch (JsonException wrong) {
             throw wrong.inside(name);
         }
     }
 
+    private Object read(Json json, JsonView from) throws JsonException {
+        return reading.value(json instanceof Json.Null ? empty : json, from);
+    }
+
+    /// Like `equals`, which is slow for records until it is compiled. Most values differ in type.
+    static boolean same(Json one, Json other) {
+        return one == other || one.getClass() == other.getClass() && one.equals(other);
+    }
+
     static Map<String, Json> members(Json json) throws JsonException {
-        if (json instanceof Json.Obj || json.equals(Json.NULL)) {
+        if (json instanceof Json.Obj || json instanceof Json.Null) {
             return json.asObj().members();
         }
         throw JsonException.wrong(json, "an object");
