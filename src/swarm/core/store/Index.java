@@ -93,6 +93,19 @@ enum Index {
         return keys.apply(object);
     }
 
+    /// Returns whether a change of a task leaves all its keys, as most changes of its status do.
+    /// It compares all that the indexes read of a task; the large parts only by identity.
+    static boolean keepsKeys(Task before, Task after) {
+        return before.state().terminal() == after.state().terminal()
+                && before.desiredState() == after.desiredState()
+                && before.containerId().equals(after.containerId())
+                && before.nodeId().equals(after.nodeId()) && before.slot() == after.slot()
+                && before.networks() == after.networks() && before.spec() == after.spec()
+                && before.serviceId() == after.serviceId()
+                && before.serviceName().equals(after.serviceName())
+                && before.serviceLabels() == after.serviceLabels();
+    }
+
     /// The key of a name, or of the beginning of names.
     static Key name(StoredObject.Kind kind, String name) {
         return Key.of(kind + "/" + name.toLowerCase(Locale.ROOT));

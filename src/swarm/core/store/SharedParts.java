@@ -28,6 +28,13 @@ final class SharedParts {
         };
     }
 
+    /// The same for an object that replaces another. Most changes of a task keep its parts.
+    static StoredObject of(StoredObject object, StoredObject before, View view) {
+        boolean kept = object instanceof Task task && before instanceof Task old
+                && task.spec() == old.spec() && task.networks() == old.networks();
+        return kept ? object : of(object, view);
+    }
+
     private static Task of(Task task, Service service, View view) {
         ServiceSpec now = service.spec();
         ServiceSpec before = service.previousSpec().orElse(now);

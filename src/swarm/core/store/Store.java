@@ -8,6 +8,7 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Version;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 import swarm.runtime.Invariant;
 
 /// Applies commands. The same command on the same view gives the same view, events and outcomes on
@@ -37,8 +38,8 @@ public final class Store {
             outcomes.add(outcome);
             events.addAll(attempt.events);
         }
-        return new Applied(at.after(index, RecordCodec.release(command)), command.at(), events,
-                outcomes);
+        int release = at.release() == Since.RELEASE ? Since.RELEASE : RecordCodec.release(command);
+        return new Applied(at.after(index, release), command.at(), events, outcomes);
     }
 
     /// The same for a command in the bytes of the log.
@@ -127,7 +128,7 @@ public final class Store {
             if (now.nameTaken(object)) {
                 return refused(Outcome.Reason.NAME_TAKEN, object.key());
             }
-            StoredObject stored = SharedParts.of(object, now)
+            StoredObject stored = SharedParts.of(object, before, now)
                     .withMeta(new Version(index), before.createdAt(), at);
             now = now.with(stored);
             events.add(new StoreEvent.Updated(before, stored));

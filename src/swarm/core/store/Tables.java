@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
 
 /// The objects of a view: a map by id for each kind, a tree for each [Index], and the [Totals].
 /// It is immutable. Every change passes through one method, which keeps the three in agreement.
@@ -58,6 +59,10 @@ final class Tables {
         Optional<StoredObject> before = of(object.kind()).find(object.key());
         List<SharedMap<String, StoredObject>> newObjects = new ArrayList<>(objects);
         newObjects.set(object.kind().ordinal(), table);
+        if (before.isPresent() && after.isPresent() && before.get() instanceof Task old
+                && Index.keepsKeys(old, (Task) object)) {
+            return new Tables(newObjects, trees, totals);
+        }
         List<IndexTree> newTrees = new ArrayList<>(trees);
         for (Index index : INDEXES) {
             List<IndexTree.Key> from = before.isEmpty() ? List.of() : index.keys(before.get());

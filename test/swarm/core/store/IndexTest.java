@@ -56,7 +56,7 @@ class IndexTest {
     @Test
     void indexesAgreeWithAWalk() throws JsonException {
         for (int turn = 1; turn <= 1_500; turn++) {
-            StoredObject object = switch (random.nextInt(7)) {
+            StoredObject object = switch (random.nextInt(10)) {
                 case 0 -> TestObjects.node(word(), Node.State.READY).withManager(
                         maybe(new Node.Manager(1, "10.0.0.1:2377")));
                 case 1 -> new Dependency(word(), Version.NONE, Instant.EPOCH, Instant.EPOCH,
@@ -64,6 +64,7 @@ class IndexTest {
                         any(List.of(StoredObject.Kind.SECRET, StoredObject.Kind.CONFIG)));
                 case 2 -> network();
                 case 3 -> service();
+                case 4, 5, 6 -> view.tasks().isEmpty() ? task() : changed(any(view.tasks()));
                 default -> task();
             };
             view = random.nextInt(4) == 0 ? view.without(object) : view.with(object);
@@ -86,6 +87,14 @@ class IndexTest {
         }
         assertEquals(List.of("a", "b"), view.withAnswers(results).lastWrites(2));
         assertEquals(List.of("c", "a", "b"), view.withAnswers(results).lastWrites(9));
+    }
+
+    /// Returns a task with one other part.
+    private Task changed(Task task) {
+        Task other = task();
+        return any(List.of(task.withStatus(other.status()), task.withDesired(other.desiredState()),
+                task.withStatus(task.status().withState(Instant.EPOCH, other.state(), "")),
+                task.withNode(new NodeId(word())), task.withNetworks(other.networks())));
     }
 
     private void checkTables(String word) {
