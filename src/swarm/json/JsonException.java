@@ -34,7 +34,8 @@ public final class JsonException extends Exception {
                 : text.substring(0, FOUND_MAX) + "...") + ", expected " + expected);
     }
 
-    static JsonException refused(String reason) {
+    /// Reports well-formed input that its reader cannot use.
+    public static JsonException refused(String reason) {
         return new JsonException("", reason, false);
     }
 

@@ -44,6 +44,7 @@ final class ChangeText {
     String of(Change change) {
         return switch (change) {
             case Change.Create(StoredObject object) -> "create " + describe(object);
+            case Change.CreateTask(Task task) -> "create " + describe(task);
             case Change.Update(StoredObject object) -> "update " + describe(object);
             case Change.TaskUpdate task -> "update "
                     + title(StoredObject.Kind.TASK, task.task().text())

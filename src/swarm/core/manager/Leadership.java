@@ -189,7 +189,8 @@ final class Leadership {
         if (wanted.isEmpty()) {
             unasked = false;
         } else {
-            held.addAll(EncodedCommand.split(moment.wallClock(), wanted));
+            held.addAll(EncodedCommand.split(moment.wallClock(),
+                    Transaction.shortened(wanted, latestView, common.release())));
         }
     }
 

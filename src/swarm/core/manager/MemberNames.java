@@ -34,7 +34,7 @@ public final class MemberNames {
                     known = switch (change) {
                         case Change.Create(StoredObject object) -> known.with(object);
                         case Change.Update(StoredObject object) -> known.with(object);
-                        case Change.TaskUpdate _, Change.Delete _ -> known;
+                        case Change.CreateTask _, Change.TaskUpdate _, Change.Delete _ -> known;
                     };
                 }
             }

@@ -119,7 +119,7 @@ final class Releases {
     /// Returns the transactions of a control loop without the fields that some manager cannot read.
     /// A transaction that would lose a whole change is left out, and has to wait.
     List<Transaction> readable(View latestView, List<Transaction> wanted) {
-        if (wanted.isEmpty()) {
+        if (wanted.isEmpty() || latestView.release() == Since.RELEASE) {
             return wanted;
         }
         return wanted.stream().flatMap(whole -> readable(latestView, Transaction.class, whole)
@@ -129,7 +129,8 @@ final class Releases {
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
         // Heartbeats are many, and nothing of them is stored.
-        return message instanceof AgentMessage.Heartbeat ? Optional.of(message)
+        return message instanceof AgentMessage.Heartbeat || latestView.release() == Since.RELEASE
+                ? Optional.of(message)
                 : readable(latestView, AgentMessage.ToManager.class, message);
     }
 
@@ -194,6 +195,7 @@ final class Releases {
     private static String described(Change change) {
         return switch (change) {
             case Change.Create create -> "create " + described(create.object());
+            case Change.CreateTask create -> "create " + described(create.brief());
             case Change.Update update -> "update " + described(update.object());
             case Change.TaskUpdate update -> "update task " + update.task().text();
             case Change.Delete delete -> "remove " + delete.key();

@@ -20,6 +20,10 @@ public sealed interface Change {
     /// Creates an object. The store sets its version and times.
     record Create(StoredObject object) implements Change { }
 
+    /// Creates a task with the spec and the labels that its service has at this point of the log.
+    /// Only [Transaction#shortened] makes it.
+    @Since(5) record CreateTask(Task brief) implements Change { }
+
     /// Replaces the object with the same id; its `version` is the expected one.
     record Update(StoredObject object) implements Change { }
 

@@ -1,7 +1,9 @@
 package swarm.core.store;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.StoredObject;
@@ -14,8 +16,39 @@ import swarm.core.model.TaskSpec;
 /// On the leader that creates a task, it shares its spec, labels and networks with its service and
 /// the other tasks. An object that is read from the log or a snapshot has copies of its own. With
 /// these a follower, and every manager after a restart, would need several times the memory.
+///
+/// A task is written without the spec and labels that its service has.
 final class SharedParts {
+    /// The first release that reads such tasks.
+    static final int BRIEF_SINCE = 5;
+
+    private static final TaskSpec NO_SPEC = new TaskSpec(Optional.empty(), Optional.empty(),
+            Optional.empty(), Optional.empty(), Optional.empty(), 0, "", List.of(),
+            Optional.empty());
+
     private SharedParts() { }
+
+    /// Returns a task without its spec and service labels; empty unless its service has the same.
+    static Optional<Task> brief(Task task, View view) {
+        return view.service(task.serviceId()).map(Service::spec)
+                .filter(spec -> spec.taskTemplate().equals(task.spec())
+                        && spec.labels().equals(task.serviceLabels()))
+                .map(_ -> with(task, NO_SPEC, Collections.emptySortedMap()));
+    }
+
+    /// Reverses [#brief]. Empty if the view lacks the service.
+    static Optional<Task> whole(Task brief, View view) {
+        return view.service(brief.serviceId()).map(Service::spec)
+                .map(spec -> with(brief, spec.taskTemplate(), spec.labels()));
+    }
+
+    private static Task with(Task task, TaskSpec spec, SortedMap<String, String> serviceLabels) {
+        return new Task(task.id(), task.version(), task.createdAt(), task.updatedAt(),
+                task.labels(), spec, task.serviceId(), task.slot(), task.nodeId(), task.status(),
+                task.desiredState(), task.networks(), task.genericResources(), task.jobIteration(),
+                task.serviceName(), serviceLabels, task.endpoint(), task.specVersion(),
+                task.firstVersion());
+    }
 
     /// Returns an object that equals the given one.
     static StoredObject of(StoredObject object, View view) {

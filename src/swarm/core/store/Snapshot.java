@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -33,6 +34,9 @@ public final class Snapshot {
         /// An object as stored.
         record Stored(StoredObject object) implements Part { }
 
+        /// A task without the spec and labels of its service, which is on an earlier line.
+        @Since(5) record BriefTask(Task task) implements Part { }
+
         /// The outcome of a client's write.
         record Answered(RequestResults.RequestResult answer) implements Part { }
     }
@@ -53,7 +57,12 @@ public final class Snapshot {
         view.services().forEach(service -> parts.add(new Part.Stored(service)));
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));
-        return parts.stream().map(Snapshot::line);
+        return parts.stream().map(part -> line(shortened(part, view)));
+    }
+
+    private static Part shortened(Part part, View view) {
+        return view.release() >= SharedParts.BRIEF_SINCE && part instanceof Part.Stored(Task task)
+                ? SharedParts.brief(task, view).<Part>map(Part.BriefTask::new).orElse(part) : part;
     }
 
     /// Returns all lines of a view.
@@ -84,10 +93,14 @@ public final class Snapshot {
     }
 
     /// Returns the view with a line's content. An outcome is added to `answers` instead.
-    private static View add(Line line, View view, List<RequestResults.RequestResult> answers) {
+    private static View add(Line line, View view, List<RequestResults.RequestResult> answers)
+            throws JsonException {
         return switch (line.part()) {
             case Part.Head head -> view.after(head.index(), (int) head.format());
             case Part.Stored stored -> view.with(SharedParts.of(stored.object(), view));
+            case Part.BriefTask(Task brief) -> view.with(SharedParts.of(
+                    SharedParts.whole(brief, view).orElseThrow(() -> JsonException.refused(
+                            "task " + brief.id() + " comes without its service")), view));
             case Part.Answered answered -> {
                 answers.add(answered.answer());
                 yield view;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
 import swarm.core.model.Version;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
@@ -95,6 +96,9 @@ public final class Store {
         private Optional<Outcome> make(Change change) {
             return switch (change) {
                 case Change.Create create -> create(create.object());
+                case Change.CreateTask(Task brief) -> SharedParts.whole(brief, now)
+                        .map(this::create).orElseGet(() ->
+                                refused(Outcome.Reason.NOT_FOUND, brief.serviceId().text()));
                 case Change.Update update -> update(update.object());
                 case Change.TaskUpdate update -> now.task(update.task())
                         .map(task -> update(update.of(task)))

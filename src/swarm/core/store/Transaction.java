@@ -1,6 +1,9 @@
 package swarm.core.store;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 
@@ -27,5 +30,31 @@ public record Transaction(String requestId, List<Change> changes, String answer)
     /// A control loop's transaction that changes the node, status and desired state of one task.
     public static Transaction updateTask(Task task) {
         return of(new Change.TaskUpdate(task));
+    }
+
+    /// Returns transactions with the same effect on a view, in which new tasks do not repeat their
+    /// service's spec. That would be most of the log. `release` is that of the oldest manager.
+    public static List<Transaction> shortened(List<Transaction> all, View view, int release) {
+        List<Transaction> shorter = new ArrayList<>();
+        boolean allowed = release >= SharedParts.BRIEF_SINCE;
+        for (Transaction whole : all) {
+            List<Change> changes = new ArrayList<>();
+            for (Change change : whole.changes) {
+                allowed &= !changesService(change);
+                Optional<Task> brief = allowed && change instanceof Change.Create(Task task)
+                        ? SharedParts.brief(task, view) : Optional.empty();
+                changes.add(brief.isPresent() ? new Change.CreateTask(brief.get()) : change);
+            }
+            shorter.add(new Transaction(whole.requestId, changes, whole.answer));
+        }
+        return shorter;
+    }
+
+    private static boolean changesService(Change change) {
+        return switch (change) {
+            case Change.Update update -> update.object() instanceof Service;
+            case Change.Delete delete -> delete.objectKind() == StoredObject.Kind.SERVICE;
+            case Change.Create _, Change.CreateTask _, Change.TaskUpdate _ -> false;
+        };
     }
 }

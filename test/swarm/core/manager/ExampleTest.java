@@ -103,7 +103,7 @@ final class ExampleTest {
         for (Transaction transaction : command.transactions()) {
             for (Change change : transaction.changes()) {
                 String line = switch (change) {
-                    case Change.Create(Task task) -> shown(task, task.state());
+                    case Change.CreateTask(Task task) -> shown(task, task.state());
                     case Change.TaskUpdate update ->
                         shown(singleManager.manager.committed().task(update.task())
                                 .orElseThrow(), update.status().state());

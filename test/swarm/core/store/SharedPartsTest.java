@@ -1,12 +1,18 @@
 package swarm.core.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Network;
@@ -27,12 +33,48 @@ class SharedPartsTest {
 
     private View view = View.empty();
 
-    @Test
-    void tasksShareTheSpecsAndNetworksThatTheStoreHas() throws JsonException {
+    @BeforeEach
+    void createService() {
         replay(new Change.Create(TestObjects.network("back", 1, false)));
         replay(new Change.Create(new Service(SERVICE, Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 spec("old"), Optional.empty(), Service.Endpoint.NONE, Optional.empty(),
                 Optional.empty(), Version.NONE)));
+    }
+
+    /// Checks that the shortened changes have the same effect. Returns the tasks that were brief.
+    private List<String> shorten(int release, Change... changes) throws JsonException {
+        List<Transaction> whole = Stream.of(changes).map(Transaction::of).toList();
+        Command brief = new Command(Instant.EPOCH, Transaction.shortened(whole, view, release));
+        List<Task> tasks = Store.apply(view, 3, new Command(Instant.EPOCH, whole)).view().tasks();
+        View replayed = Store.replay(view, 3, brief.toBytes()).view();
+        assertEquals(tasks, replayed.tasks());
+        assertEquals(tasks, Snapshot.read(Snapshot.write(replayed)).tasks());
+        return brief.changes().stream().filter(Change.CreateTask.class::isInstance)
+                .map(change -> ((Change.CreateTask) change).brief().key()).toList();
+    }
+
+    @Test
+    void taskIsLoggedWithoutItsSpecOnlyIfEveryManagerFindsThatInTheService() throws JsonException {
+        Change create = new Change.Create(task("old"));
+        Service service = view.service(SERVICE).orElseThrow();
+        assertEquals(List.of("old"), shorten(5, create, new Change.Create(task("other"))));
+        assertEquals(List.of(), shorten(4, create));
+        assertEquals(List.of(), shorten(5, Change.Delete.of(service), create));
+        assertEquals(List.of(), shorten(5,
+                new Change.Update(service.withSpec(spec("new"), Optional.empty())), create));
+    }
+
+    @Test
+    void snapshotRepeatsTheSpecOnlyForOlderManagers() {
+        replay(new Change.Create(task("old")));
+        assertTrue(new String(Snapshot.write(view).getLast(), UTF_8).contains("Image"));
+        List<byte[]> lines = Snapshot.write(view.after(view.index(), 5));
+        assertFalse(new String(lines.getLast(), UTF_8).contains("Image"));
+        assertThrows(JsonException.class, () -> Snapshot.read(List.of(lines.getLast())));
+    }
+
+    @Test
+    void tasksShareTheSpecsAndNetworksThatTheStoreHas() throws JsonException {
         replay(new Change.Create(task("old")));
         Service service = view.service(SERVICE).orElseThrow();
         replay(new Change.Update(service.withSpec(spec("new"), Optional.empty())));
