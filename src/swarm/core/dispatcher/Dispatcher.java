@@ -1,7 +1,5 @@
 package swarm.core.dispatcher;
 
-import static swarm.runtime.Deadline.NEVER;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +27,7 @@ import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.json.Since;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -37,19 +36,8 @@ import swarm.core.store.View;
 /// the new leader. Only nodes that do not appear are marked down. (Departs: swarmkit marks all
 /// nodes unknown.) (swarmkit manager/dispatcher/dispatcher.go)
 public final class Dispatcher implements ControlLoop {
-    private static final long NS_PER_MS = 1_000_000;
-    /// Minimum heartbeat period. This loop checks no more often; with a shorter period all
-    /// nodes would seem to be down.
-    private static final long PERIOD_MS_MIN = 250;
-
     /// Maximum number of undecided registrations: more than the largest swarm has nodes.
     private static final int REGISTERING_MAX = 10_000;
-
-    /// A change of routes may go to every node. So with many nodes, changes are collected for a
-    /// millisecond per this many sessions, and sent together. While more keep coming, the time
-    /// doubles up to a millisecond per session. Docker gossips every 200 ms.
-    private static final int SESSIONS_PER_MS = 4;
-    private static final long COLLECT_MS_MAX = 250;
 
     private final Liveness liveness = new Liveness();
     private final FlapDamping damping = new FlapDamping();
@@ -67,8 +55,8 @@ public final class Dispatcher implements ControlLoop {
     /// Nodes created under this leader that have no heartbeat deadline yet.
     private final List<NodeId> fresh = new ArrayList<>();
 
-    /// Replies that need no commit. Emptied by each [#nextMessages].
-    private final List<Outgoing> replies = new ArrayList<>();
+    /// The messages for the next [#nextMessages] to return.
+    private final List<Outgoing> outgoing = new ArrayList<>();
 
     /// The committed addresses of the managers, in the order in which they start elections after
     /// the loss of a leader. Recomputed when `moved` is set.
@@ -81,18 +69,10 @@ public final class Dispatcher implements ControlLoop {
     private boolean certified = true;
 
     private final RoutePublisher routes = new RoutePublisher();
+    private final RouteBatches batches = new RouteBatches(routes);
     private final FullSets fullSets = new FullSets();
 
-    /// No changes of routes are sent before this time, in monotonic ms.
-    private long collectUntil = Long.MIN_VALUE;
-    /// How long before that time the last ones were sent.
-    private long collectMs;
-
-    /// When to continue with routes that the last step has held back, and with all assignments,
-    /// which must follow them; NEVER if it has held back none.
-    private long routesAt = NEVER;
-
-    /// The current heartbeat period in ms, from the cluster's spec.
+    /// The current heartbeat period in ms; see [HeartbeatPeriod].
     private long periodMs = 1_000;
 
     /// How much longer nodes may be silent, because this leader is short of processor time; in ms.
@@ -112,7 +92,8 @@ public final class Dispatcher implements ControlLoop {
     @Override public void onStart(View view, Moment moment) {
         liveness.tick(moment.nowMs());
         routes.onStart(view);
-        view.cluster().ifPresent(this::follow);
+        // The former leader may have known more about the releases of the managers.
+        periodMs = HeartbeatPeriod.ms(view, Since.RELEASE);
         for (Node node : view.nodes()) {
             if (node.down()) {
                 liveness.down(node.id(), moment.nowMs());
@@ -135,7 +116,6 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event.object()) {
-            case Cluster cluster -> follow(cluster);
             case Node node -> {
                 switch (event) {
                     case StoreEvent.Created _ -> fresh.add(node.id());
@@ -146,7 +126,7 @@ public final class Dispatcher implements ControlLoop {
                     case StoreEvent.Updated updated -> follow(node, updated.before());
                 }
             }
-            case Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
+            case Cluster _, Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
         }
     }
 
@@ -195,7 +175,7 @@ public final class Dispatcher implements ControlLoop {
             session.spokeFrom(addr);
             hear(from, session, message, now);
             busy.put(from.node(), session);
-        }, () -> replies.add(new Outgoing(from,
+        }, () -> outgoing.add(new Outgoing(from,
                 new AgentMessage.SessionRefused(message.session(), "session invalid", true))));
     }
 
@@ -241,7 +221,7 @@ public final class Dispatcher implements ControlLoop {
             case StoreEvent.Deleted _ -> {
                 moved |= node.manager().isPresent();
                 endSession(node.id()).ifPresent(session ->
-                        replies.add(new Outgoing(session.agent(),
+                        outgoing.add(new Outgoing(session.agent(),
                                 new AgentMessage.SessionRefused(session.id(),
                                         "the node was removed from the swarm", false))));
             }
@@ -250,6 +230,7 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public List<Transaction> decide(View latestView, Moment moment) {
         liveness.tick(moment.nowMs());
+        setPeriod(HeartbeatPeriod.ms(latestView, moment.release()));
         for (NodeId node : fresh) {
             liveness.unheard(node, moment.nowMs(), periodMs);
         }
@@ -263,80 +244,63 @@ public final class Dispatcher implements ControlLoop {
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
-    /// Returns the messages that may be sent to agents now.
+    /// Returns the messages that may be sent to agents now. Assignments must follow the routes of
+    /// the same view, so they wait while routes are held back.
     public List<Outgoing> nextMessages(View committed, Moment moment) {
-        liveness.tick(moment.nowMs());
-        List<Outgoing> told = new ArrayList<>(replies);
-        replies.clear();
-        findManagers(committed);
-        if (certified) {
-            certified = false;
-            List<NodeId> due = RootRotation.due(committed);
-            if (!due.equals(renewing)) {
-                renewing = due;
-                wakeAll(_ -> { });
-            }
+        long now = moment.nowMs();
+        liveness.tick(now);
+        fullSets.tick(now);
+        sendSessionUpdates(committed);
+        batches.take(committed, sessions.size(), now)
+                .ifPresent(changes -> wakeAll(session -> session.routes.onChanges(changes)));
+        if (!batches.holdsBack()) {
+            sendAssignments(committed, now);
+            releaseWithdrawnTasks(committed, now);
         }
-        NodeSession.SharedState shared =
-                new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
-        fullSets.tick(moment.nowMs());
-        if (!publishRoutes(committed, moment.nowMs())) {
-            busy.values().forEach(session -> send(session, session.tell(committed, shared), told));
-            return told;
-        }
-        tell(committed, shared, moment, told);
-        if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
-            routes.release(sessions.values().stream().mapToLong(NodeSession::settledRound)
-                    .min().orElse(Long.MAX_VALUE)).forEach(node -> markBusy(node, _ -> { }));
-            tell(committed, shared, moment, told);
-        }
-        return told;
+        List<Outgoing> messages = List.copyOf(outgoing);
+        outgoing.clear();
+        return messages;
     }
 
     /// Whether [#nextMessages] will continue with routes that an earlier step has held back.
     public boolean routesDue(long now) {
-        return routesAt <= now;
+        return batches.deadline() <= now;
     }
 
-    /// Hands the changes of routes to the sessions. Returns false if they are held back.
-    private boolean publishRoutes(View committed, long now) {
-        if (!routes.refresh(committed)) {
-            routesAt = 0;
-        } else if (routes.hasChanges() && now < collectUntil) {
-            routesAt = collectUntil;
-        } else {
-            routesAt = NEVER;
+    /// Grants sessions, and sends roles, certificates and the acknowledgements of statuses.
+    private void sendSessionUpdates(View committed) {
+        findManagers(committed);
+        findRenewals(committed);
+        NodeSession.SharedState shared =
+                new NodeSession.SharedState(managers, periodMs, committed.cluster(), renewing);
+        busy.values().forEach(session -> send(session, session.tell(committed, shared)));
+    }
+
+    private void sendAssignments(View committed, long now) {
+        for (NodeSession session : busy.values()) {
+            send(session, session.assign(committed, fullSets, periodMs, now));
         }
-        if (routesAt == NEVER && routes.hasChanges()) {
-            routes.takeChanges(committed).ifPresent(changes -> {
-                long least = sessions.size() / SESSIONS_PER_MS;
-                collectMs = Math.min(COLLECT_MS_MAX, now >= collectUntil + least ? least
-                        : Math.clamp(2 * collectMs, least, sessions.size()));
-                collectUntil = now + collectMs;
-                wakeAll(session -> session.routes.onChanges(changes));
-            });
+        busy.values().removeIf(NodeSession::idle);
+    }
+
+    /// Lets the tasks stop to which no node routes any longer.
+    private void releaseWithdrawnTasks(View committed, long now) {
+        if (routes.awaitsConfirmations() && !liveness.anyUnheard()) {
+            long settled = sessions.values().stream().mapToLong(NodeSession::settledRound)
+                    .min().orElse(Long.MAX_VALUE);
+            routes.release(settled).forEach(node -> markBusy(node, _ -> { }));
+            sendAssignments(committed, now);
         }
-        return routesAt == NEVER;
     }
 
-    private void tell(View committed, NodeSession.SharedState shared, Moment moment,
-            List<Outgoing> told) {
-        busy.values().removeIf(session -> {
-            send(session, session.tell(committed, shared), told);
-            send(session, session.assign(committed, fullSets, periodMs, moment.nowMs()), told);
-            return session.idle();
-        });
-    }
-
-    private static void send(NodeSession to, List<AgentMessage.ToAgent> messages,
-            List<Outgoing> told) {
-        messages.forEach(message -> told.add(new Outgoing(to.agent(), message)));
+    private void send(NodeSession to, List<AgentMessage.ToAgent> messages) {
+        messages.forEach(message -> outgoing.add(new Outgoing(to.agent(), message)));
     }
 
     @Override public long deadline() {
         boolean pending = !registering.isEmpty() || !fresh.isEmpty()
                 || busy.values().stream().anyMatch(NodeSession::pending);
-        long sendAt = Math.min(routesAt, fullSets.deadline());
+        long sendAt = Math.min(batches.deadline(), fullSets.deadline());
         return pending ? 0 : Math.min(liveness.deadline(), sendAt);
     }
 
@@ -351,14 +315,22 @@ public final class Dispatcher implements ControlLoop {
         }
     }
 
+    private void findRenewals(View committed) {
+        List<NodeId> due = certified ? RootRotation.due(committed) : renewing;
+        certified = false;
+        if (!due.equals(renewing)) {
+            renewing = due;
+            wakeAll(_ -> { });
+        }
+    }
+
     /// Applies the heartbeat period. A longer one takes effect at once. For a shorter one the
     /// deadlines stay until the agents know it.
-    private void follow(Cluster cluster) {
-        long before = periodMs;
-        periodMs = Math.max(PERIOD_MS_MIN,
-                cluster.spec().dispatcher().heartbeatPeriod() / NS_PER_MS);
-        liveness.extendAll(Math.max(0,
-                Liveness.silenceMs(periodMs) - Liveness.silenceMs(before)));
+    private void setPeriod(long ms) {
+        if (ms > periodMs) {
+            liveness.extendAll(Liveness.silenceMs(ms) - Liveness.silenceMs(periodMs));
+        }
+        periodMs = ms;
     }
 
     private void hear(AgentId from, NodeSession session, AgentMessage.ToManager message, long now) {
@@ -368,7 +340,7 @@ public final class Dispatcher implements ControlLoop {
                 liveness.heard(from.node(), now, periodMs);
                 awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
-                replies.add(new Outgoing(from,
+                outgoing.add(new Outgoing(from,
                         new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
             }
             case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
@@ -402,7 +374,7 @@ public final class Dispatcher implements ControlLoop {
 
     private void register(View latestView, Moment moment) {
         registering.forEach((node, waiting) -> refusal(latestView, node, waiting).ifPresentOrElse(
-                refused -> replies.add(new Outgoing(waiting.agent(), refused)), () -> {
+                refused -> outgoing.add(new Outgoing(waiting.agent(), refused)), () -> {
                     String id = Ids.random(moment.random());
                     sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
                             waiting.request(), routes));

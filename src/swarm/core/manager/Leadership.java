@@ -124,7 +124,7 @@ final class Leadership {
         }
         for (int i = 0; i < WRITES_PER_STEP && held.isEmpty() && !paused(moment)
                 && writes.anyToDecide(); i++) {
-            PendingWrites.PendingWrite pending = writes.takeParked();
+            PendingWrites.PendingWrite pending = writes.parked.takeFirst();
             answer(pending.write(), moment).ifPresentOrElse(answer -> writes.await(
                     new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
                             answer)), () -> writes.park(pending));
@@ -189,7 +189,8 @@ final class Leadership {
         if (wanted.isEmpty()) {
             unasked = false;
         } else {
-            held.addAll(EncodedCommand.split(moment.wallClock(), wanted));
+            held.addAll(EncodedCommand.split(moment.wallClock(),
+                    Transaction.shortened(wanted, latestView, common.release())));
         }
     }
 
