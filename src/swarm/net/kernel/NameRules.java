@@ -14,19 +14,19 @@ import swarm.net.dns.DnsMessage;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
 
-/// The iptables rules that stand in for the daemon's name server, to which [FirewallRules] lead,
-/// while it is away. Then a query that may be about the swarm is dropped, so that its client
-/// waits and repeats it, and the kernel forwards the other datagrams to the upstream server.
+/// The iptables rules that stand in for the daemon's name server while it is away. A query that may
+/// be about the swarm is then dropped, so that its client waits and repeats it. A query for an
+/// outside name is diverted: the kernel forwards it to the upstream server.
 ///
-/// Only a packet that is already translated shows whether the daemon has its socket. So the first
-/// one that finds none sets a flag, a list of the module `recent`, which decides for the next.
+/// A query must be diverted before [FirewallRules] translate it, but only a translated one shows
+/// whether the daemon has its socket. So the kernel keeps two flags for the following queries:
 ///
-/// | table | chain | purpose |
-/// |---|---|---|
-/// | raw | `SWARM-0` | marks queries for outside names, and with the flag as diverted |
-/// | raw | `SWARM-0-OWN` | keeps dropped queries from a container's own servers |
-/// | nat | `SWARM-0` | forwards diverted queries upstream |
-/// | mangle | `SWARM-0`, `SWARM-0-AWAY` | without a socket, sets the flag and drops the query |
+/// | flag | set by | effect | ends |
+/// |---|---|---|---|
+/// | `AWAY` | a query that finds no socket | outside names are diverted | with the daemon's start |
+/// | `DROPPED` | a dropped query | a container's own servers do not get it either | after 10 s |
+///
+/// Each chain is made by one method, in the order in which a query meets them.
 final class NameRules {
     /// The owner of the chains for all networks together; no network has the number 0.
     static final String CHAIN = "SWARM-0";
@@ -34,48 +34,53 @@ final class NameRules {
     static final String FLAG = "swarm-away";
     /// The mark of a query that the kernel forwards upstream.
     static final String DIVERTED = "0x53000036";
+    /// The mark of a query for an outside name.
+    private static final String OUTSIDE = "0x53000035";
 
     private static final String FROM_BRIDGES = "-i br-vx+";
-    /// All packets share one entry. It expires in case no daemon clears it.
-    private static final String AWAY = "-m recent --mask 0.0.0.0 --name " + FLAG;
-    private static final String IF_AWAY = AWAY + " --rcheck --seconds 60";
-    /// A second flag, set with each dropped query. The engine then asks the container's own
-    /// servers, after 4 s and after 8 s, also if the daemon is back.
-    private static final String DROPPED = "-m recent --mask 0.0.0.0 --name swarm-dropped";
-    private static final String OUTSIDE = "0x53000035";
-    /// Skips the IP header and, 20 bytes after it, the first label of the question.
-    /// (iptables-extensions(8), u32)
-    private static final String AFTER_LABEL = "-m u32 --u32 0>>22&0x3C@20>>24@21>>24";
+    private static final String QUERIES = FROM_BRIDGES + " -p udp -m udp --dport 53";
+    /// It expires in case no daemon clears it.
+    private static final Flag AWAY = new Flag(FLAG, 60);
+    /// The engine asks a container's own servers 4 s and 8 s after a query without an answer.
+    private static final Flag DROPPED = new Flag("swarm-dropped", 10);
+    /// The headers of UDP and DNS, which the question follows.
+    private static final int HEADER_BYTES = 20;
+    private static final int TASK_ID_LENGTH = 25;
     /// The module `string` takes 128 bytes.
     private static final int PATTERN_BYTES_MAX = 100;
     /// Each query passes all patterns. With more of them, outside names wait too.
     private static final int PATTERNS_MAX = 500;
 
+    /// A list of the module `recent`, in which all packets share one entry.
+    private record Flag(String name, int seconds) {
+        String set() {
+            return "-m recent --mask 0.0.0.0 --name " + name + " --set";
+        }
+
+        String isSet() {
+            return "-m recent --mask 0.0.0.0 --name " + name + " --rcheck --seconds " + seconds;
+        }
+    }
+
+    /// A container or a subnet, with the server for its outside names. Without one they wait.
+    private record Client(String source, Network network, Optional<String> server) {
+        String queries() {
+            return "-s " + source + " -d " + network.gateway();
+        }
+    }
+
     private NameRules() { }
 
     /// Returns the rules by which all queries wait for the daemon.
     static Ruleset waiting() {
-        return whileAway(List.of("-m socket -j RETURN", "-j DROP"));
-    }
-
-    /// Returns the rules that send the queries for the daemon through a chain.
-    private static Ruleset whileAway(List<String> chain) {
         Ruleset rules = new Ruleset();
-        for (String protocol : List.of("udp", "tcp")) {
-            rules.chain("mangle", CHAIN).add("-p " + protocol + " --dport " + DnsServer.PORT
-                    + " -m conntrack --ctorigdstport 53 -j " + CHAIN + "-AWAY");
-        }
-        rules.enter("mangle", "INPUT", FROM_BRIDGES, CHAIN);
-        rules.chain("mangle", CHAIN + "-AWAY").addAll(chain);
+        findTranslated(rules);
+        dropWhileAway(rules, false);
         return rules;
     }
 
     /// Returns the rules by which only the swarm's names wait. `upstream` are the host's servers,
     /// and `local` recognises its containers.
-    ///
-    /// The query for an outside name that sets the flag is rejected by the kernel, so that the
-    /// engine repeats it at once. Diverted queries have a zone of their own: a later query from the
-    /// same port must not follow their connection.
     static Ruleset diverting(Names names, List<String> upstream, Predicate<NetworkEndpoint> local) {
         if (names.zones().stream().anyMatch(its -> its.dotted().groups().size() > PATTERNS_MAX)) {
             return waiting();
@@ -84,42 +89,91 @@ final class NameRules {
         if (patterns.size() > PATTERNS_MAX) {
             return waiting();
         }
-        Ruleset rules = whileAway(List.of("-m socket -j RETURN", "-p udp " + AWAY + " --set",
-                "-m mark --mark " + OUTSIDE + " -j RETURN", DROPPED + " --set", "-j DROP"));
-        String queries = FROM_BRIDGES + " -p udp -m udp --dport 53";
-        List<String> raw = rules.enter("raw", "PREROUTING", queries, CHAIN);
-        rules.enter("nat", "PREROUTING", queries, CHAIN);
-        List<String> own = rules.chain("raw", CHAIN + "-OWN");
-        patterns.forEach(pattern -> raw.add(pattern + " -g " + CHAIN + "-OWN"));
-        Optional<String> server = server(upstream, names);
-        for (Names.Zone zone : names.zones()) {
-            Network network = zone.table().network();
-            zone.withServers().select(local).stream().map(NetworkEndpoint::address)
-                    .forEach(client -> {
-                        divert(rules, client, network,
-                                server(names.upstream(client, upstream), names));
-                        if (!names.inside(client).isEmpty()) {
-                            own.add("-s " + client + " ! -d " + network.gateway() + " " + DROPPED
-                                    + " --rcheck --seconds 10 -j DROP");
-                        }
-                    });
-            if (server.isPresent() && !network.spec().internal()) {
-                divert(rules, network.subnet().toString(), network, server);
-            }
-        }
-        raw.add("-m mark --mark " + OUTSIDE + " " + IF_AWAY + " -j MARK --set-mark " + DIVERTED);
-        raw.add("-m mark --mark " + DIVERTED + " -j CT --zone-orig 53");
+        List<Client> clients = clients(names, upstream, local);
+        Ruleset rules = new Ruleset();
+        sortQueries(rules, patterns, clients);
+        guardOwnServers(rules, names, local);
+        forwardDiverted(rules, clients);
+        findTranslated(rules);
+        dropWhileAway(rules, true);
         return rules;
     }
 
-    /// Adds the rules for the outside names of some clients, which wait if there is no server.
-    private static void divert(Ruleset rules, String clients, Network network,
-            Optional<String> server) {
-        String query = "-s " + clients + " -d " + network.gateway();
-        rules.chain("raw", CHAIN).add(query
-                + (server.isPresent() ? " -j MARK --set-mark " + OUTSIDE : " -j RETURN"));
-        server.ifPresent(address -> rules.chain("nat", CHAIN).add(query + " -m mark --mark "
-                + DIVERTED + " -j DNAT --to-destination " + address));
+    /// Marks the queries for outside names. Diverted ones get a conntrack zone of their own: a
+    /// later query from the same port must not follow their connection.
+    private static void sortQueries(Ruleset rules, List<String> patterns, List<Client> clients) {
+        List<String> chain = rules.enter("raw", "PREROUTING", QUERIES, CHAIN);
+        patterns.forEach(pattern -> chain.add(pattern + " -g " + CHAIN + "-OWN"));
+        clients.forEach(client -> chain.add(client.queries()
+                + (client.server().isPresent() ? " -j MARK --set-mark " + OUTSIDE : " -j RETURN")));
+        chain.add(hasMark(OUTSIDE) + " " + AWAY.isSet() + " -j MARK --set-mark " + DIVERTED);
+        chain.add(hasMark(DIVERTED) + " -j CT --zone-orig 53");
+    }
+
+    /// Keeps the swarm's names from a container's own servers, which would deny that they exist.
+    private static void guardOwnServers(Ruleset rules, Names names,
+            Predicate<NetworkEndpoint> local) {
+        List<String> chain = rules.chain("raw", CHAIN + "-OWN");
+        for (Names.Zone zone : names.zones()) {
+            for (NetworkEndpoint client : zone.withServers().select(local)) {
+                if (!names.inside(client.address()).isEmpty()) {
+                    chain.add("-s " + client.address() + " ! -d " + zone.table().network().gateway()
+                            + " " + DROPPED.isSet() + " -j DROP");
+                }
+            }
+        }
+    }
+
+    private static void forwardDiverted(Ruleset rules, List<Client> clients) {
+        List<String> chain = rules.enter("nat", "PREROUTING", QUERIES, CHAIN);
+        for (Client client : clients) {
+            client.server().ifPresent(server -> chain.add(client.queries() + " "
+                    + hasMark(DIVERTED) + " -j DNAT --to-destination " + server));
+        }
+    }
+
+    /// Finds the queries that were translated to the daemon's port.
+    private static void findTranslated(Ruleset rules) {
+        List<String> chain = rules.enter("mangle", "INPUT", FROM_BRIDGES, CHAIN);
+        for (String protocol : List.of("udp", "tcp")) {
+            chain.add("-p " + protocol + " --dport " + DnsServer.PORT
+                    + " -m conntrack --ctorigdstport 53 -j " + CHAIN + "-AWAY");
+        }
+    }
+
+    /// Drops a query that finds no socket. If the next ones are `diverted`, one for an outside name
+    /// passes: the kernel rejects it, and the engine repeats it at once.
+    private static void dropWhileAway(Ruleset rules, boolean diverted) {
+        List<String> chain = rules.chain("mangle", CHAIN + "-AWAY");
+        chain.add("-m socket -j RETURN");
+        if (diverted) {
+            chain.add("-p udp " + AWAY.set());
+            chain.add(hasMark(OUTSIDE) + " -j RETURN");
+            chain.add(DROPPED.set());
+        }
+        chain.add("-j DROP");
+    }
+
+    private static String hasMark(String mark) {
+        return "-m mark --mark " + mark;
+    }
+
+    /// Returns for each network the containers with servers of their own, and then its subnet.
+    private static List<Client> clients(Names names, List<String> upstream,
+            Predicate<NetworkEndpoint> local) {
+        List<Client> clients = new ArrayList<>();
+        Optional<String> ofHost = server(upstream, names);
+        for (Names.Zone zone : names.zones()) {
+            Network network = zone.table().network();
+            for (NetworkEndpoint container : zone.withServers().select(local)) {
+                clients.add(new Client(container.address(), network,
+                        server(names.upstream(container.address(), upstream), names)));
+            }
+            if (ofHost.isPresent() && !network.spec().internal()) {
+                clients.add(new Client(network.subnet().toString(), network, ofHost));
+            }
+        }
+        return clients;
     }
 
     /// Returns the first of the servers that the kernel can route a container's packet to. A packet
@@ -131,9 +185,8 @@ final class NameRules {
                         .findFirst().orElse(server));
     }
 
-    /// Returns the matches of the questions that may be about the swarm: a single label, `tasks.`
-    /// and one, the name of a task's container (its third label is an id of 25 characters), and the
-    /// endings of all other names.
+    /// Returns the matches of the questions that may be about the swarm: `web`, `tasks.web`,
+    /// `web.1.TASK`, and the endings of all other names.
     private static List<String> patterns(Names names) {
         TreeSet<String> endings = new TreeSet<>();
         for (Names.Zone zone : names.zones()) {
@@ -141,16 +194,31 @@ final class NameRules {
             endings.add(reverseZone(zone.table().network().subnet()));
             zone.dotted().groups().forEach((name, _) -> endings.add(name));
         }
-        List<String> patterns = new ArrayList<>(List.of(AFTER_LABEL + "=0",
-                AFTER_LABEL + "@22>>24=0 -m string --algo kmp --icase --string tasks",
-                AFTER_LABEL + "@22>>24=25"));
-        for (String ending : endings) {
-            byte[] name = DnsMessage.encoded(ending.toLowerCase(Locale.ROOT));
-            patterns.add("-m string --algo kmp --icase --hex-string |" + HexFormat.of()
-                    .formatHex(name, Math.max(0, name.length - PATTERN_BYTES_MAX), name.length)
-                    + "|");
-        }
+        List<String> patterns = new ArrayList<>();
+        patterns.add(labelHasLength(2, 0));
+        patterns.add(labelHasLength(3, 0) + " -m string --algo kmp --icase --string tasks");
+        patterns.add(labelHasLength(3, TASK_ID_LENGTH));
+        endings.forEach(ending -> patterns.add(endsWith(ending)));
         return patterns;
+    }
+
+    /// Returns the match for the length of the question's nth label, from 1. A byte with the length
+    /// precedes each label, and an empty label ends the name. (RFC 1035, section 3.1)
+    ///
+    /// In the module `u32`, `@` advances by the value before it, and `N>>24` is the byte at N.
+    private static String labelHasLength(int nth, int length) {
+        String ipHeaderLength = "0>>22&0x3C";
+        StringBuilder value = new StringBuilder(ipHeaderLength);
+        for (int skipped = 0; skipped < nth; skipped++) {
+            value.append("@" + (HEADER_BYTES + skipped) + ">>24");
+        }
+        return "-m u32 --u32 " + value + "=" + length;
+    }
+
+    private static String endsWith(String ending) {
+        byte[] name = DnsMessage.encoded(ending.toLowerCase(Locale.ROOT));
+        return "-m string --algo kmp --icase --hex-string |" + HexFormat.of()
+                .formatHex(name, Math.max(0, name.length - PATTERN_BYTES_MAX), name.length) + "|";
     }
 
     /// Returns the ending of the reverse names of a subnet: `1.0.10.in-addr.arpa` for 10.0.1.0/24.

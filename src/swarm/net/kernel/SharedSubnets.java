@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Subnet;
@@ -24,12 +22,7 @@ import swarm.core.routes.NetworkTable;
 /// Departs: Docker keeps the bridges in namespaces of their own. Here the gateway's address stays
 /// the host's, and the host's own connections to the address of a local container reach that.
 ///
-/// | table | `SWARM-LAN…` | purpose |
-/// |---|---|---|
-/// | mangle | | finds the new connections from and to a subnet |
-/// | mangle | `-FROM`, `-TO`, `-4097` | leaves out those of containers, marks the others |
-/// | mangle | `-MARK` | gives the packets their connection's mark |
-/// | nat | `-MASQ`, `-TUNNEL` | replaces a source that is in a subnet |
+/// Each chain is made by one method, in the order in which a packet meets them.
 ///
 /// @param routes   by destination, the next hop of each route of the host that overlaps a subnet
 /// @param outdated the destinations in our table that the host has no such route for
@@ -41,6 +34,7 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
     private static final long MARK = 0x53000100L;
     private static final String IS_MARKED = "-m connmark --mark 0x" + Long.toHexString(MARK);
     static final String IS_UNMARKED = "-m connmark ! --mark 0x" + Long.toHexString(MARK);
+    private static final String NEW = "-m conntrack --ctstate NEW";
     /// The destination of a line of `ip -o route`, and its first next hop.
     private static final Pattern ROUTE =
             Pattern.compile("(default|[0-9./]+) .*?((?:via (?:inet6 )?\\S+ )?dev (\\S+))");
@@ -111,45 +105,74 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
         if (routes.isEmpty()) {
             return rules;
         }
-        for (String from : List.of("PREROUTING", "OUTPUT")) {
-            rules.enter("mangle", from, "-m conntrack --ctstate NEW", OWNER);
-            rules.enter("mangle", from, IS_MARKED, OWNER + "-MARK");
-        }
-        rules.chain("mangle", OWNER + "-MARK").addAll(
-                List.of("-j CONNMARK --set-mark " + MARK, "-j MARK --set-mark " + MARK));
-        rules.enter("nat", "POSTROUTING", "! -o " + PortTunnel.DEVICE + " " + IS_MARKED,
-                OWNER + "-MASQ").add("-j MASQUERADE");
-        List<String> tunnel = rules.enter("nat", "POSTROUTING",
-                "-m connmark --mark " + PortTunnel.MARKS, OWNER + "-TUNNEL");
-        List<String> all = rules.chain("mangle", OWNER);
-        List<String> from = rules.chain("mangle", OWNER + "-FROM");
-        List<String> to = rules.chain("mangle", OWNER + "-TO");
-        devices().forEach(device -> all.add("-i " + device + " -g " + OWNER + "-FROM"));
-        all.addAll(List.of("-i " + PortTunnel.DEVICE + " -j RETURN",
-                "-m addrtype ! --dst-type LOCAL -g " + OWNER + "-TO"));
-        // The name servers take any source in a subnet for a container.
-        networks.forEach(table -> from.add("-d " + table.network().subnet() + " -j RETURN"));
-        for (NetworkTable table : networks) {
-            Network network = table.network();
-            String chain = OWNER + "-" + network.vxlanId();
-            from.add("-s " + network.subnet() + " -g " + OWNER + "-MARK");
-            to.add("-d " + network.subnet() + " ! -i " + network.bridge() + " -g " + chain);
-            tunnel.add("-s " + network.subnet() + " -j MASQUERADE");
-            rules.block(chain, table, before, _ -> containers(chain, table, local));
-        }
+        sortNew(rules);
+        findSource(rules, networks);
+        findDestination(rules, networks);
+        networks.forEach(table -> rules.block(chain(table.network()), table, before,
+                _ -> skipContainers(table, local)));
+        mark(rules);
+        masquerade(rules);
+        masqueradeFromTunnel(rules, networks);
         return rules;
     }
 
+    /// Sorts new connections into those that come from a router and those that may leave by one.
+    private void sortNew(Ruleset rules) {
+        rules.enter("mangle", "PREROUTING", NEW, OWNER);
+        List<String> chain = rules.enter("mangle", "OUTPUT", NEW, OWNER);
+        devices().forEach(device -> chain.add("-i " + device + " -g " + OWNER + "-FROM"));
+        chain.add("-i " + PortTunnel.DEVICE + " -j RETURN");
+        chain.add("-m addrtype ! --dst-type LOCAL -g " + OWNER + "-TO");
+    }
+
+    /// Finds the connections from a subnet. Those to a subnet stay unmarked, because the name
+    /// servers would take their source for a container.
+    private static void findSource(Ruleset rules, List<NetworkTable> networks) {
+        List<Subnet> subnets = networks.stream().map(table -> table.network().subnet()).toList();
+        List<String> chain = rules.chain("mangle", OWNER + "-FROM");
+        subnets.forEach(subnet -> chain.add("-d " + subnet + " -j RETURN"));
+        subnets.forEach(subnet -> chain.add("-s " + subnet + " -g " + OWNER + "-MARK"));
+    }
+
+    /// Finds the connections to a subnet that do not come from its own containers.
+    private static void findDestination(Ruleset rules, List<NetworkTable> networks) {
+        List<String> chain = rules.chain("mangle", OWNER + "-TO");
+        networks.stream().map(NetworkTable::network).forEach(network -> chain.add(
+                "-d " + network.subnet() + " ! -i " + network.bridge() + " -g " + chain(network)));
+    }
+
     /// Returns the chain that marks a connection to a subnet, unless it is to a local container.
-    private static Ruleset containers(String chain, NetworkTable table,
-            Predicate<NetworkEndpoint> local) {
+    private static Ruleset skipContainers(NetworkTable table, Predicate<NetworkEndpoint> local) {
         Ruleset rules = new Ruleset();
-        Optional<String> engines = table.network().engineRange().map(Subnet::toString);
-        Stream.concat(engines.stream(), table.places().select(local).stream()
-                .map(NetworkEndpoint::address).sorted())
-                .forEach(address ->
-                        rules.chain("mangle", chain).add("-d " + address + " -j RETURN"));
-        rules.chain("mangle", chain).add("-m addrtype --dst-type UNICAST -g " + OWNER + "-MARK");
+        List<String> chain = rules.chain("mangle", chain(table.network()));
+        table.network().engineRange().ifPresent(range -> chain.add("-d " + range + " -j RETURN"));
+        table.places().select(local).stream().map(NetworkEndpoint::address).sorted()
+                .forEach(address -> chain.add("-d " + address + " -j RETURN"));
+        chain.add("-m addrtype --dst-type UNICAST -g " + OWNER + "-MARK");
         return rules;
+    }
+
+    /// Marks a new connection, and each packet of a marked one.
+    private static void mark(Ruleset rules) {
+        rules.enter("mangle", "PREROUTING", IS_MARKED, OWNER + "-MARK");
+        rules.enter("mangle", "OUTPUT", IS_MARKED, OWNER + "-MARK").addAll(List.of(
+                "-j CONNMARK --set-mark " + MARK,
+                "-j MARK --set-mark " + MARK));
+    }
+
+    private static void masquerade(Ruleset rules) {
+        rules.enter("nat", "POSTROUTING", "! -o " + PortTunnel.DEVICE + " " + IS_MARKED,
+                OWNER + "-MASQ").add("-j MASQUERADE");
+    }
+
+    /// Replaces the address of a client in a subnet that another node has forwarded.
+    private static void masqueradeFromTunnel(Ruleset rules, List<NetworkTable> networks) {
+        List<String> chain = rules.enter("nat", "POSTROUTING",
+                "-m connmark --mark " + PortTunnel.MARKS, OWNER + "-TUNNEL");
+        networks.forEach(table -> chain.add("-s " + table.network().subnet() + " -j MASQUERADE"));
+    }
+
+    private static String chain(Network network) {
+        return OWNER + "-" + network.vxlanId();
     }
 }
