@@ -305,7 +305,7 @@ class OverlayKernelSlow {
                 Optional.of(new RouteTables.Forwarding(List.of(new RouteTables.Port(8_082, "udp",
                         Optional.empty(), List.of(new RouteTables.Destination(new NodeId("n2"),
                                 40_000, Optional.empty())))), List.of(), List.of(), List.of(),
-                        RouteTables.Probes.ANSWER)),
+                        RouteTables.Probes.ANSWER, List.of())),
                 List.of(NetworkTable.of(secret, List.of(task(secret, 1, 11, 1)))));
         overlay.set(tables, () -> { });
         overlay.awaitApplied();

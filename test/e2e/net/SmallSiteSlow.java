@@ -35,7 +35,8 @@ class SmallSiteSlow {
         lab = new TrafficLab(cluster);
         cluster.heartbeat("1m");
         lab.docker("network create -d overlay front").ok();
-        lab.create("web", -1, "--mode global -p 8080:80 --restart-delay 1h");
+        lab.docker("network create -d overlay back").ok();
+        lab.create("web", -1, "--mode global --network back -p 8080:80 --restart-delay 1h");
         lab.create("dns", 1, "--network front -p mode=host,published=53,target=82,protocol=udp");
         lab.create("proxy", 1, "--network front --read-only --mount type=tmpfs,dst=/www "
                 + "--mount type=bind,src=" + SOCKET + ",dst=" + SOCKET);
@@ -104,8 +105,9 @@ class SmallSiteSlow {
     @Order(5)
     @Test void nodeWhoseTasksHaveDiedGetsNoClientsBeforeItReachesTheLeader() throws IOException {
         String cut = " OUTPUT -p tcp --dport 2377 -j REJECT --reject-with tcp-reset";
-        String pages = "for i in 1 2 3 4; do timeout 3 busybox wget -q -O - http://"
-                + net.address(0) + ":8080/ || echo; done | sort -u";
+        String fetch = "for i in 1 2 3 4; do timeout 3 busybox wget -q -O - http://%s/ || echo; "
+                + "done | sort -u";
+        String pages = fetch.formatted(net.address(0) + ":8080");
         TestEngine engine = cluster.engine(1);
         cluster.node(1).kill();
         engine.docker("kill", engine.container("web")).ok();
@@ -114,11 +116,14 @@ class SmallSiteSlow {
         String survivor = lab.exec(0, "web", "hostname").out();
         Lab.await("all clients reach the other task",
                 () -> TestNetwork.sh(lab.client, pages).out().equals(survivor));
+        assertEquals(survivor, lab.exec(0, "web", fetch.formatted("web")).out());
         net.sh(1, "iptables -D" + cut);
         Lab.await("the leader knows", () -> lab.docker("service ps web").out().contains("Failed"));
         lab.docker("service update -d --no-resolve-image --restart-delay 0s web").ok();
         Lab.await("both nodes serve",
                 () -> TestNetwork.sh(lab.client, pages).out().matches("(\\w+\n){2}"));
+        Lab.await("both are behind the virtual address", () -> net.sh(0,
+                "iptables-save -t nat | grep -c '^-A SWARM-4098-.* -j DNAT' || true").equals("2"));
     }
 
     @Order(6)

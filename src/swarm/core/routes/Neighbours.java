@@ -2,6 +2,7 @@ package swarm.core.routes;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
@@ -19,6 +20,9 @@ final class Neighbours {
     /// The users' containers on this node, by network id. No list is empty.
     private final TreeMap<String, List<NetworkEndpoint>> attached = new TreeMap<>();
 
+    /// For each task on this node, the number of virtual addresses that it is behind; never 0.
+    private final TreeMap<TaskId, Integer> serving = new TreeMap<>();
+
     Neighbours(NodeId self) {
         this.self = self;
     }
@@ -28,9 +32,13 @@ final class Neighbours {
     boolean follow(KnownRoutes before, KnownRoutes now) {
         boolean changed = false;
         for (var network : now.networks().since(before.networks())) {
+            boolean plain = network.values().noneMatch(table -> table.network().encrypted());
             for (var task : endpoints(network.now()).since(endpoints(network.before()))) {
-                changed |= task.now().isPresent() && add(task.now().get().node());
-                changed |= task.before().isPresent() && remove(task.before().get().node());
+                changed |= plain && task.now().isPresent() && add(nodes, task.now().get().node());
+                changed |= plain && task.before().isPresent()
+                        && remove(nodes, task.before().get().node());
+                task.now().filter(this::servesHere).ifPresent(_ -> add(serving, task.key()));
+                task.before().filter(this::servesHere).ifPresent(_ -> remove(serving, task.key()));
             }
             attached.remove(network.key());
             network.now().map(table -> table.attachments(self)).filter(found -> !found.isEmpty())
@@ -40,19 +48,27 @@ final class Neighbours {
     }
 
     private static SharedMap<TaskId, NetworkEndpoint> endpoints(Optional<NetworkTable> table) {
-        return table.filter(found -> !found.network().encrypted()).map(NetworkTable::endpoints)
-                .orElseGet(SharedMap::empty);
+        return table.map(NetworkTable::endpoints).orElseGet(SharedMap::empty);
     }
 
-    /// Counts an endpoint, and returns whether it is the node's first.
-    private boolean add(NodeId node) {
-        return nodes.merge(node, 1, Integer::sum) == 1;
+    private boolean servesHere(NetworkEndpoint endpoint) {
+        return endpoint.node().equals(self) && NetworkTable.serves(endpoint);
     }
 
-    /// Returns whether the endpoint was the node's last.
-    private boolean remove(NodeId node) {
-        nodes.merge(node, -1, Integer::sum);
-        return nodes.remove(node, 0);
+    /// Counts an endpoint, and returns whether it is the key's first.
+    private static <K> boolean add(TreeMap<K, Integer> counts, K key) {
+        return counts.merge(key, 1, Integer::sum) == 1;
+    }
+
+    /// Returns whether the endpoint was the key's last.
+    private static <K> boolean remove(TreeMap<K, Integer> counts, K key) {
+        counts.merge(key, -1, Integer::sum);
+        return counts.remove(key, 0);
+    }
+
+    /// Returns this node's tasks that are behind a virtual address.
+    Set<TaskId> serving() {
+        return serving.keySet();
     }
 
     /// Whether a node has a container on one of this node's networks without encryption.

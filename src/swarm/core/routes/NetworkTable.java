@@ -116,7 +116,15 @@ public final class NetworkTable {
         return !virtualIps.find(address).isEmpty();
     }
 
-    private static boolean serves(NetworkEndpoint endpoint) {
+    /// Returns those of a service's tasks that get new connections: the ones that are not on `lost`
+    /// nodes, or all if that would leave none.
+    public static List<NetworkEndpoint> reachable(List<NetworkEndpoint> tasks, List<NodeId> lost) {
+        List<NetworkEndpoint> rest =
+                tasks.stream().filter(task -> !lost.contains(task.node())).toList();
+        return rest.isEmpty() ? tasks : rest;
+    }
+
+    static boolean serves(NetworkEndpoint endpoint) {
         return endpoint.running() && !endpoint.virtualIp().isEmpty();
     }
 

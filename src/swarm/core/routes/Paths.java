@@ -2,9 +2,9 @@ package swarm.core.routes;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
@@ -23,10 +23,12 @@ final class Paths {
 
     /// The nodes to probe, and those of them that get traffic.
     private List<Peer> watched = List.of();
-    private SortedSet<NodeId> used = new TreeSet<>();
+    private Predicate<NodeId> used = _ -> false;
     /// The nodes that are up, and the number of probes in a row that a node has missed.
     private final TreeSet<NodeId> answered = new TreeSet<>();
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
+    /// The nodes that were up and have fallen silent.
+    private final TreeSet<NodeId> lost = new TreeSet<>();
     /// Whether a node had missed [#REPORTED] probes after the last one.
     private boolean anyFailed;
     /// The nodes of the probe in progress; empty if there is none.
@@ -46,9 +48,15 @@ final class Paths {
         return List.copyOf(answered);
     }
 
+    /// Returns the nodes that have stopped answering. A node that has never answered is not among
+    /// them: its networks may work although a firewall drops the probes.
+    List<NodeId> lost() {
+        return List.copyOf(lost);
+    }
+
     /// Sets the nodes to probe. A node that was not probed before is probed at once. Returns
     /// whether the state of a node has changed.
-    boolean watch(List<Peer> peers, SortedSet<NodeId> busy) {
+    boolean watch(List<Peer> peers, Predicate<NodeId> busy) {
         used = busy;
         if (!peers.isEmpty() && peers.equals(watched)) {
             return false;
@@ -56,6 +64,7 @@ final class Paths {
         TreeSet<NodeId> nodes = new TreeSet<>(peers.stream().map(Peer::node).toList());
         watched = peers;
         boolean dropped = answered.retainAll(nodes);
+        lost.retainAll(nodes);
         misses.keySet().retainAll(nodes);
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
         return dropped;
@@ -74,7 +83,7 @@ final class Paths {
         boolean all = now >= allDueAt;
         allDueAt = all ? now + SELDOM_MS : allDueAt;
         dueAt = now + OFTEN_MS;
-        asked = watched.stream().filter(peer -> all || used.contains(peer.node())
+        asked = watched.stream().filter(peer -> all || used.test(peer.node())
                 || misses.getOrDefault(peer.node(), 1) > 0).toList();
         return asked;
     }
@@ -85,7 +94,9 @@ final class Paths {
         boolean changed = answered.addAll(heard);
         asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
                 : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
-        changed |= answered.removeIf(node -> misses.getOrDefault(node, 0) >= SILENT);
+        lost.removeAll(heard);
+        answered.stream().filter(node -> misses.getOrDefault(node, 0) >= SILENT).forEach(lost::add);
+        changed |= answered.removeAll(lost);
         anyFailed = misses.containsValue(REPORTED);
         asked = List.of();
         return changed;
@@ -120,7 +131,7 @@ final class Paths {
         if (filtered.contains(peer.node())) {
             return ": the tunnel is open, but a firewall or a routing rule drops its packets; "
                     + "accept those from the interface swarm0, see swarm-net(7)"
-                    + (used.contains(peer.node())
+                    + (used.test(peer.node())
                             ? " (or its tasks have ended, and it reaches no leader)" : "");
         }
         if (self.relayed() || peer.relayed()) {

@@ -30,9 +30,10 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
 
     /// The ports that the kernel forwards, and the tasks on this node to which other nodes route.
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
-    /// `hostUdp` are the UDP ports of mode host of the running tasks.
+    /// `hostUdp` are the UDP ports of mode host of the running tasks. `lost` are the nodes that
+    /// have stopped answering probes.
     public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed,
-            List<Long> hostUdp, Probes probes) { }
+            List<Long> hostUdp, Probes probes, List<NodeId> lost) { }
 
     /// What this node does with the probes of the others, which send it clients while it answers.
     public enum Probes {
@@ -77,6 +78,11 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     public List<Peer> tunnelPeers() {
         return peers.values().stream().filter(peer -> peer.tunnel() && !peer.node().equals(node))
                 .toList();
+    }
+
+    /// Returns the nodes that virtual addresses avoid.
+    public List<NodeId> lost() {
+        return forwarding.map(Forwarding::lost).orElse(List.of());
     }
 
     /// Returns the UDP port of a network's tunnel. Encrypted networks have their own, which takes

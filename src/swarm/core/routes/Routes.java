@@ -43,7 +43,8 @@ public final class Routes {
 
     /// The running containers on this node that have ports for other nodes.
     private final SortedMap<TaskId, RouteTables.LocalTask> local = new TreeMap<>();
-    /// Those of them that are only known from the saved tables.
+    /// The tasks whose containers run, and those whose containers the engine has yet to show.
+    private final Set<TaskId> alive = new TreeSet<>();
     private final Set<TaskId> unseen = new TreeSet<>();
     /// The UDP ports of mode host, for each running task that has any.
     private final SortedMap<TaskId, List<Long>> hostUdp = new TreeMap<>();
@@ -75,7 +76,7 @@ public final class Routes {
         onNetworks(saved.networks());
         saved.local().forEach(task -> local.put(task.task(), task));
         local.keySet().retainAll(tasks);
-        unseen.addAll(local.keySet());
+        unseen.addAll(tasks);
         paths.restore(saved.answered());
     }
 
@@ -177,13 +178,21 @@ public final class Routes {
                     new RouteTables.LocalTask(task.id(), addresses, container.ports(), closed));
         }
         tablesDue |= (now.isPresent() || state.terminal()) && planned.keySet().remove(task.id());
-        tablesDue |= inspected.isPresent() && unseen.remove(task.id());
+        if (state.terminal() || inspected.isPresent()) {
+            setAlive(task.id(), !state.terminal() && inspected.get().alive());
+        }
         if (!now.equals(before)) {
             now.ifPresentOrElse(found -> local.put(task.id(), found),
                     () -> local.remove(task.id()));
             onLocalChange(task.id());
         }
         return !now.equals(before);
+    }
+
+    private void setAlive(TaskId task, boolean runs) {
+        boolean changed = unseen.remove(task);
+        changed |= runs ? alive.add(task) : alive.remove(task);
+        tablesDue |= changed && isExpected(task);
     }
 
     /// Follows the ports that a task's container has open on this host.
@@ -201,7 +210,7 @@ public final class Routes {
 
     void onTaskRemoved(TaskId task) {
         onHostPorts(task, List.of());
-        unseen.remove(task);
+        setAlive(task, false);
         tablesDue |= planned.keySet().remove(task);
         if (local.keySet().remove(task)) {
             onLocalChange(task);
@@ -312,7 +321,8 @@ public final class Routes {
         List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
         Optional<RouteTables.Forwarding> forwarding = tunnelUntil > 0
                 ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed,
-                        hostUdp.values().stream().flatMap(List::stream).toList(), probes()))
+                        hostUdp.values().stream().flatMap(List::stream).toList(), probes(),
+                        paths.lost()))
                 : Optional.empty();
         return new RouteTables(node, known.port(), isOwner(), known.peers(), forwarding,
                 List.copyOf(known.networks().values()));
@@ -320,12 +330,19 @@ public final class Routes {
 
     /// Only the leader withdraws a task, and it may not have heard that the task has ended.
     private RouteTables.Probes probes() {
-        List<TaskId> serving = local.keySet().stream()
-                .filter(task -> known.backends().find(task).isPresent()).toList();
-        if (!ports.nodes().contains(node) || !unseen.containsAll(serving)) {
+        boolean anyExpected = ports.nodes().contains(node) || !neighbours.serving().isEmpty();
+        if (!anyExpected || alive.stream().anyMatch(this::isExpected)) {
             return RouteTables.Probes.ANSWER;
         }
-        return serving.isEmpty() ? RouteTables.Probes.IGNORE : RouteTables.Probes.AS_BEFORE;
+        return unseen.stream().anyMatch(this::isExpected) ? RouteTables.Probes.AS_BEFORE
+                : RouteTables.Probes.IGNORE;
+    }
+
+    /// Whether the answers to probes depend on a task of this node. Those behind published ports
+    /// decide, and on a node without any those behind virtual addresses.
+    private boolean isExpected(TaskId task) {
+        return ports.nodes().contains(node) ? known.backends().find(task).isPresent()
+                : neighbours.serving().contains(task);
     }
 
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
@@ -334,7 +351,7 @@ public final class Routes {
         boolean probing = self().isPresent();
         if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
                 && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))
-                .toList(), ports.nodes())) {
+                .toList(), other -> ports.nodes().contains(other) || neighbours.contains(other))) {
             ports.touchAll();
         }
     }

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
 import swarm.core.model.TaskNetwork;
 import swarm.core.routes.NetworkTable;
 import swarm.net.dns.DnsServer;
@@ -28,7 +29,9 @@ import swarm.net.dns.DnsServer;
 /// else is refused |
 /// | filter | `SWARM-N-HOSTS` | the tunnel's port, if it is `closed` to other hosts | drops \
 /// their packets |
-record FirewallRules(Network network, long port, boolean closed) {
+///
+/// @param lost the nodes that virtual addresses avoid
+record FirewallRules(Network network, long port, boolean closed, List<NodeId> lost) {
     /// The hexadecimal digits that the addresses of a /24 share.
     private static final int BLOCK_DIGITS = 6;
 
@@ -47,7 +50,8 @@ record FirewallRules(Network network, long port, boolean closed) {
         table.blocks().groups().forEach((first, tasks) -> {
             String block = chain + "-" + hexadecimal(first).substring(0, BLOCK_DIGITS);
             blocks.add("-d " + first + "/24 -j " + block);
-            rules.block(block, tasks, before, last -> services(chain, block, tasks.values(), last));
+            rules.block(block, List.of(tasks, lost), before,
+                    last -> services(chain, block, tasks.values(), last));
         });
         String from = "-i " + network.bridge();
         rules.enter("raw", "PREROUTING", from + " -p udp", chain).addAll(blocks);
@@ -103,17 +107,19 @@ record FirewallRules(Network network, long port, boolean closed) {
     }
 
     /// Returns the chains of a block of virtual addresses, behind which these tasks are.
-    private static Ruleset services(String chain, String block, List<NetworkEndpoint> tasks,
+    private Ruleset services(String chain, String block, List<NetworkEndpoint> tasks,
             Ruleset before) {
-        TreeMap<String, List<String>> targets = new TreeMap<>();
-        tasks.forEach(task -> targets.computeIfAbsent(task.virtualIp(), _ -> new ArrayList<>())
-                .add("DNAT --to-destination " + task.address()));
+        TreeMap<String, List<NetworkEndpoint>> behind = new TreeMap<>();
+        tasks.forEach(task -> behind.computeIfAbsent(task.virtualIp(), _ -> new ArrayList<>())
+                .add(task));
         Ruleset rules = new Ruleset();
         Balancer balancer = new Balancer(before, block, rules);
-        targets.forEach((address, its) -> {
+        behind.forEach((address, its) -> {
+            List<String> targets = NetworkTable.reachable(its, lost).stream()
+                    .map(task -> "DNAT --to-destination " + task.address()).toList();
             String service = chain + "-" + hexadecimal(address);
             rules.chain("nat", block).add("-d " + address + " -j " + service);
-            rules.chain("nat", service).addAll(Balancer.turns("", its));
+            rules.chain("nat", service).addAll(Balancer.turns("", targets));
             rules.chain("raw", block).add(
                     "-d " + address + " -j " + balancer.zone(address, service));
         });

@@ -18,6 +18,7 @@ import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
+import swarm.core.routes.RouteTables;
 import swarm.core.store.SharedMap;
 
 /// Configures the kernel for each network whose bridge the engine has created. Several daemons of a
@@ -38,10 +39,10 @@ final class KernelNetworks {
     private final TreeSet<String> reflecting = new TreeSet<>();
     private final NameService names;
 
-    /// What a network's tunnel follows from. `from` is its source address. `way` gives the host for
-    /// each container that needs one, and depends only on `peers` and `ownHosts`.
+    /// The inputs of a network's tunnel and rules. `from` is the source address. `way` gives the
+    /// host for each container that needs one, and depends only on `peers` and `ownHosts`.
     private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers, List<String> ownHosts,
-            String from, Function<NetworkEndpoint, Optional<String>> way) {
+            String from, Function<NetworkEndpoint, Optional<String>> way, List<NodeId> lost) {
         static Written of(NetworkTable table, Pass pass) {
             Network network = table.network();
             Predicate<NetworkEndpoint> local = pass.local();
@@ -51,7 +52,12 @@ final class KernelNetworks {
                     && pass.interfaces().isOwn(host) && !IpAddress.isLoopback(host))
                     .findFirst().orElse("");
             return new Written(table, pass.tables().peers(), own, from,
-                    to -> local.test(to) ? Optional.empty() : pass.tables().way(network, to));
+                    to -> local.test(to) ? Optional.empty() : pass.tables().way(network, to),
+                    pass.tables().lost());
+        }
+
+        boolean isCurrent(NetworkTable now, RouteTables tables) {
+            return table.equals(now) && peers.equals(tables.peers()) && lost.equals(tables.lost());
         }
 
         /// Returns the containers whose entries may differ from those of an earlier tunnel.
@@ -111,8 +117,7 @@ final class KernelNetworks {
         long port = pass.tables().port(network);
         configured.putIfAbsent(device, pass.interfaces().index(network.bridge()));
         Optional<Written> last = Optional.ofNullable(written.get(device));
-        if (!pass.check() && last.filter(its -> its.table().equals(table)
-                && its.peers().equals(pass.tables().peers())).isPresent()) {
+        if (!pass.check() && last.isPresent() && last.get().isCurrent(table, pass.tables())) {
             return;
         }
         written.remove(device);
@@ -128,8 +133,9 @@ final class KernelNetworks {
         written.put(device, now);
         boolean closed = network.encrypted() || table.places().samples().stream()
                 .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
+        FirewallRules rules = new FirewallRules(network, port, closed, now.lost());
         firewall.stage(FirewallRules.chain(device), "networks",
-                before -> new FirewallRules(network, port, closed).of(table, pass.local(), before));
+                before -> rules.of(table, pass.local(), before));
     }
 
     /// Sets the MTU of a network and opens its name server, if it has its tunnel and its rules.

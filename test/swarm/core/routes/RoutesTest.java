@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
+import swarm.core.model.Network;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortAddresses;
@@ -23,6 +25,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.json.JsonException;
+import swarm.net.kernel.Tables;
 
 /// Where node 1 leads port 8080, whose tasks run on nodes 2 and 3: by its kernel or its proxy.
 class RoutesTest {
@@ -222,5 +225,41 @@ class RoutesTest {
         assertEquals(RouteTables.Probes.IGNORE, probes());
         routes.onBackends(new AgentMessage.PortBackends(false, List.of(), List.of(task.id())));
         assertEquals(RouteTables.Probes.ANSWER, probes());
+    }
+
+    /// Replaces the port by a virtual address with a task on each node.
+    private void sendNetwork() {
+        send(false, TestObjects.peer(3, false));
+        routes.onBackends(new AgentMessage.PortBackends(true, List.of(), List.of()));
+        Network front = TestObjects.network("front", 1, false);
+        routes.onNetworks(new AgentMessage.Networks(true, 4_789, List.of(
+                new AgentMessage.NetworkUpdate(front.id(), Optional.of(front), Stream.of(1, 2, 3)
+                        .map(n -> Tables.web(n, "10.0.1.1" + n, n, "10.0.1.2")).toList(),
+                        List.of()))));
+    }
+
+    @Test void nodeWithoutPortsIgnoresProbesForItsDeadTasksBehindVirtualAddresses() {
+        Task task = TestObjects.task("t1", "n1");
+        sendNetwork();
+        pass(1);
+        routes = routes();
+        routes.restore(set.orElseThrow().saved(), Set.of(task.id()));
+        assertEquals(RouteTables.Probes.AS_BEFORE, probes());
+        routes.observe(task, TaskState.FAILED, Optional.empty());
+        assertEquals(RouteTables.Probes.IGNORE, probes());
+        routes.onNetworks(new AgentMessage.Networks(false, 4_789, List.of(
+                new AgentMessage.NetworkUpdate(TestObjects.network("front", 1, false).id(),
+                        Optional.empty(), List.of(), List.of(task.id())))));
+        assertEquals(RouteTables.Probes.ANSWER, probes());
+    }
+
+    @Test void virtualAddressesAvoidANodeOnlyIfItHasStoppedAnswering() {
+        sendNetwork();
+        pass(3, N2);
+        assertEquals(List.of(), set.orElseThrow().tables().lost());
+        pass(2);
+        assertEquals(List.of(N2), set.orElseThrow().tables().lost());
+        pass(1, N2);
+        assertEquals(List.of(), set.orElseThrow().tables().lost());
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Network;
+import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
 import swarm.core.routes.NetworkTable;
 
@@ -62,7 +63,7 @@ final class KernelTextTest {
                 """, moved.hostChanges(there, "vx4097"));
     }
 
-    private final FirewallRules firewall = new FirewallRules(network, 4_789, false);
+    private final FirewallRules firewall = new FirewallRules(network, 4_789, false, List.of());
 
     private Ruleset rules(NetworkTable table, Ruleset before) {
         return firewall.of(table, Tables::local, before);
@@ -95,6 +96,17 @@ final class KernelTextTest {
         assertEquals(List.of("-s 10.0.1.11 -d 10.0.1.11 -j SNAT --to-source 10.0.1.1",
                 "-s 10.0.1.0/24 -m connmark ! --mark 0x53000100 -j ACCEPT"),
                 rules.rules("nat", "SWARM-4097-SELF"));
+    }
+
+    @Test void lostNodeGetsConnectionsOnlyForServicesWithoutOtherTasks() {
+        NetworkTable two = table.with(List.of(Tables.web(4, "10.0.1.14", 2, "10.0.1.9")),
+                List.of());
+        Ruleset rules = written(new FirewallRules(network, 4_789, false, List.of(new NodeId("n2")))
+                .of(two, Tables::local, rules(two)));
+        assertEquals(List.of("-j DNAT --to-destination 10.0.1.11"),
+                rules.rules("nat", "SWARM-4097-0a000102"));
+        assertEquals(List.of("-j DNAT --to-destination 10.0.1.14"),
+                rules.rules("nat", "SWARM-4097-0a000109"));
     }
 
     @Test void onlyTheChangedServiceIsWritten() {

@@ -68,7 +68,7 @@ class SiteRulesTest {
             RouteTables tables = last.orElseThrow().tables();
             NetworkTable table = tables.networks().getFirst();
             Ruleset ofPorts = PortRules.of(tables, HOST, bound, ports);
-            Ruleset ofShared = new FirewallRules(table.network(), 4_789, false)
+            Ruleset ofShared = new FirewallRules(table.network(), 4_789, false, List.of())
                     .of(table, Tables::local, shared);
             written += ofPorts.changes(ports, 1) + ofShared.changes(shared, 1);
             ports = ofPorts;
@@ -117,7 +117,7 @@ class SiteRulesTest {
         Peer self = TestObjects.peer(1, false);
         return PortRules.of(new RouteTables(self.node(), 4_789, true,
                 new TreeMap<>(Map.of(self.node(), self)), Optional.of(new RouteTables.Forwarding(
-                        List.of(), List.of(), List.of(), List.of(), probes)), List.of()),
+                        List.of(), List.of(), List.of(), List.of(), probes, List.of())), List.of()),
                 HOST, Set.of(), before);
     }
 }
