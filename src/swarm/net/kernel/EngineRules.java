@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import swarm.runtime.Subprocess;
 
 /// Finds out whether the firewall has what the container engine has put there at its start. An
 /// engine does not notice when another program removes that, and only a restart brings it back.
@@ -22,7 +23,7 @@ public final class EngineRules {
             return false;
         }
         if (nftables) {
-            return Command.find("nft").isPresent() && !Command.output("nft", "list", "tables")
+            return Subprocess.find("nft").isPresent() && !Command.output("nft", "list", "tables")
                     .contains(" docker-bridges");
         }
         // The engine may have come with another variant of iptables than this host's.
@@ -34,7 +35,7 @@ public final class EngineRules {
 
     /// Engines of all versions need these two to start a container with a port.
     private static boolean hasChains(String iptables) throws IOException {
-        return Command.find(iptables).isPresent()
+        return Subprocess.find(iptables).isPresent()
                 && Command.run("", iptables, "--wait", "-S", "DOCKER").succeeded()
                 && Command.run("", iptables, "--wait", "-t", "nat", "-C", "PREROUTING", "-m",
                         "addrtype", "--dst-type", "LOCAL", "-j", "DOCKER").succeeded();
@@ -43,7 +44,7 @@ public final class EngineRules {
     /// Returns whether firewalld runs and has the bridge in none of its zones. An engine puts its
     /// bridges there only if firewalld has started before it.
     public static boolean unknownToFirewalld(String bridge) throws IOException {
-        if (!Files.exists(FIREWALLD) || Command.find("nft").isEmpty()
+        if (!Files.exists(FIREWALLD) || Subprocess.find("nft").isEmpty()
                 || !Interfaces.any(bridge::equals)) {
             return false;
         }

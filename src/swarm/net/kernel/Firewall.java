@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import swarm.runtime.Subprocess;
 
 /// Our rules in this machine's firewall. They are read again every ten seconds and after a failure,
 /// because other programs flush, reload and restore the firewall. Owned by one thread.
@@ -101,12 +102,12 @@ final class Firewall {
     }
 
     /// Replaces the rules of an owner at once, for a caller that expects a refusal.
-    Command.Result write(String owner, Ruleset wanted) throws IOException {
+    Subprocess.Result write(String owner, Ruleset wanted) throws IOException {
         staged.remove(owner);
         return write(Collections.singletonMap(owner, wanted));
     }
 
-    private Command.Result write(Map<String, Ruleset> wanted) throws IOException {
+    private Subprocess.Result write(Map<String, Ruleset> wanted) throws IOException {
         if (wanted.containsKey(PortRules.OWNER)) {
             removeJumpsBeforeUser(PortRules.OWNER);
         }
@@ -118,7 +119,7 @@ final class Firewall {
         }
         TreeMap<String, Ruleset> all = known.orElseThrow();
         forget();
-        Command.Result done = iptables.restore(changes);
+        Subprocess.Result done = iptables.restore(changes);
         if (done.succeeded()) {
             all.putAll(wanted);
             known = Optional.of(all);

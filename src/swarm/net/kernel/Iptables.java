@@ -8,6 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import swarm.runtime.Subprocess;
 
 /// Runs `iptables-save` and `iptables-restore`, also for tables that these cannot list.
 ///
@@ -35,12 +36,12 @@ final class Iptables {
 
     /// Returns the rules in the form of `iptables-save`.
     String save() throws IOException {
-        Command.Result saved = Command.run("", "iptables-save");
+        Subprocess.Result saved = Command.run("", "iptables-save");
         hidden.clear();
         Ruleset.TABLES.stream().filter(table -> !saved.succeeded() || (saved.output()
                 + saved.errors()).contains("`" + table + "' is incompatible")).forEach(hidden::add);
         StringBuilder text = new StringBuilder(saved.succeeded() ? saved.output() + "\n" : "");
-        if (Command.find("nft").isEmpty() || !saved.succeeded() && !usesNftables()) {
+        if (Subprocess.find("nft").isEmpty() || !saved.succeeded() && !usesNftables()) {
             return saved.orFail("cannot read the firewall");
         }
         for (String table : hidden) {
@@ -55,7 +56,7 @@ final class Iptables {
 
     /// Returns what the last `save` could not read, in one sentence; empty if it read everything.
     String problem() {
-        return hidden.isEmpty() || Command.find("nft").isPresent() ? ""
+        return hidden.isEmpty() || Subprocess.find("nft").isPresent() ? ""
                 : "cannot remove outdated firewall rules: table " + hidden.first() + " has a rule "
                         + "that only nft can list; install the package nftables";
     }
@@ -102,9 +103,9 @@ final class Iptables {
     }
 
     /// Applies the input of `iptables-restore --noflush`, which was made from the last `save`.
-    Command.Result restore(String changes) throws IOException {
+    Subprocess.Result restore(String changes) throws IOException {
         if (changes.isEmpty() || hidden.isEmpty()) {
-            return changes.isEmpty() ? Command.Result.NOTHING : run(changes);
+            return changes.isEmpty() ? Subprocess.Result.NOTHING : run(changes);
         }
         StringBuilder rest = new StringBuilder();
         for (String part : changes.split("(?<=\nCOMMIT\n)")) {
@@ -144,7 +145,7 @@ final class Iptables {
         }
     }
 
-    private static Command.Result run(String commands) throws IOException {
+    private static Subprocess.Result run(String commands) throws IOException {
         return Command.run(commands, "iptables-restore", "--noflush", LOCK_WAIT);
     }
 }

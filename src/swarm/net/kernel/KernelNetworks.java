@@ -20,6 +20,7 @@ import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 import swarm.core.store.SharedMap;
+import swarm.runtime.Subprocess;
 
 /// Configures the kernel for each network whose bridge the engine has created. Several daemons of a
 /// test lab may configure the same machine; they have the same tables and do the same.
@@ -163,7 +164,7 @@ final class KernelNetworks {
 
     /// Creates the tunnel, unless it is there as it should be.
     private static void createTunnel(Network network, String from, long port) throws IOException {
-        if (!Files.exists(BRIDGE_NETFILTER) && Command.find("modprobe").isPresent()) {
+        if (!Files.exists(BRIDGE_NETFILTER) && Subprocess.find("modprobe").isPresent()) {
             Command.run("", "modprobe", "br_netfilter");
         }
         if (!isConnected(network, from, port)) {
@@ -173,7 +174,7 @@ final class KernelNetworks {
                 Files.writeString(announces, "1");
             }
             Command.run("", "ip", "link", "del", Tunnel.device(network));
-            Command.Result made =
+            Subprocess.Result made =
                     Command.run(Tunnel.creation(network, from, port), "ip", "-batch", "-");
             // Another daemon of a test lab may have been faster.
             if (!made.succeeded() && !isConnected(network, from, port)) {

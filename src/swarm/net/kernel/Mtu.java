@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import swarm.runtime.Subprocess;
 
 /// Changes the MTU of the interfaces on a network when the smallest MTU of the nodes is no longer
 /// the one that the network was created with. Containers keep running and keep their connections.
@@ -40,7 +41,7 @@ final class Mtu {
     /// Returns false if the container has ended meanwhile.
     private static boolean setInside(String pid, String index, long mtu) throws IOException {
         return Command.run("", "nsenter", "--target", pid, "--net",
-                Command.find("ip").orElseThrow().toString(), "link", "set", "dev", "if" + index,
+                Subprocess.find("ip").orElseThrow().toString(), "link", "set", "dev", "if" + index,
                 "mtu", Long.toString(mtu)).succeeded();
     }
 }

@@ -15,6 +15,7 @@ import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
 import swarm.net.dns.QuerySlots;
 import swarm.net.dns.UpstreamServers;
+import swarm.runtime.Subprocess;
 
 /// The names on this machine: a DNS server for each network, the check that containers reach it,
 /// and the rules for the time when the daemon is away.
@@ -92,7 +93,7 @@ final class NameService implements AutoCloseable {
             }
         } else if (again || !written) {
             upstream.refresh();
-            Command.Result done = firewall.write(NameRules.CHAIN,
+            Subprocess.Result done = firewall.write(NameRules.CHAIN,
                     NameRules.diverting(names, upstream.forContainers(), local));
             if (!done.succeeded()) {
                 firewall.write(NameRules.CHAIN, NameRules.waiting());

@@ -14,6 +14,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
+import swarm.runtime.Subprocess;
 import swarm.runtime.Time;
 
 /// The swarm's networks and published ports on this machine, as the agent has set them, and the
@@ -59,7 +60,7 @@ public final class Overlay implements AutoCloseable {
     /// find only those on their own node.
     public static String missing() {
         Optional<String> program = Stream.of("ip", "bridge", "iptables")
-                .filter(name -> Command.find(name).isEmpty()).findFirst();
+                .filter(name -> Subprocess.find(name).isEmpty()).findFirst();
         return !isNetAdmin() ? "this daemon does not run as root"
                 : program.map(name -> "the program " + name + " is missing; install the package "
                         + (name.equals("iptables") ? name : "iproute2")).orElse("");

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import swarm.runtime.Subprocess;
 
 /// Keeps our [RoutingRules] in the kernel. A thread follows `ip monitor`, and repairs them as soon
 /// as another program has changed any rule.
@@ -26,7 +27,7 @@ final class PolicyRouting implements AutoCloseable {
             close();
         } else if (monitor.filter(Process::isAlive).isEmpty()) {
             Process started = new ProcessBuilder("/bin/sh", "-c", MONITOR,
-                    Command.find("ip").orElseThrow().toString())
+                    Subprocess.find("ip").orElseThrow().toString())
                     .redirectError(ProcessBuilder.Redirect.DISCARD).start();
             monitor = Optional.of(started);
             Thread.ofPlatform().daemon().name("routing").start(() -> follow(started));

@@ -1,15 +1,11 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import swarm.core.model.TaskNetwork;
 import swarm.json.Json;
+import swarm.runtime.Cache;
+import swarm.runtime.Subprocess;
 
 /// Gives running containers the hardware addresses that the other nodes derive from their IP
 /// addresses. Engine 28 ignores the hardware address in a request to connect a container, and
@@ -29,9 +25,8 @@ final class HardwareAddresses {
 
     private final DockerApi api;
     private final NetworkIds networks;
-    /// The engine's ids of the endpoints that need no change, although it shows another address.
-    /// Emptied when it is full.
-    private final Set<String> settled = ConcurrentHashMap.newKeySet();
+    /// The endpoints that need no change although the engine shows another address, by its id.
+    private final Cache<String, Boolean> settled = new Cache<>(SETTLED_MAX);
 
     HardwareAddresses(DockerApi api, NetworkIds networks) {
         this.api = api;
@@ -47,13 +42,10 @@ final class HardwareAddresses {
             String address = endpoint.str("IPAddress");
             if (api.endpoint.unix() && !address.isEmpty()
                     && !endpoint.str("MacAddress").equals(TaskNetwork.macAddress(address))
-                    && !settled.contains(endpoint.str("EndpointID"))
+                    && settled.find(endpoint.str("EndpointID")).isEmpty()
                     && (networks.of(network).gateway().isEmpty()
                             || change(container.str("Id"), endpoint))) {
-                if (settled.size() >= SETTLED_MAX) {
-                    settled.clear();
-                }
-                settled.add(endpoint.str("EndpointID"));
+                settled.put(endpoint.str("EndpointID"), true);
             }
         }
     }
@@ -61,21 +53,13 @@ final class HardwareAddresses {
     private boolean change(String container, Json.Obj endpoint) throws IOException {
         Json.Obj found = api.ask("/containers/" + container + "/json").found().asObj();
         long pid = found.obj("State").num("Pid");
-        return pid > 0 && run(List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c",
-                CHANGE, "sh", endpoint.str("MacAddress"),
-                TaskNetwork.macAddress(endpoint.str("IPAddress"))));
-    }
-
-    private static boolean run(List<String> command) throws InterruptedIOException {
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                    .redirectOutput(Redirect.DISCARD).start();
-            process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
-            return process.destroyForcibly().waitFor() == 0;
-        } catch (IOException notInstalled) {
+            return pid > 0 && Subprocess.run("", TIMEOUT_S, "nsenter",
+                    "--net=/proc/" + pid + "/ns/net", "sh", "-c", CHANGE, "sh",
+                    endpoint.str("MacAddress"), TaskNetwork.macAddress(endpoint.str("IPAddress")))
+                    .succeeded();
+        } catch (IOException missingOrHanging) {
             return false;
-        } catch (InterruptedException e) {
-            throw new InterruptedIOException("interrupted while an interface was changed");
         }
     }
 }

@@ -2,11 +2,11 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import swarm.core.engine.Container;
 import swarm.http.Request;
 import swarm.json.Json;
+import swarm.runtime.Cache;
 
 /// The labels with the id of a task or an attachment, which mark a container as the swarm's.
 ///
@@ -18,8 +18,8 @@ public final class IdLabels {
     private static final int IMAGES_MAX = 1_000;
 
     private final DockerApi api;
-    /// By image id, the image's labels, which never change. Emptied when it is full.
-    private final Map<String, Json.Obj> images = new ConcurrentHashMap<>();
+    /// By image id, the image's labels, which never change.
+    private final Cache<String, Json.Obj> images = new Cache<>(IMAGES_MAX);
 
     IdLabels(DockerApi api) {
         this.api = api;
@@ -45,19 +45,14 @@ public final class IdLabels {
     }
 
     private Json.Obj labelsOf(String image) throws IOException {
-        Json.Obj labels = images.get(image);
-        if (labels != null) {
-            return labels;
+        Optional<Json.Obj> known = images.find(image);
+        if (known.isPresent()) {
+            return known.get();
         }
         EngineResponse found = api.ask("/images/" + Request.escaped(image) + "/json");
         if (found.status() != 200) {
             return Json.obj();
         }
-        if (images.size() >= IMAGES_MAX) {
-            images.clear();
-        }
-        labels = found.json().asObj().obj("Config").obj("Labels");
-        images.put(image, labels);
-        return labels;
+        return images.put(image, found.json().asObj().obj("Config").obj("Labels"));
     }
 }

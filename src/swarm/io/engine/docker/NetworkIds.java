@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.model.Network;
@@ -14,6 +14,7 @@ import swarm.http.HttpException;
 import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.json.Json;
+import swarm.runtime.Cache;
 
 /// Translates between the id of a network of the swarm and the id that the engine has given to its
 /// copy of that network. Clients see only the first: Docker Compose replaces a container whose
@@ -28,8 +29,8 @@ public final class NetworkIds {
     private static final Pattern MEMBER = Pattern.compile("\"NetworkID\":\"([0-9a-f]{64})\"");
 
     private final DockerApi api;
-    /// By the engine's id, which is never used again. Emptied when it is full.
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
+    /// By the engine's id, which is never used again.
+    private final Cache<String, Known> known = new Cache<>(KNOWN_MAX);
 
     /// A network of the engine: its id for clients, and its gateway if it is the bridge of an
     /// overlay network, otherwise "".
@@ -107,9 +108,9 @@ public final class NetworkIds {
     }
 
     private Known find(String network) throws IOException {
-        Known cached = known.get(network);
-        if (cached != null) {
-            return cached;
+        Optional<Known> cached = known.find(network);
+        if (cached.isPresent()) {
+            return cached.get();
         }
         EngineResponse found = api.ask("/networks/" + Request.escaped(network));
         return found.status() == 200 ? remember(found.json().asObj()) : new Known(network, "");
@@ -122,10 +123,6 @@ public final class NetworkIds {
         String gateway = !overlay ? "" : network.obj("IPAM").arr("Config").stream().findFirst()
                 .map(range -> range.asObj().str("Gateway")).orElse("");
         Known found = new Known(label.isEmpty() ? network.str("Id") : label, gateway);
-        if (known.size() >= KNOWN_MAX) {
-            known.clear();
-        }
-        known.put(network.str("Id"), found);
-        return found;
+        return known.put(network.str("Id"), found);
     }
 }

@@ -15,9 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.model.ResolverSettings;
 import swarm.json.Json;
+import swarm.runtime.Cache;
 
 /// Gives the swarm's name server to containers that were created without it, or on a network that
 /// they have left. The engine's API cannot change a container's servers, so a gateway becomes the
@@ -36,8 +36,8 @@ final class ResolverFiles implements AutoCloseable {
     private static final int CREATED_MAX = 10_000;
 
     private final DockerApi api;
-    /// By container id; emptied when it is full.
-    private final Map<String, Created> created = new ConcurrentHashMap<>();
+    /// By container id.
+    private final Cache<String, Created> created = new Cache<>(CREATED_MAX);
     /// The gateway for each watched directory of a container. Guarded by this, as all below.
     private final Map<WatchKey, String> gateways = new HashMap<>();
     /// Empty until the first container needs it.
@@ -63,9 +63,9 @@ final class ResolverFiles implements AutoCloseable {
     }
 
     private Optional<Created> created(String container) throws IOException {
-        Created known = created.get(container);
-        if (known != null) {
-            return Optional.of(known);
+        Optional<Created> known = created.find(container);
+        if (known.isPresent()) {
+            return known;
         }
         Json.Obj found = api.ask("/containers/" + container + "/json").found().asObj();
         if (found.isEmpty()) {
@@ -74,10 +74,7 @@ final class ResolverFiles implements AutoCloseable {
         // `ResolvConfPath` is empty before the first start, and may be a file of the user's.
         Path directory = Path.of(api.ask("/info").object("DockerRootDir").str("DockerRootDir"),
                 "containers", container);
-        if (created.size() >= CREATED_MAX) {
-            created.clear();
-        }
-        return Optional.of(created.computeIfAbsent(container, _ -> new Created(directory,
+        return Optional.of(created.put(container, new Created(directory,
                 found.obj("HostConfig").arr("Dns").stream().map(Json::asStr).toList())));
     }
 

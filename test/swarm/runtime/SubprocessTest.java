@@ -1,4 +1,4 @@
-package swarm.net.kernel;
+package swarm.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// What the system's programs print, and what happens if they hang.
-class CommandTest {
+class SubprocessTest {
     @Test void warningsAreNeitherOutputNorTheCauseOfAFailure() throws IOException {
-        Command.Result done = Command.run("", "sh", "-c",
+        Subprocess.Result done = Subprocess.run("", 60, "sh", "-c",
                 "printf -- '-A INPUT'; printf '# Warning\\nno such table\\n' >&2; echo; exit 1");
         assertEquals("-A INPUT", done.output());
         assertEquals("cannot read: no such table",
@@ -18,7 +18,8 @@ class CommandTest {
     }
 
     @Test void causeOnTheLineAfterTheProgramsNameIsReported() {
-        Command.Result done = new Command.Result(false, "", "iptables-restore v1.8.9 (nf_tables): "
+        Subprocess.Result done = new Subprocess.Result(false, "",
+                "iptables-restore v1.8.9 (nf_tables): "
                 + "\nline 2: CHAIN_DEL failed (Device or resource busy): chain b\nline 3: more");
         assertEquals("cannot write: iptables-restore v1.8.9 (nf_tables): line 2: CHAIN_DEL failed "
                 + "(Device or resource busy): chain b",
@@ -26,9 +27,9 @@ class CommandTest {
     }
 
     @Test void programThatHangsIsKilledAndNamed() throws Exception {
-        assertEquals("cannot configure the networks: sleep did not end within 1 s and was killed; "
-                + "it is tried again", assertThrows(IOException.class,
-                        () -> Command.run("", 1, "sleep", "100")).getMessage());
+        assertEquals("sleep did not end within 1 s and was killed",
+                assertThrows(IOException.class,
+                        () -> Subprocess.run("", 1, "sleep", "100")).getMessage());
         for (ProcessHandle child : ProcessHandle.current().children().filter(each ->
                 each.info().commandLine().orElse("").endsWith("sleep 100")).toList()) {
             child.onExit().get(60, TimeUnit.SECONDS);
