@@ -13,6 +13,7 @@ import swarm.core.model.Subnet;
 import swarm.net.dns.DnsMessage;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
+import swarm.net.dns.Zone;
 
 /// The iptables rules that stand in for the daemon's name server while it is away. A query that may
 /// be about the swarm is then dropped, so that its client waits and repeats it. A query for an
@@ -114,7 +115,7 @@ final class NameRules {
     private static void guardOwnServers(Ruleset rules, Names names,
             Predicate<NetworkEndpoint> local) {
         List<String> chain = rules.chain("raw", CHAIN + "-OWN");
-        for (Names.Zone zone : names.zones()) {
+        for (Zone zone : names.zones()) {
             for (NetworkEndpoint client : zone.withServers().select(local)) {
                 if (!names.inside(client.address()).isEmpty()) {
                     chain.add("-s " + client.address() + " ! -d " + zone.table().network().gateway()
@@ -163,7 +164,7 @@ final class NameRules {
             Predicate<NetworkEndpoint> local) {
         List<Client> clients = new ArrayList<>();
         Optional<String> ofHost = server(upstream, names);
-        for (Names.Zone zone : names.zones()) {
+        for (Zone zone : names.zones()) {
             Network network = zone.table().network();
             for (NetworkEndpoint container : zone.withServers().select(local)) {
                 clients.add(new Client(container.address(), network,
@@ -189,7 +190,7 @@ final class NameRules {
     /// `web.1.TASK`, and the endings of all other names.
     private static List<String> patterns(Names names) {
         TreeSet<String> endings = new TreeSet<>();
-        for (Names.Zone zone : names.zones()) {
+        for (Zone zone : names.zones()) {
             endings.add(zone.table().network().name());
             endings.add(reverseZone(zone.table().network().subnet()));
             zone.dotted().groups().forEach((name, _) -> endings.add(name));
