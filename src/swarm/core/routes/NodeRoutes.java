@@ -3,6 +3,8 @@ package swarm.core.routes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -14,13 +16,27 @@ import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 
 /// The agent's part of the routes: the node's tables ([Routes]), the ports of its own tasks
-/// ([PortNumbers]), the waits until the kernel has the tables ([KernelWaits]), and the
-/// confirmations that the leader waits for ([RouteConfirmations]).
+/// ([PortNumbers]), and the waits until the kernel has the tables.
+///
+/// A task starts only when its networks work, because a program often begins with a name. It is
+/// RUNNING only when the rules for its container exist. Before a task stops, the leader has the
+/// nodes confirm that they no longer route to it. Waits are numbered, and all that begin in one
+/// step share a number.
 public final class NodeRoutes {
     private final Routes routes;
     private final PortNumbers numbers;
-    private final KernelWaits kernel = new KernelWaits();
-    private final RouteConfirmations confirmations = new RouteConfirmations();
+    /// This node's tasks that should stop, but to which other nodes may still send.
+    private final TreeSet<TaskId> routed = new TreeSet<>();
+
+    /// The numbers of the last wait that was output, and of the last that is over.
+    private long awaited;
+    private long applied;
+    /// True if the next wait is to be output at the end of this step.
+    private boolean waitDue;
+    /// For each task that is about to start or to be RUNNING, its last wait.
+    private final TreeMap<TaskId, Long> waits = new TreeMap<>();
+    /// The confirmations to send, by the wait that must end first.
+    private final TreeMap<Long, AgentMessage.RoutesApplied> confirmations = new TreeMap<>();
     /// The wait after which the kernel has taken the open ports over from the proxy; 0 for none.
     private long handOver;
 
@@ -36,30 +52,41 @@ public final class NodeRoutes {
 
     /// Drops what belongs to the previous session.
     public void onSession() {
-        confirmations.onSession();
+        confirmations.clear();
+        routed.clear();
     }
 
     /// Has the tables applied, and the request confirmed after that.
     public void onConfirmRequest(AgentMessage.ConfirmRoutes request) {
-        confirmations.onRequest(request, kernel.await());
+        confirmations.put(await(),
+                new AgentMessage.RoutesApplied(request.session(), request.round()));
+    }
+
+    /// Has the tables applied. Returns the number of the wait that ends once they are.
+    private long await() {
+        waitDue = true;
+        return awaited + 1;
     }
 
     /// Ends a wait for the kernel. Returns the confirmations to send to the leader.
     public List<AgentMessage.RoutesApplied> onApplied(long wait) {
-        kernel.onApplied(wait);
+        applied = Math.max(applied, wait);
         if (handOver > 0 && wait >= handOver) {
             routes.onHandedOver();
         }
-        return confirmations.onApplied(wait);
+        var due = List.copyOf(confirmations.headMap(wait, true).values());
+        confirmations.headMap(wait, true).clear();
+        return due;
     }
 
     public void onStillRouted(List<TaskId> tasks) {
-        confirmations.onStillRouted(tasks);
+        routed.clear();
+        routed.addAll(tasks);
     }
 
     /// Returns whether some node may still route clients to a task that should stop.
     public boolean stillRouted(TaskId task) {
-        return confirmations.stillRouted(task);
+        return routed.contains(task);
     }
 
     /// Follows the ports of a task's container. If they have changed, the task waits for the
@@ -69,7 +96,7 @@ public final class NodeRoutes {
         routes.onHostPorts(task.id(), status.state().terminal() ? List.of()
                 : inspected.map(Container::ports).orElse(status.portStatus().ports()));
         if (routes.observe(task, status.state(), inspected)) {
-            kernel.await(task.id());
+            waits.put(task.id(), await());
         }
     }
 
@@ -104,15 +131,19 @@ public final class NodeRoutes {
         numbers.release(task);
     }
 
-    /// Has the tables applied for a task that is `starting`, or ends its wait if it is not.
+    /// Has the tables applied for a task that is `starting`, or ends its wait if it is not. The
+    /// engine may have created the bridges of its networks with its container.
     public void prepare(Task task, boolean starting) {
-        kernel.prepare(task.id(), starting,
-                !task.networks().isEmpty() || routes.isPlanned(task.id()));
+        if (!starting) {
+            waits.remove(task.id());
+        } else if (!task.networks().isEmpty() || routes.isPlanned(task.id())) {
+            waits.computeIfAbsent(task.id(), _ -> await());
+        }
     }
 
     /// Returns whether the kernel has all that the task needs for its next step.
     public boolean isApplied(TaskId task) {
-        return kernel.isApplied(task);
+        return applied >= waits.getOrDefault(task, 0L);
     }
 
     /// Returns the outputs that have become due in this step.
@@ -123,9 +154,12 @@ public final class NodeRoutes {
         if (!routes.isHandingOver()) {
             handOver = 0;
         } else if (handOver == 0) {
-            handOver = kernel.await();
+            handOver = await();
         }
-        kernel.tick(out);
+        if (waitDue) {
+            waitDue = false;
+            out.add(new RouteOutput.AwaitNetworks(++awaited));
+        }
         return out;
     }
 }
