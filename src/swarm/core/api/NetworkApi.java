@@ -69,7 +69,7 @@ final class NetworkApi {
                 throw missed;
             }
             Optional<String> user = user(network, latestView)
-                    .or(() -> Rollback.user(network, latestView, moment.wallClock()));
+                    .or(() -> Rollback.user(network, latestView, moment));
             if (user.isPresent()) {
                 throw FAILED_PRECONDITION.exception("network " + network.id() + " is in use by "
                         + user.get());

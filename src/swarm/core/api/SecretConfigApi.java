@@ -157,7 +157,7 @@ enum SecretConfigApi {
                     .map(service -> service.spec().name()).toList();
             String noun = names.size() == 1 ? "service" : "services";
             Optional<String> users = names.isEmpty()
-                    ? Rollback.user(some, latestView, moment.wallClock())
+                    ? Rollback.user(some, latestView, moment)
                     : Optional.of("the following " + noun + ": " + String.join(", ", names));
             if (users.isPresent()) {
                 throw INVALID_ARGUMENT.exception(Messages.lowerCase(kind) + " '"

@@ -55,6 +55,7 @@ final class Leadership {
     private final Raft raft;
     private final Releases releases;
     private final Consumer<ManagerOutput> outputs;
+    private final long electedAt;
     private final ControlLoops loops;
     /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
     private Optional<FirstView> unread;
@@ -80,6 +81,7 @@ final class Leadership {
     Leadership(View committed, Raft raft, Releases releases, Consumer<ManagerOutput> outputs,
             Moment moment) {
         this.latestView = committed;
+        this.electedAt = committed.index();
         this.raft = raft;
         this.releases = releases;
         this.outputs = outputs;
@@ -151,7 +153,7 @@ final class Leadership {
     /// Empty if the write must be decided again, because raft is busy.
     private Optional<ApiResponse> answer(ManagerInput.Write write, Moment moment) {
         return latestView.answer(write.requestId()).map(WriteAnswers::of).or(() ->
-                switch (write.operation().decide(latestView, moment)) {
+                switch (write.operation().decide(latestView, ofThisLeader(moment))) {
                     case WriteResult.Refuse refuse -> Optional.of(refuse.answer());
                     case WriteResult.Propose decided ->
                         propose(write.requestId(), decided, moment);
@@ -181,9 +183,13 @@ final class Leadership {
         return !held.isEmpty();
     }
 
+    private Moment ofThisLeader(Moment moment) {
+        return new Moment(moment.nowMs(), moment.wallClock(), moment.random(),
+                releases.common(latestView), electedAt);
+    }
+
     private void ask(Moment moment) {
-        Moment common = new Moment(moment.nowMs(), moment.wallClock(), moment.random(),
-                releases.common(latestView));
+        Moment common = ofThisLeader(moment);
         List<Transaction> wanted = loops.decide(loop ->
                 releases.readable(latestView, loop.decide(latestView, common)));
         if (wanted.isEmpty()) {

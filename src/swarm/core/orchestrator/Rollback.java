@@ -10,6 +10,7 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
+import swarm.core.store.Moment;
 import swarm.core.store.View;
 
 /// The rule for every rollback, automatic or requested: the previous spec must still be able to
@@ -31,20 +32,22 @@ public final class Rollback {
     }
 
     /// Returns the service that keeps a secret, config or network for a rollback, with the remedy.
-    public static Optional<String> user(StoredObject needed, View view, Instant wallClock) {
+    public static Optional<String> user(StoredObject needed, View view, Moment moment) {
         return view.servicesThatMayReturnTo(needed).stream()
-                .filter(service -> !succeeded(service, view, wallClock)).findFirst()
+                .filter(service -> !succeeded(service, view, moment)).findFirst()
                 .map(service -> "service " + service.spec().name() + ", which may be rolled back; "
                         + "wait until its new tasks run, or update it again");
     }
 
     /// Returns whether all tasks are new and have run for the monitoring time. Clients wait for
-    /// this, and it can be earlier than the end of the update.
-    private static boolean succeeded(Service service, View view, Instant wallClock) {
-        Instant since = wallClock.minusNanos(service.updateConfig().monitorNs());
+    /// this, and it can be earlier than the end of the update. For a task that began under another
+    /// leader the time is not known, so the update has to end or pause.
+    private static boolean succeeded(Service service, View view, Moment moment) {
+        Instant since = moment.wallClock().minusNanos(service.updateConfig().monitorNs());
         return view.tasksOf(service.id()).stream().filter(Task::wanted)
                 .allMatch(task -> task.state() == TaskState.RUNNING
-                        && !task.updatedAt().isAfter(since)
+                        && (task.version().index() > moment.electedAt()
+                                ? !task.updatedAt().isAfter(since) : service.updatePaused())
                         && !NewTask.isOutdated(task, service, view));
     }
 

@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
+import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
+import swarm.core.store.Moment;
+import swarm.json.Since;
 
 /// The secret, the config and the network that an update has taken from a service. They cannot be
 /// removed while a rollback may be the only way back to running tasks.
@@ -31,6 +36,15 @@ final class RollbackNeedsTest {
         assertEquals(200, swarm.ask("GET", "/networks/old", "", "").status());
         swarm.pass(Duration.ofSeconds(1));
         assertRemovals(204);
+    }
+
+    @Test void areKeptByANewLeaderWhoseClockIsAhead() {
+        update("rollback");
+        setStatus(UpdateStatus.State.UPDATING);
+        Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
+        assertTrue(Rollback.user(swarm.file("secret:old"), swarm.view(),
+                new Moment(0, ahead, new Random(1), Since.RELEASE, swarm.view().index()))
+                .isPresent());
     }
 
     @Test void areKeptWhileAnUpdateIsPausedWithTasksThatDoNotRun() {

@@ -127,7 +127,7 @@ public class DispatcherFixture {
     }
 
     Moment moment() {
-        return new Moment(now, WALL, random, release);
+        return new Moment(now, WALL, random, release, 0);
     }
 
     public Node node(View view) {

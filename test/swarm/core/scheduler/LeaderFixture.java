@@ -158,7 +158,7 @@ public final class LeaderFixture {
     }
 
     public Moment moment() {
-        return new Moment(now, wallClock(), random, release);
+        return new Moment(now, wallClock(), random, release, 0);
     }
 
     /// Returns the leader's wall clock.
