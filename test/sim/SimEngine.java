@@ -59,6 +59,8 @@ public final class SimEngine {
     private boolean hanging;
     private boolean wasDown;
 
+    /// Whether its containers have outlived its last stop.
+    private boolean liveRestore;
     /// How often the engine has stopped with its containers, and how often it has lost power.
     private int boots;
     int powerLosses;
@@ -163,6 +165,7 @@ public final class SimEngine {
     public void down(long now, long forMs, boolean hangs, boolean kills) {
         downUntil = now + forMs;
         hanging = hangs;
+        liveRestore = !kills;
         wasDown = true;
         if (!hangs) {
             inputs.add(new AgentInput.FromEngine(new EngineEvent.Disconnected("refused")));
@@ -397,7 +400,8 @@ public final class SimEngine {
                         .equals(container.request.labels().get(list.label())))
                         .map(SimContainer::listed).toList());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
-                    .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList());
+                    .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList(),
+                    liveRestore);
             case EngineCall.Inspect(String name, boolean orRemoved)
                     when orRemoved && byNameOrId(name).isEmpty() && exits.containsKey(name) ->
                 new EngineAnswer.Inspected(exits.get(name).inspected());

@@ -354,9 +354,9 @@ public final class Agent {
                 watch.onOwnAnswer(ended.call(), answer, now, out);
                 switch (answer) {
                     case EngineAnswer.Listed listed -> onListed(listed.containers(), out);
-                    case EngineAnswer.Ended(List<String> ids) -> watch.loss().ifPresent(
+                    case EngineAnswer.Ended gone -> watch.loss().ifPresent(
                             loss -> machines.wakeAll().forEach(
-                                    machine -> machine.onEngineLost(loss, ids, now, wallClock)));
+                                    machine -> machine.onEngineLost(loss, gone, now, wallClock)));
                     case EngineAnswer _ -> { }
                 }
             }

@@ -37,6 +37,8 @@ final class TaskMachine {
     private static final long ENGINE_WAIT_MS = 5_000;
     /// How long it is awaited for a job's result: as long as a lost node.
     private static final long RESULT_WAIT_MS = 30_000;
+    /// The same for a service, which lacks the task meanwhile. It covers a restart of the engine.
+    private static final long EXIT_WAIT_MS = 10_000;
 
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
@@ -221,15 +223,27 @@ final class TaskMachine {
         backoff.succeeded();
     }
 
+    /// Returns how long a lost engine is awaited, in case the exit code rules out a restart.
+    private long resultWaitMs(boolean liveRestore) {
+        if (task.jobIteration().isPresent()) {
+            return RESULT_WAIT_MS;
+        }
+        RestartPolicy policy = task.spec().restart();
+        boolean always = policy.conditionOrAny() == RestartPolicy.Condition.ANY
+                && policy.attempts() == 0;
+        return liveRestore && !always ? EXIT_WAIT_MS : 0;
+    }
+
     /// Ends the task without its engine if its container is among the `ended`, or does not exist.
     /// Exceptions:
     /// - A start that is in progress may still succeed.
     /// - A task that has not started and would not be replaced loses nothing by waiting.
-    void onEngineLost(EngineMonitor.Loss loss, List<String> ended, long now, Instant wallClock) {
+    void onEngineLost(EngineMonitor.Loss loss, EngineAnswer.Ended ended, long now,
+            Instant wallClock) {
         boolean ran = state() == TaskState.RUNNING;
-        long waitMs = !ran ? ENGINE_WAIT_MS : task.jobIteration().isPresent() ? RESULT_WAIT_MS : 0;
+        long waitMs = ran ? resultWaitMs(ended.liveRestore()) : ENGINE_WAIT_MS;
         if (now - loss.since() < waitMs || forgotten || state().terminal()
-                || !containerId().map(ended::contains).orElse(true)
+                || !containerId().map(ended.containerIds()::contains).orElse(true)
                 || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
             return;
         }

@@ -18,8 +18,9 @@ public sealed interface EngineAnswer {
     /// The swarm's containers.
     record Listed(List<Container> containers) implements EngineAnswer { }
 
-    /// The containers that are known not to run.
-    record Ended(List<String> containerIds) implements EngineAnswer { }
+    /// The containers that are known not to run. With `liveRestore` the engine has not ended them,
+    /// and will know their exit codes when it is back.
+    record Ended(List<String> containerIds, boolean liveRestore) implements EngineAnswer { }
 
     /// One container.
     record Inspected(Container container) implements EngineAnswer { }

@@ -24,7 +24,7 @@ public final class NoEngine implements Engine {
                     new Placement.Platform("", ""), Resources.NONE,
                     new Node.Engine("none", new TreeMap<>(), List.of()), "");
             case EngineCall.ListContainers _ -> new EngineAnswer.Listed(List.of());
-            case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds());
+            case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds(), false);
             case EngineCall.Inspect _, EngineCall.EnsureImage _, EngineCall.Create _,
                     EngineCall.Start _, EngineCall.Stop _, EngineCall.Remove _ ->
                 new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, NONE);

@@ -103,6 +103,16 @@ class EngineLossTest {
         assertEquals(TaskState.SHUTDOWN, state("t1"));
     }
 
+    @Test
+    void successDuringARestartWithLiveRestoreIsNoFailure() {
+        begin(TestObjects.task("t1", "n1", TestObjects.container("busybox", "exit", "0", "3000"),
+                new RestartPolicy(Optional.of(RestartPolicy.Condition.ON_FAILURE),
+                        Optional.empty(), Optional.empty(), Optional.empty())));
+        host.engine().down(world.now(), 6_000, false, false);
+        world.run(8_000);
+        assertEquals(TaskState.COMPLETE, state("t1"));
+    }
+
     private void begin(Task... tasks) {
         world.run(1_000);
         for (Task task : tasks) {

@@ -55,6 +55,10 @@ final class ContainerProcesses {
         refused = false;
     }
 
+    boolean liveRestore() {
+        return liveRestore;
+    }
+
     void onRefused() {
         refused = true;
     }

@@ -75,8 +75,8 @@ public final class DockerEngine implements Engine {
                     networks.sweep();
                     yield list(list);
                 }
-                case EngineCall.FindEnded find ->
-                    new EngineAnswer.Ended(processes.ended(find.containerIds()));
+                case EngineCall.FindEnded find -> new EngineAnswer.Ended(
+                        processes.ended(find.containerIds()), processes.liveRestore());
                 case EngineCall.Inspect inspect -> inspect(inspect);
                 case EngineCall.EnsureImage image -> pulls.ensure(image);
                 case EngineCall.Create(EngineCall.ContainerRequest request) ->

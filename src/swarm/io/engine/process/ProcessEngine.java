@@ -126,7 +126,7 @@ public final class ProcessEngine implements Engine {
             return switch (call) {
                 case EngineCall.Describe _ -> describe();
                 case EngineCall.ListContainers list -> list(list);
-                case EngineCall.FindEnded _ -> new EngineAnswer.Ended(List.of());
+                case EngineCall.FindEnded _ -> new EngineAnswer.Ended(List.of(), false);
                 case EngineCall.EnsureImage _ -> new EngineAnswer.Done();
                 case EngineCall.Create create -> create(create.request());
                 case EngineCall.Inspect inspect -> with(inspect.container(),
