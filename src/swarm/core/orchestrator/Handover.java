@@ -61,7 +61,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
             return true;
         }
         return slot.isAway(task) && slot.home(task).flatMap(slot.view()::node)
-                .filter(home -> !home.drained() && spec.allows(home))
+                .filter(home -> !home.drained() && (spec.allows(home)
+                        || task.desiredState() == TaskState.READY && task.spec().allows(home)))
                 .filter(home -> !slot.record().isOnProbation(task) || repeatable && isBack(home)
                         && task.firstVersion().index() < Math.max(home.version().index(),
                                 slot.service().specVersion().index())).isPresent();
@@ -120,7 +121,7 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     /// The oldest of the `running` tasks keeps the slot. While none of them is on a node that is
-    /// READY, the others with a node stay, in case the connection is lost again. That does not
+    /// READY, those on other nodes stay, in case the connection is lost again. That does not
     /// hold with data, where only one may write.
     private List<Task> duplicates(List<Task> wanted, List<Task> running) {
         Task oldest = running.getFirst();
@@ -131,7 +132,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
         Optional<Task> kept = running.stream().filter(task -> slot.storage(task).hasData()
                 || slot.view().nodeOf(task).orElseThrow().status().state() == Node.State.READY)
                 .findFirst();
-        return wanted.stream().filter(task -> kept.isEmpty() ? task.nodeId().isEmpty()
+        return wanted.stream().filter(task -> kept.isEmpty()
+                ? task.nodeId().isEmpty() || task != oldest && !elsewhere(task, oldest)
                 : task != kept.get() && !awaitsProof(task, kept.get())).toList();
     }
 

@@ -45,6 +45,15 @@ final class GlobalLoopTest {
                 .filter(task -> task.nodeId().equals(Optional.of(node))).toList();
     }
 
+    @Test void taskOfAnUndoneUpdateStopsOnANodeThatIsNotReady() {
+        ServiceId all = all("");
+        List<Task> first = wantedOn(all, n1);
+        leader.update(all, spec("j", ""));
+        leader.setStatus(n1, Node.State.UNKNOWN);
+        leader.update(all, spec("i", ""));
+        assertEquals(first, wantedOn(all, n1));
+    }
+
     @Test void replacementDoesNotStartBesideTheOldTaskOfALostNode() {
         ServiceId all = all("");
         leader.update(all, spec("j", ""));

@@ -8,6 +8,7 @@ import static swarm.core.orchestrator.DataFixture.mounting;
 import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.NodeProblems;
 import swarm.core.model.Problem;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -95,6 +97,24 @@ final class MaintenanceTest {
                 Problem.causes(NodeProblems.of(home.description(), true)), ""))));
         db.leader.setStatus(db.home, Node.Availability.ACTIVE);
         db.run(2_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void preparedTaskDoesNotStartElsewhereOnceItsHomeIsBack() {
+        DataFixture db = new DataFixture("'Placement':{'Constraints':['node.labels.a!=b']}", "");
+        db.leader.label(db.home, "a", "b");
+        Task prepared = db.newest();
+        db.leader.report(prepared, TaskState.READY);
+        Service service = db.leader.view.service(DB).orElseThrow();
+        db.leader.write(new Change.Update(service.withSpec(
+                spec(1, "i", "'Placement':{'Constraints':['node.id==x']}", ""),
+                Optional.of(new UpdateStatus(UpdateStatus.State.PAUSED, Optional.empty(),
+                        Optional.empty(), "")))));
+        db.leader.label(db.home, "a", "c");
+        db.run(10_000);
+        assertEquals(List.of(), db.running());
+        db.rollBack();
+        db.run(10_000);
         db.assertRunsOn(db.home);
     }
 
