@@ -109,6 +109,7 @@ final class ServiceOperations {
             slot.onUpdate(!version.equals(service.version()));
             slot.updated |= replaces.test(slot);
         }
+        oracle.renewExceptions();
         world.log("update " + service);
         operator.update(service.path(), "", _ -> spec);
     }
