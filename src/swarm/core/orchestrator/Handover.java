@@ -192,13 +192,10 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     /// Returns how long a task on a lost node delays one on another node. With local data the two
-    /// have different volumes, so only a stop that was under way is awaited, and not for long.
+    /// have different volumes, so the wait is short.
     private long lostWaitMs(Task old) {
         long waitMs = DataWait.of(slot.service().spec(), Storage.SHARED).ms();
-        if (slot.storage(old) == Storage.SHARED) {
-            return waitMs;
-        }
-        return old.shouldStop() ? Math.min(waitMs, STOP_MS) : 0;
+        return slot.storage(old) == Storage.SHARED ? waitMs : Math.min(waitMs, STOP_MS);
     }
 
     /// Returns whether a task may still run on a node that is down.

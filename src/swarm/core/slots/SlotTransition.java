@@ -184,13 +184,15 @@ final class SlotTransition {
     }
 
     /// A job's slot has finished once a task has completed. Any slot has if its last task is not to
-    /// be restarted, except that a slot on a node is filled again after a drain.
+    /// be restarted, except that a slot on a node is filled again after a drain, or if the node
+    /// has kept the task from running.
     private static boolean hasFinished(SlotState slot, long attempts) {
         Task last = slot.last();
         return last.jobIteration().isPresent()
                 && slot.tasks().stream().anyMatch(task -> task.state() == TaskState.COMPLETE)
                 || last.shouldStop() && slot.wanted().isEmpty()
-                && (last.slot() > 0 || last.state().finished())
+                && (last.slot() > 0 || last.state().finished()
+                        && (last.hasRun() || last.endedByItself()))
                 && !last.spec().restart().allowsAfter(last, attempts);
     }
 }

@@ -54,6 +54,15 @@ final class GlobalLoopTest {
         assertEquals(first, wantedOn(all, n1));
     }
 
+    @Test void taskThatALabelKeptFromStartingRunsLaterDespiteConditionNone() {
+        ServiceId all = leader.service("all", LeaderFixture.spec("all", "'Mode':{'Global':{}},"
+                + "'TaskTemplate':{" + LeaderFixtures.template("i", "'Condition':'none'")
+                + ",'Placement':{'Constraints':['node.labels.a!=b']}}"));
+        leader.label(n1, "a", "b");
+        leader.label(n1, "a", "c");
+        assertEquals(1, wantedOn(all, n1).size());
+    }
+
     @Test void replacementDoesNotStartBesideTheOldTaskOfALostNode() {
         ServiceId all = all("");
         leader.update(all, spec("j", ""));

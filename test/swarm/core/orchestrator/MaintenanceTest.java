@@ -118,6 +118,16 @@ final class MaintenanceTest {
         db.assertRunsOn(db.home);
     }
 
+    @Test void gapBeforeTheOldTaskIsToStopDelaysTheNewOneToo() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, ""));
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.run(20_000);
+        assertEquals(List.of(), db.running());
+        db.run(2 * PROVED_MS);
+        db.assertRunsOn(db.spare);
+    }
+
     @Test void gapWhileTheOldTaskStopsDelaysTheNewOneOnAnotherNode() {
         DataFixture db = new DataFixture("", "");
         db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
