@@ -31,6 +31,7 @@ import swarm.io.disk.Backup;
 import swarm.io.engine.docker.DockerContext;
 import swarm.json.Json;
 import swarm.node.daemon.Daemon;
+import swarm.runtime.Time;
 
 /// The environment of a real call: the daemon's socket, the terminal, files and the clock.
 ///
@@ -242,11 +243,7 @@ final class HostEnvironment implements Environment {
 
     @Override
     public void pause(long ms) {
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        }
+        Time.pause(ms);
     }
 
     /// Prints the text when the JVM is interrupted. A shutdown hook can only print and set the exit
