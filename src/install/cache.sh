@@ -10,13 +10,14 @@ trap 'kill $! 2>/dev/null; exit 1' HUP INT TERM
 set -- -jar "$lib/swarm.jar" --data-dir "$work/state" --host "unix://$work/socket"
 
 # The caches get no machine code: it would be for this processor, and they may be used on another.
+# They get no profiles either: each start would compile what this run has compiled.
 run() {
     exec "$java" -XX:+UseSerialGC -XX:-UsePerfData \
-        -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "$@" >/dev/null 2>&1
+        -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining \
+        "$@" >/dev/null 2>&1
 }
 
-# With profiles in its cache, a daemon would compile at each start what this one has compiled.
-run -XX:-AOTRecordTraining "-XX:AOTCacheOutput=$lib/daemon.aot" "$@" daemon --engine none &
+run "-XX:AOTCacheOutput=$lib/daemon.aot" "$@" daemon --engine none &
 while [ ! -S "$work/socket" ] && kill -0 $! 2>/dev/null; do sleep 0.1; done
 # Any free port will do: this host's own swarm may use the default one.
 for port in 12377 22377 32377; do
@@ -24,6 +25,6 @@ for port in 12377 22377 32377; do
 done
 # The node has no engine, so the task only waits. A manager's first service then loads no classes.
 (run "$@" service create --detach --no-resolve-image --name cache none)
-(run -XX:TieredStopAtLevel=1 "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
+(run "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
 (run "$@" daemon --stop)
 wait

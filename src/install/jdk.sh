@@ -12,6 +12,7 @@ jdk_feature() {
         [ "$key" = JAVA_VERSION ] || continue
         value=${value#\"}
         feature=${value%%[!0-9]*}
+        break
     done < "$1/release"
     [ -n "$feature" ] || feature=0
 }

@@ -6,15 +6,18 @@ lib="@LIB@"
 [ "${1:-}" != docker-socket ] || exec sh "$lib/docker-socket.sh" "${2:-}"
 # shellcheck source=src/install/jdk.sh
 . "$lib/jdk.sh" || exit 1
-flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData'
-cache=$lib/swarm.aot
+# A command ends before compiling pays. It also need not open the jar: with -cp Java reads no
+# manifest, and with Linux's provider of channels named it searches for no other.
+flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:CompileThresholdScaling=10
+    -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider'
+cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
     daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
             -XX:G1PeriodicGCInterval=15000 -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
             -XX:MaxHeapFreeRatio=20 -XX:MinHeapFreeRatio=10 -XX:TrimNativeHeapInterval=30000
             -XX:-UsePerfData -Xss512k -XX:CompileThresholdScaling=5'
-            cache=$lib/daemon.aot ;;
+            cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done
 # The class caches of `make install`. Java ignores them with another jar or JDK.
@@ -25,4 +28,4 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; e
 export MALLOC_ARENA_MAX=1
 # shellcheck disable=SC2086 # the flags are words
 exec "$JDK/bin/java" $flags ${cache:+-Xlog:disable "-XX:AOTCache=$cache"} \
-    -Dswarm.program=swarm -jar "$lib/swarm.jar" "$@"
+    -Dswarm.program=swarm $start "$lib/swarm.jar" $main "$@"

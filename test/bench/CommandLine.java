@@ -2,13 +2,12 @@ package bench;
 
 import e2e.CommandResult;
 import e2e.Lab;
+import e2e.TempDirectory;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The duration of a command: `node ls` by docker and by our jar on the same socket, compared
 /// with the minimum for a JVM; then that of the first `init`.
@@ -28,15 +27,13 @@ final class CommandLine {
                             () -> lab.with(Lab.java(), "-jar", jar, "node", "ls").ok()),
                     Variant.timed("swarm node ls, installed",
                             () -> lab.with(installed.program(), "node", "ls").ok()),
+                    Variant.timed("swarm version, installed",
+                            () -> lab.with(installed.program(), "version").ok()),
                     Variant.timed("java -jar hello.jar",
                             () -> CommandResult.run(Lab.java(), "-jar", hello.toString()).ok())));
             return commands + FirstInit.run(installed, size);
         } finally {
-            try (Stream<Path> files = Files.walk(hello.getParent())) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            TempDirectory.remove(hello.getParent());
         }
     }
 

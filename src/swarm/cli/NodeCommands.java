@@ -72,7 +72,6 @@ final class NodeCommands {
         String reachability = manager.bool("Leader") ? "leader" : manager.str("Reachability");
         boolean self = node.str("ID").equals(swarm.str("NodeID"));
         boolean marked = !swarm.isEmpty() && (format.isEmpty() || format.equals("table"));
-        Json.Obj tls = description.obj("TLSInfo");
         return Json.obj()
                 .with("Availability", HumanFormat.capital(node.obj("Spec").str("Availability")))
                 .with("EngineVersion", description.obj("Engine").str("EngineVersion"))
@@ -81,9 +80,18 @@ final class NodeCommands {
                 .with("ManagerStatus", HumanFormat.capital(reachability))
                 .with("Self", self)
                 .with("Status", HumanFormat.capital(node.obj("Status").str("State")))
-                .with("TLSStatus", tls.isEmpty() ? "Unknown"
-                        : tls.text().equals(swarm.obj("Cluster").obj("TLSInfo").text()) ? "Ready"
-                        : "Needs Rotation");
+                .with("TLSStatus",
+                        tlsStatus(description.obj("TLSInfo"), swarm.obj("Cluster").obj("TLSInfo")));
+    }
+
+    /// Compares field by field, because the first `equals` or `text` of an object generates code.
+    private static String tlsStatus(Json.Obj node, Json.Obj swarm) {
+        for (String field : node.members().keySet()) {
+            if (!node.str(field).equals(swarm.str(field))) {
+                return "Needs Rotation";
+            }
+        }
+        return node.isEmpty() ? "Unknown" : "Ready";
     }
 
     /// Sets the role of each node. After a promotion waits until the nodes are managers.

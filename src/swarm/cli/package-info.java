@@ -10,7 +10,7 @@
 ///
 /// Everything depends only on the arguments and a [swarm.cli.Environment]; the tests have one in
 /// memory. A process runs one command, so most of its time is spent on loading classes. For this
-/// reason `node ls` uses no lambdas, regular expressions or templates.
+/// reason `node ls` uses no streams, regular expressions or templates.
 ///
 /// Start with [swarm.cli.Cli], then one of the groups, such as [swarm.cli.NodeCommands].
 /// Next: `http`.
