@@ -53,7 +53,7 @@ final class CommandContext {
     /// Sends a request. Returns the reply with its body still to be read.
     Environment.Answer ask(String method, String path, Json body, Headers headers)
             throws CommandException {
-        String asked = !args.isSet("stale") || path.equals("/info") ? path
+        String asked = !args.isSet("stale") || path.startsWith("/info") ? path
                 : path + (path.indexOf('?') < 0 ? "?" : "&") + "stale=1";
         return checked(api.ask(method, version + asked, body, headers));
     }

@@ -58,7 +58,8 @@ final class NodeCommands {
     private static void list(CommandContext context) throws CommandException {
         Args args = context.args;
         List<Json.Obj> nodes = KIND.find(context, "");
-        Json.Obj swarm = args.isSet("quiet") ? Json.obj() : context.get("/info").obj("Swarm");
+        Json.Obj swarm = args.isSet("quiet") ? Json.obj()
+                : context.get("/info?swarmOnly=1").obj("Swarm");
         ArrayList<Json.Obj> rows = new ArrayList<>();
         for (Json.Obj node : nodes) {
             rows.add(row(node, swarm, args.text("format")));

@@ -128,7 +128,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case PING -> ping(exchange);
             case VERSION -> respond(exchange,
                     ApiResponse.json(200, SystemInfo.version(gateway.version())));
-            case INFO -> respond(exchange, ApiResponse.json(200, info()));
+            case INFO -> respond(exchange, ApiResponse.json(200, info(request)));
             case RAFT_STATUS -> respond(exchange, raft().status());
             case RAFT_LOG -> raft().log(exchange, request, common());
         }
@@ -157,9 +157,11 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
 
     /// Returns `/info`. Its name is the node's host name, by which clients find the node; the
     /// engine has its own if the daemon was given `--hostname`.
-    Json.Obj info() {
-        Json.Obj info = SystemInfo.withProblems(memberInfo().with("Name", lifecycle.hostname()),
-                problems());
+    /// With `swarmOnly=1` the engine is not asked: it starts programs to tell their versions.
+    private Json.Obj info(ApiRequest request) {
+        Json.Obj engine = request.flag("swarmOnly") ? Json.obj() : gateway.info();
+        Json.Obj info = SystemInfo.withProblems(
+                memberInfo(engine).with("Name", lifecycle.hostname()), problems());
         return lifecycle.member().filter(SwarmNode::refused).isEmpty() ? info
                 : info.with("Swarm", info.obj("Swarm").with("LocalNodeState", "error"));
     }
@@ -168,8 +170,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         return lifecycle.member().map(SwarmNode::problems).orElse(List.of());
     }
 
-    private Json.Obj memberInfo() {
-        Json.Obj engine = gateway.info();
+    private Json.Obj memberInfo(Json.Obj engine) {
         Optional<SwarmNode> member = lifecycle.member();
         if (member.isEmpty()) {
             return lifecycle.suspended().map(node -> SystemInfo.suspended(engine,
