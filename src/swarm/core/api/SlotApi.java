@@ -71,7 +71,7 @@ final class SlotApi {
                 cannot + "the constraints of the service exclude the node; change them");
         boolean there = slot.wanted().stream()
                 .anyMatch(task -> task.serves() && task.nodeId().equals(Optional.of(node.id())));
-        refuseIf(!there && !(node.schedulable() && node.reports()), 409,
+        refuseIf(!there && !(node.schedulableAsHome() && node.reports()), 409,
                 cannot + "the node takes no tasks; it must be ready and active");
         refuseIf(!there && slot.service().updatePaused(), 409,
                 cannot + "its update is paused; roll it back or mend it first");
