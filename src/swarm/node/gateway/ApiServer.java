@@ -128,7 +128,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case PING -> ping(exchange);
             case VERSION -> respond(exchange,
                     ApiResponse.json(200, SystemInfo.version(gateway.version())));
-            case INFO -> respond(exchange, ApiResponse.json(200, info(request)));
+            case INFO -> respond(exchange, ApiResponse.json(200,
+                    request.flag("swarmOnly") ? info(Json.obj()) : info()));
             case RAFT_STATUS -> respond(exchange, raft().status());
             case RAFT_LOG -> raft().log(exchange, request, common());
         }
@@ -157,9 +158,12 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
 
     /// Returns `/info`. Its name is the node's host name, by which clients find the node; the
     /// engine has its own if the daemon was given `--hostname`.
-    /// With `swarmOnly=1` the engine is not asked: it starts programs to tell their versions.
-    private Json.Obj info(ApiRequest request) {
-        Json.Obj engine = request.flag("swarmOnly") ? Json.obj() : gateway.info();
+    Json.Obj info() {
+        return info(gateway.info());
+    }
+
+    /// With `swarmOnly=1` the engine's part is empty, because the engine is slow to make it.
+    private Json.Obj info(Json.Obj engine) {
         Json.Obj info = SystemInfo.withProblems(
                 memberInfo(engine).with("Name", lifecycle.hostname()), problems());
         return lifecycle.member().filter(SwarmNode::refused).isEmpty() ? info
