@@ -25,6 +25,6 @@ for port in 12377 22377 32377; do
 done
 # The node has no engine, so the task only waits. A manager's first service then loads no classes.
 (run "$@" service create --detach --no-resolve-image --name cache none)
-(run "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
+(run -Dswarm.training=true "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
 (run "$@" daemon --stop)
 wait

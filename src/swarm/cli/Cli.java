@@ -59,6 +59,10 @@ public final class Cli {
         if (args.length > 0 && !args[0].equals("daemon")) {
             new SocketWarmup().start();
         }
+        if (Boolean.getBoolean("swarm.training")) {
+            // This run writes the class cache (cache.sh), which should have every group's table.
+            COMMANDS.forEach(command -> commands(command.name()));
+        }
         GlobalFlags global = new GlobalFlags();
         HostEnvironment world = new HostEnvironment(global);
         Runtime.getRuntime().halt(run(Arrays.asList(args), global, world));
