@@ -3,9 +3,9 @@
 #
 #     needs.sh build    install the missing packages of the build
 #     needs.sh gate     install those of the gate, and unpack Debian 13's engine and client
-#     needs.sh soak     unpack these, the newest engine, Compose and a Debian 13, and name the missing
-#                       packages. Some of them start servers, so the user decides. Always succeeds:
-#                       the items that lack something fail.
+#     needs.sh soak     unpack these, the newest engine, Compose, Traefik and a Debian 13, and name the
+#                       missing packages. Some of them start servers, so the user decides. Always
+#                       succeeds: the items that lack something fail.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
@@ -46,6 +46,14 @@ fetch() {
         || sh test/e2e/engine.sh fetch "$@"
 }
 
+# Debian has no Traefik.
+fetch_traefik() {
+    to=${XDG_CACHE_HOME:-$HOME/.cache}/swarm/traefik
+    [ -x "$to/bin/traefik" ] \
+        || micromamba create -q -y -p "$to" --override-channels -c conda-forge 'traefik=3' \
+        || echo "GuideSoak will fail: install micromamba, or put Traefik 3 at $to/bin/traefik"
+}
+
 case ${1:-} in
 build) install_missing "$build" ;;
 gate) install_missing "$gate" && fetch trixie && fetch trixie docker-cli ;;
@@ -54,6 +62,7 @@ soak)
     fetch trixie docker-cli
     fetch sid
     fetch sid docker-compose
+    fetch_traefik
     sh test/e2e/debian.sh fetch
     find_missing "$build $gate $soak"
     [ -z "$missing" ] \

@@ -24,7 +24,7 @@ import swarm.json.Json;
 
 /// Docker's own swarm on three hosts moves to this program by the steps of the manual, and back.
 /// The services use `dnsrr`, because Docker's virtual addresses need IPVS. Prints the time without
-/// service, which the manual states.
+/// service.
 class MoveSoak {
     private static final int HOSTS = 3;
     private static final String SHOP = """

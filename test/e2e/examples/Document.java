@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 ///
 /// `# expect: TEXT` means that a line of the output, after the line expected before it, contains
 /// TEXT. `# engine: process` anywhere in the page selects the process engine.
-record Document(String name, boolean processes, List<String> scripts) {
+public record Document(String name, boolean processes, List<String> scripts) {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\\n(.*?)^```$");
     private static final Pattern EXAMPLES =
             Pattern.compile("(?ms)^\\.SH \"?EXAMPLES?\"?$(.*?)(^\\.SH|\\z)");
@@ -80,8 +80,10 @@ record Document(String name, boolean processes, List<String> scripts) {
         return LEFT_OUT.matcher(typed).replaceAll("");
     }
 
-    private static String plain(String roff) {
+    /// Replaces the escapes of a manual page by the characters that its reader sees.
+    public static String plain(String roff) {
         return roff.replace("\\-", "-").replace("\\(aq", "'").replace("\\(dq", "\"")
-                .replace("\\&", "").replaceAll("\\\\f[A-Z]", "").replace("\\e", "\\");
+                .replace("\\(ga", "`").replace("\\&", "").replaceAll("\\\\f[A-Z]", "")
+                .replace("\\e", "\\");
     }
 }

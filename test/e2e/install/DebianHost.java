@@ -1,17 +1,54 @@
 package e2e.install;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import e2e.CommandResult;
 import e2e.TestNetwork;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A host with Debian 13 and systemd (`debian.sh`), which keeps its files in `dir`.
 record DebianHost(TestNetwork net, int number, Path dir) {
-    private static final String SCRIPT =
-            Path.of(System.getProperty("test.dir"), "e2e", "debian.sh").toString();
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final String SCRIPT = ROOT.resolve("test/e2e/debian.sh").toString();
+    /// The hosts have no registry.
+    private static final String IMAGE = """
+            mkdir -p image/bin; cp busybox image/bin; chroot image /bin/busybox --install -s /bin
+            tar -C image -c . | docker import - busybox
+            """;
 
     static boolean isFetched() throws IOException {
         return CommandResult.run("sh", SCRIPT, "fetched").status() == 0;
+    }
+
+    /// Returns the README's commands below the comment that begins with these words.
+    static String readme(String comment) throws IOException {
+        return find("README.md", "# " + comment + ".*?\n(.*?)\n(\n|```)");
+    }
+
+    /// Returns the first group of a pattern in a page.
+    static String find(String page, String pattern) throws IOException {
+        Matcher found = Pattern.compile(pattern, Pattern.DOTALL)
+                .matcher(Files.readString(ROOT.resolve(page)));
+        assertTrue(found.find(), page + " has " + pattern);
+        return found.group(1);
+    }
+
+    /// Starts a new host, installs it as the README says, and gives it the image `busybox`. Its
+    /// clone has the sources and one `further` file or folder of this tree.
+    void install(String further) throws IOException {
+        Path clone = Files.createDirectories(file("/root/swarm"));
+        CommandResult.run("sh", "-ec", "cp $(command -v busybox) \"$1/..\"; cd \"$0\"; "
+                + "cp -r Makefile examples man src $2 \"$1\"", ROOT.toString(), clone.toString(),
+                further).ok();
+        start();
+        for (String line : readme("On every host").lines().toList()) {
+            sh("cd swarm; " + line);
+        }
+        sh(IMAGE);
     }
 
     void start() throws IOException {
@@ -21,6 +58,14 @@ record DebianHost(TestNetwork net, int number, Path dir) {
 
     void stop() throws IOException {
         CommandResult.run("sh", SCRIPT, "stop", dir.toString()).ok();
+    }
+
+    void reboot() throws IOException {
+        stop();
+        // The test's network namespace outlives the host.
+        net.sh(number, "nft flush ruleset; for link in $(ip -br link | grep -oE "
+                + "'^(swarm|vx|br-|docker)[^ @]*'); do ip link del $link; done");
+        start();
     }
 
     /// Gives another host the files of this one, which is stopped.

@@ -1,5 +1,7 @@
 package e2e.install;
 
+import static e2e.install.DebianHost.find;
+import static e2e.install.DebianHost.readme;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,10 +12,8 @@ import e2e.TempDirectory;
 import e2e.TestEngine;
 import e2e.TestNetwork;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,14 +30,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// it runs `inner` on the stack's network, and `plain` without a network and with the port 8081.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DebianSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String CLIENT = "10.77.0.200";
     private static final String INSTALL = "apt-get install -y --no-install-recommends ";
-    /// The hosts have no registry.
-    private static final String IMAGE = """
-            mkdir -p image/bin; cp busybox image/bin; chroot image /bin/busybox --install -s /bin
-            tar -C image -c . | docker import - busybox
-            """;
 
     private static Path dir;
     private static TestNetwork net;
@@ -52,15 +46,7 @@ class DebianSoak {
         client = net.addStranger(CLIENT);
         first = new DebianHost(net, 0, dir.resolve("1"));
         second = new DebianHost(net, 1, dir.resolve("2"));
-        Path clone = Files.createDirectories(first.file("/root/swarm"));
-        CommandResult.run("sh", "-ec", "cp $(command -v busybox) \"$1/..\"; cd \"$0\"; "
-                + "cp -r Makefile examples man src test \"$1\"", ROOT.toString(), clone.toString())
-                .ok();
-        first.start();
-        for (String line : readme("On every host").lines().toList()) {
-            first.sh("cd swarm; " + line);
-        }
-        first.sh(IMAGE);
+        first.install("test");
         first.stop();
         first.copyTo(second);
         for (DebianHost host : List.of(first, second)) {
@@ -91,22 +77,10 @@ class DebianSoak {
         }
     }
 
-    /// Returns the README's commands below the comment that begins with these words.
-    private static String readme(String comment) throws IOException {
-        return find("README.md", "# " + comment + ".*?\n(.*?)\n(\n|```)");
-    }
-
     /// Returns the example in a subsection of swarm-net(7).
     private static String manual(String title) throws IOException {
         return find("man/swarm-net.7", "\n\\.SS " + title + "\n.*?\\.EX\n(.*?)\n\\.EE")
                 .replace("\\-", "-").replace("\\e", "\\");
-    }
-
-    private static String find(String page, String pattern) throws IOException {
-        Matcher found = Pattern.compile(pattern, Pattern.DOTALL)
-                .matcher(Files.readString(ROOT.resolve(page)));
-        assertTrue(found.find(), page + " has " + pattern);
-        return found.group(1);
     }
 
     /// Requests a page that many times, and returns whether each request was answered.
@@ -229,11 +203,7 @@ class DebianSoak {
         assertTrue(second.run("systemctl daemon-reload; swarm docker-socket on").err()
                 .contains("the engine opens /run/docker.sock itself"));
         second.sh("rm " + dropIn + "; systemctl daemon-reload; swarm docker-socket on");
-        second.stop();
-        // The test's network namespace outlives the host.
-        net.sh(1, "nft flush ruleset; for link in $(ip -br link | grep -oE '^(swarm|vx|br-|docker)"
-                + "[^ @]*'); do ip link del $link; done");
-        second.start();
+        second.reboot();
         awaitHealth();
         assertEquals("active", second.sh("docker info --format {{.Swarm.LocalNodeState}}"));
     }

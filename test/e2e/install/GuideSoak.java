@@ -1,0 +1,236 @@
+package e2e.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestEngine;
+import e2e.TestNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// Types the recipes of swarm-guide(7) on one site of Debian hosts, and compares their output with
+/// the page. Only addresses and tokens are replaced. Each test leaves the site for the next one.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class GuideSoak {
+    private static final Path PAGE =
+            Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+    private static final Path TRAEFIK = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
+            System.getenv("HOME") + "/.cache"), "swarm/traefik/bin/traefik");
+    /// The addresses of the client, which is the hosts' router: in their subnet, and outside it.
+    private static final String INSIDE = "10.77.0.200";
+    private static final String OUTSIDE = "192.0.2.7";
+    private static final int MANAGERS = 3;
+    /// What the guide takes for granted. The hosts are copies of one, so they share its ssh key.
+    private static final String PREPARE = """
+            apt-get install -y --no-install-recommends curl openssh-server
+            ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
+            cp .ssh/id_ed25519.pub .ssh/authorized_keys
+            echo "node3 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > .ssh/known_hosts
+            echo 10.77.0.3 node3 >> /etc/hosts
+            tar -ch traefik /lib*/ld-linux* | docker import -c 'ENTRYPOINT ["/traefik"]' - \
+            traefik:v3
+            rm traefik
+            """;
+
+    private static final List<DebianHost> HOSTS = new ArrayList<>();
+    /// The recipes that no test has begun, by their titles.
+    private static final Map<String, Recipe> UNTRIED = new TreeMap<>();
+    private static Path dir;
+    private static TestNetwork net;
+    private static List<String> client;
+    /// The join token that was printed last.
+    private static String token = "";
+    /// The result of the last command.
+    private static CommandResult last;
+
+    @BeforeAll static void startThreeManagers() throws IOException {
+        TestEngine.need(DebianHost.isFetched() && Files.exists(TRAEFIK),
+                "this needs `sh test/run/needs.sh soak`");
+        Recipe.read(PAGE).forEach(recipe -> UNTRIED.put(recipe.title(), recipe));
+        dir = TempDirectory.make("swg");
+        net = TestNetwork.of(MANAGERS + 1);
+        client = net.addStranger(INSIDE);
+        TestNetwork.sh(client, "ip addr add " + OUTSIDE + "/32 dev eth0").ok();
+        for (int host = 0; host <= MANAGERS; host++) {
+            HOSTS.add(new DebianHost(net, host, dir.resolve("" + host)));
+            net.sh(host, "ip route add default via " + INSIDE);
+        }
+        Files.copy(TRAEFIK, Files.createDirectories(node(4).file("/root")).resolve("traefik"));
+        node(4).install("swarm.jar");
+        node(4).sh(PREPARE);
+        node(4).stop();
+        for (DebianHost host : HOSTS.subList(0, MANAGERS)) {
+            node(4).copyTo(host);
+            host.start();
+        }
+        node(1).sh("swarm init --dispatcher-heartbeat 5s --advertise-addr " + node(1).address());
+        for (DebianHost host : HOSTS.subList(1, MANAGERS)) {
+            host.sh("swarm join --token " + node(1).sh("swarm join-token -q manager") + " "
+                    + node(1).address());
+        }
+    }
+
+    @AfterAll static void powerOff() throws IOException {
+        for (DebianHost host : HOSTS) {
+            host.stop();
+        }
+        if (net != null) {
+            net.close();
+            TempDirectory.remove(dir);
+        }
+    }
+
+    @Order(1)
+    @Test void exampleSiteStarts() throws IOException {
+        follow("THE EXAMPLE SITE");
+        awaitSite();
+    }
+
+    @Order(2)
+    @Test void patchedHostHasItsDataAndItsShareAgain() throws IOException {
+        follow("PATCH THE HOSTS IN TURN");
+        awaitSite();
+        assertFalse(node(2).sh("docker ps -qf name=shop_web").isEmpty());
+    }
+
+    @Order(3)
+    @Test void volumeMovesAndTheOldOneIsFoundAgain() throws IOException {
+        follow("MOVE A VOLUME");
+        inDatabase(3, "sh -c 'echo two > /data/rows'").ok();
+        follow("RETURN TO OLD DATA");
+        assertEquals("two", node(3).sh("cat /var/lib/docker/volumes/shop_data/_data/rows"));
+    }
+
+    @Order(4)
+    @Test void configChangesAndIsRolledBack() throws IOException {
+        follow("CHANGE A STACK'S CONFIG");
+    }
+
+    @Order(5)
+    @Test void trialOfABackupDisturbsNothing() throws IOException {
+        String running = "cat /var/lib/swarm/lock; swarm service ps -q shop_db";
+        String before = node(1).sh(running);
+        follow("NIGHTLY BACKUPS");
+        assertTrue(node(1).sh("run-parts --test /etc/cron.daily").contains("/swarm"));
+        follow("TRY THE RESTORE");
+        assertEquals(before, node(1).sh(running));
+        node(1).sh("swarm status --check");
+        awaitSite();
+    }
+
+    @Order(6)
+    @Test void traefikRoutesByHostName() throws IOException {
+        follow("TRAEFIK IN FRONT");
+        assertEquals("404 page not found", node(2).sh("curl -s " + node(2).address()));
+    }
+
+    /// Docker's published ports are not tried, because they need a kernel with IPVS.
+    @Order(7)
+    @Test void siteGoesBackToDockerWithItsData() throws IOException {
+        assertEquals("hello", page(2, OUTSIDE));
+        follow("GO BACK TO DOCKER");
+        awaitRow();
+    }
+
+    @Order(8)
+    @Test void siteMovesInAndItsPortIsClosedToStrangers() throws IOException {
+        follow("MOVE IN FROM DOCKER");
+        node(1).sh("docker swarm update --dispatcher-heartbeat 5s");
+        awaitSite();
+        for (int number = 1; number <= MANAGERS; number++) {
+            assertEquals("", page(number, OUTSIDE));
+        }
+    }
+
+    @Order(9)
+    @Test void newManagerTakesThePlaceOfADeadOne() throws IOException {
+        net.sh(node(3).number(), "ip link set eth0 down");
+        node(3).stop();
+        node(4).start();
+        follow("REPLACE A DEAD MANAGER");
+        Lab.await("the new host serves the page", () -> page(4, INSIDE).equals("hello"));
+    }
+
+    @Order(10)
+    @Test void everyRecipeWasTried() {
+        assertEquals(List.of(), List.copyOf(UNTRIED.keySet()));
+    }
+
+    private static DebianHost node(int number) {
+        return HOSTS.get(number - 1);
+    }
+
+    private static void follow(String title) throws IOException {
+        assertTrue(UNTRIED.containsKey(title), "the guide has no recipe " + title);
+        for (Recipe.Command command : UNTRIED.remove(title).commands()) {
+            for (int number : command.hosts()) {
+                try {
+                    type(node(number), command);
+                } catch (AssertionError failed) {
+                    throw new AssertionError("node" + number + "$ " + command.text()
+                            + "\nshould print " + command.shown() + ", but has status "
+                            + last.status() + " and:\n" + last.out() + last.err(), failed);
+                }
+            }
+        }
+    }
+
+    private static void type(DebianHost host, Recipe.Command command) throws IOException {
+        if (command.text().equals("reboot")) {
+            host.reboot();
+        } else if (command.onlyReads()) {
+            Lab.await("the output is as shown", () -> worksAsShown(host, command));
+        } else {
+            assertTrue(worksAsShown(host, command));
+        }
+    }
+
+    /// Runs a command once, and answers if it asks for a passphrase.
+    private static boolean worksAsShown(DebianHost host, Recipe.Command command)
+            throws IOException {
+        last = host.run("echo word | {\n" + command.text().replace("TOKEN", token)
+                .replace("192.168.1.10", node(1).address()).replace("192.168.1.0", "10.77.0.0")
+                + "\n}");
+        if (last.out().startsWith("SWMTKN")) {
+            token = last.text();
+        }
+        return last.status() == 0 && command.agreesWith(last.out() + last.err());
+    }
+
+    private static void awaitSite() throws IOException {
+        awaitRow();
+        for (int number : List.of(1, 2, 3)) {
+            Lab.await("node" + number + " answers", () -> page(number, INSIDE).equals("hello"));
+        }
+    }
+
+    private static void awaitRow() throws IOException {
+        Lab.await("the database has its row on node2",
+                () -> inDatabase(2, "cat /data/rows").text().equals("one"));
+    }
+
+    private static CommandResult inDatabase(int number, String command) throws IOException {
+        return node(number).run("docker exec $(docker ps -qf name=shop_db) " + command);
+    }
+
+    /// Returns the page that a node gives to this address of the client; empty without an answer.
+    private static String page(int number, String from) throws IOException {
+        return TestNetwork.sh(client, "curl -s -m 5 --noproxy '*' --interface " + from + " "
+                + node(number).address() + ":8080").text();
+    }
+}
