@@ -155,6 +155,8 @@ class GuideSoak {
         for (int number = 1; number <= MANAGERS; number++) {
             assertEquals("", page(number, OUTSIDE));
         }
+        Lab.await("Traefik routes again", () -> node(2).run("curl -s -H Host:shop.example "
+                + node(2).address()).text().equals("hello"));
     }
 
     @Order(9)
