@@ -235,9 +235,12 @@ final class MaintenanceOracle {
     }
 
     /// Ends all exceptions. A slot is now at home where it runs. If it has run on several hosts
-    /// and has ended, its next start shows which of them counts.
+    /// and has ended, its next start shows which of them counts. The program of a service
+    /// that ends by itself never runs for long enough to change a known home.
     void onRest() {
         events.stream().map(Event::run).filter(run -> run.slot.isAwayOn(run.host))
+                .filter(run -> run.slot.firstHome || run.slot.service.job()
+                        || !run.slot.service.ends())
                 .forEach(run -> run.slot.home = Optional.empty());
         for (Run run : running.values()) {
             run.slot.runs = Runs.MUST;
