@@ -192,9 +192,9 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     /// Returns how long a task on a lost node delays one on another node. With local data the two
-    /// have different volumes, so the wait is short.
+    /// have different volumes, so the wait has a limit.
     private long lostWaitMs(Task old) {
-        long waitMs = DataWait.of(slot.service().spec(), Storage.SHARED).ms();
+        long waitMs = DataWait.of(slot.service().spec(), slot.storage(old)).ms();
         return slot.storage(old) == Storage.SHARED ? waitMs : Math.min(waitMs, STOP_MS);
     }
 

@@ -122,7 +122,7 @@ final class MaintenanceTest {
         DataFixture db = new DataFixture("", "");
         db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, ""));
         db.leader.setStatus(db.home, Node.State.DOWN);
-        db.run(20_000);
+        db.run(50_000);
         assertEquals(List.of(), db.running());
         db.run(2 * PROVED_MS);
         db.assertRunsOn(db.spare);
@@ -133,7 +133,7 @@ final class MaintenanceTest {
         db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
         db.leader.report(db.newest(), TaskState.READY);
         db.leader.setStatus(db.home, Node.State.DOWN);
-        db.leader.pass(20_000);
+        db.leader.pass(50_000);
         assertEquals(TaskState.READY, db.newest().desiredState());
         db.leader.pass(20_000);
         assertEquals(TaskState.RUNNING, db.newest().desiredState());
