@@ -42,19 +42,14 @@ record Site(Client client) {
         client.ask("POST", "/networks/create", SiteStack.sharedNetwork().text());
     }
 
-    /// Creates a stack, and returns the duration of its last service's creation in ms.
-    double deploy(int stack) throws IOException {
+    void deploy(int stack) throws IOException {
         SiteStack specs = new SiteStack(stack(stack));
         client.ask("POST", "/networks/create", specs.network().text());
         String secret = client.ask("POST", "/secrets/create", specs.secret().text())
                 .json().asObj().str("ID");
-        long begun = 0;
         for (int service = stack * STACK; service < (stack + 1) * STACK; service++) {
-            String spec = spec(name(service), service, secret);
-            begun = System.nanoTime();
-            client.ask("POST", "/services/create", spec);
+            createLike(service, name(service), secret);
         }
-        return (System.nanoTime() - begun) / 1e6;
     }
 
     /// Creates a service that differs from another one only in its name.

@@ -18,10 +18,7 @@ import swarm.json.Json;
 /// events of a site's life. An event lasts until all tasks are where they should be. Users send
 /// their requests to a follower.
 final class SiteEvents {
-    /// Hundreds of simulated nodes share the processors with the managers, so they lag behind by
-    /// many seconds when all tasks move.
-    private static final String HEARTBEAT = "15s";
-    private static final int SERVICES_PER_NODE = 50;
+    private static final int SERVICES_PER_NODE = 10;
     private static final int NODES_MIN = 10;
     private static final int NODES_MAX = 200;
     /// One in this many nodes is lost, and one in this many services is updated.
@@ -31,7 +28,8 @@ final class SiteEvents {
     private static final int SMALL = 10;
     private static final Duration PATIENCE = Duration.ofMinutes(30);
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final String ROW = "  %-34s %7.1f %8.1f %9d %7d %7.0f %7.1f %7.1f %7.0f %6d";
+    private static final String ROW =
+            "  %-34s %7.1f %8.1f %9d %7d %7.0f %7.0f %7.1f %7.1f %7.0f %6d %5d";
 
     private final SiteManagers managers;
     private final SimulatedAgents nodes;
@@ -54,7 +52,7 @@ final class SiteEvents {
     static String run(Installation installed, int stacks, RunSize size) throws IOException {
         int count = Math.clamp(stacks * Site.STACK / SERVICES_PER_NODE, NODES_MIN, NODES_MAX);
         try (SiteManagers managers = new SiteManagers(installed)) {
-            managers.form(HEARTBEAT);
+            managers.form();
             try (SimulatedAgents nodes = SimulatedAgents.join(count, managers.address(0),
                     managers.token("Worker"))) {
                 return new SiteEvents(managers, nodes, stacks, size).run();
@@ -68,10 +66,11 @@ final class SiteEvents {
         List<String> ids = nodes.ids();
         int lost = ids.size() / LOST_PART;
         print(String.format(Locale.ROOT, "%d services, %d tasks, %d simulated nodes, 3 managers%n"
-                + "  %34s %7s %8s %9s %7s %31s %6s%n  %34s %7s %8s %17s %7s %7s %7s %7s %6s",
+                + "  %34s %7s %8s %9s %7s %39s %6s %5s%n"
+                + "  %34s %7s %8s %17s %7s %7s %7s %7s %7s %6s %5s",
                 services(), tasks(), ids.size(), "", "took", "leader", "elections", "refused",
-                "longest, in ms", "leader", "", "s", "cpu s", "", "request", "step", "round", "gc",
-                "MiB"));
+                "longest, in ms", "leader", "nodes", "", "s", "cpu s", "", "request", "list",
+                "step", "round", "gc", "MiB", "down"));
         managers.report();
         event("the site is deployed", site -> {
             site.createSharedNetwork();
@@ -94,6 +93,7 @@ final class SiteEvents {
         int leader = managers.leader();
         event("the leader is killed", site -> kill(site, leader));
         event("it is started again", site -> restart(leader));
+        event("swarm status", _ -> managers.status());
         event("all tasks are listed", _ -> listTasks());
         event("all stacks are removed", this::removeAll);
         event(SMALL * Site.STACK + " services are deployed", site -> deploy(site, SMALL));
@@ -115,7 +115,7 @@ final class SiteEvents {
         int leader = managers.leader();
         Lab follower = managers.follower(leader);
         long pid = (name.contains("killed") ? follower : managers.lab(leader)).pid();
-        try (SiteUser user = new SiteUser(follower)) {
+        try (SiteUser user = new SiteUser(follower, pid)) {
             ProcessorTime processor = new ProcessorTime(pid);
             long begun = System.nanoTime();
             event.happen(new Site(user));
@@ -123,8 +123,8 @@ final class SiteEvents {
             SiteManagers.Report log = managers.report();
             print(String.format(Locale.ROOT, ROW, name, (System.nanoTime() - begun) / 1e9,
                     processor.allMs() / 1_000, log.elections(), requests.refusals().size(),
-                    requests.longestMs(), log.stepMs(), log.roundMs(), log.pauseMs(),
-                    Idle.residentMiB(pid)));
+                    requests.longestMs(), requests.listMs(), log.stepMs(), log.roundMs(),
+                    log.pauseMs(), requests.peakMiB(), requests.down()));
             requests.refusals().stream().limit(1).forEach(first -> print("    " + first));
         }
     }

@@ -37,8 +37,8 @@ final class SiteManagers implements AutoCloseable {
         this.net = TestNetwork.of(MANAGERS);
     }
 
-    /// Starts the managers and makes them a swarm, in which nodes have this heartbeat.
-    void form(String heartbeat) throws IOException {
+    /// Starts the managers and makes them a swarm with the default settings.
+    void form() throws IOException {
         net.connectSelf();
         for (int i = 0; i < MANAGERS; i++) {
             labs.add(Lab.ofProcesses());
@@ -50,16 +50,22 @@ final class SiteManagers implements AutoCloseable {
                         i == 0 ? "" : token("Manager"))).ok();
             }
         }
-        labs.getFirst().swarm("update", "--dispatcher-heartbeat", heartbeat).ok();
     }
 
+    /// Starts a manager in a session of its own, as `init` does. The kernel then shares the
+    /// processors between it and the simulated nodes, not between their threads (sched(7)).
     void start(int manager) throws IOException {
         Lab lab = labs.get(manager);
         List<String> command = new ArrayList<>(net.on(manager));
-        command.addAll(List.of("env", "_JAVA_OPTIONS=-Xlog:gc:stderr "
+        command.addAll(List.of("setsid", "env", "_JAVA_OPTIONS=-Xlog:gc:stderr "
                 + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
                 installed.program(), "daemon", "--engine", "none", "--hostname", "m" + manager));
         lab.startProgram(command);
+    }
+
+    /// Runs the installed `swarm status` on a follower.
+    void status() throws IOException {
+        follower(leader()).with(installed.program(), "status").ok();
     }
 
     Lab lab(int manager) {

@@ -6,18 +6,22 @@ import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import run.ProcessorTime;
 import swarm.http.Request;
+import swarm.runtime.IoAction;
 
 /// One manager beside Docker's own swarm, each with the same [Site]. The nodes are drained, so the
-/// tasks wait. The two take turns, so that other load on the machine affects both alike.
+/// tasks wait. The two take turns, so that other load on the machine affects both alike. Each run
+/// has new daemons, and each figure is the median of the runs.
 final class SiteTable {
-    /// The share of the stacks that count as the last ones.
-    private static final int LAST_PART = 10;
+    private static final int RUNS = 3;
+    private static final int SETTLE_S = 25;
+    private static final int IDLE_S = 30;
 
     /// A manager, and its figures by their names.
     private record Side(ApiClient api, long pid, String node, Map<String, Samples> figures) {
@@ -50,37 +54,48 @@ final class SiteTable {
     }
 
     static String run(Installation installed, int stacks, RunSize size) throws IOException {
-        try (Lab lab = Lab.ofContainers(TestEngine.address());
-                DockerSwarm docker = DockerSwarm.of(0);
-                ApiClient ours = new ApiClient(lab);
-                ApiClient theirs = new ApiClient(docker.host(0))) {
-            lab.startProgram(List.of(installed.program(), "daemon")).init();
-            SiteTable table = new SiteTable(List.of(new Side(ours, lab.pid()),
-                    new Side(theirs, docker.pid(0))), stacks, size);
-            table.deploy();
-            table.use();
-            return table.text();
+        List<Side> ours = new ArrayList<>();
+        List<Side> theirs = new ArrayList<>();
+        List<String> daemon = List.of(installed.program(), "daemon");
+        String version = "";
+        for (int run = 0; run < size.of(RUNS, 1); run++) {
+            try (Lab lab = Lab.ofContainers(TestEngine.address());
+                    DockerSwarm docker = DockerSwarm.of(0);
+                    ApiClient ourApi = new ApiClient(lab);
+                    ApiClient theirApi = new ApiClient(docker.host(0))) {
+                lab.startProgram(daemon).init();
+                version = Site.at(theirApi).read("/version").str("Version");
+                ours.add(new Side(ourApi, lab.pid()));
+                theirs.add(new Side(theirApi, docker.pid(0)));
+                List<Side> both = List.of(ours.getLast(), theirs.getLast());
+                SiteTable table =
+                        new SiteTable(run % 2 == 0 ? both : both.reversed(), stacks, size);
+                table.deploy();
+                table.use();
+                table.rest();
+                lab.kill();
+                table.restart(ours.getLast(), lab.host(), () -> lab.startProgram(daemon));
+                lab.kill();
+                Lab.signal("KILL", docker.pid(0));
+                table.restart(theirs.getLast(), docker.host(0), () -> docker.restart(0));
+            }
         }
+        return text(stacks, version, ours, theirs);
     }
 
+    /// Deploys one side after the other, so that neither finishes its work in the other's time.
     private void deploy() throws IOException {
         for (Side side : sides) {
             side.site().setAvailability(side.node(), "drain");
             side.site().createSharedNetwork();
-        }
-        List<ProcessorTime> clocks = List.of(new ProcessorTime(sides.getFirst().pid),
-                new ProcessorTime(sides.getLast().pid));
-        for (int stack = 0; stack < stacks; stack++) {
-            for (Side side : sides) {
-                double ms = side.site().deploy(stack);
-                if (stack >= stacks - stacks / LAST_PART) {
-                    side.add("one of the last creates, ms", ms);
-                }
+            ProcessorTime processor = new ProcessorTime(side.pid);
+            long begun = System.nanoTime();
+            for (int stack = 0; stack < stacks; stack++) {
+                side.site().deploy(stack);
             }
-        }
-        Lab.pause(Duration.ofSeconds(size.of(5, 0)));
-        for (int i = 0; i < sides.size(); i++) {
-            sides.get(i).add("create all, s of processor time", clocks.get(i).allMs() / 1_000);
+            side.add("create all, s", (System.nanoTime() - begun) / 1e9);
+            Lab.pause(Duration.ofSeconds(size.of(3, 0)));
+            side.add("create all, s of processor time", processor.allMs() / 1_000);
         }
     }
 
@@ -91,17 +106,38 @@ final class SiteTable {
             side.site().write("config" + round);
         });
         time("service ls", size.of(9, 1), (side, _) -> side.api.skip("/services?status=true"));
-        time("network ls", size.of(49, 1), (side, _) -> side.api.skip("/networks"));
+        time("network ls, the first five calls", 5, (side, _) -> side.api.skip("/networks"));
+        time("network ls, later", size.of(49, 1), (side, _) -> side.api.skip("/networks"));
         time("service inspect", size.of(199, 1), (side, round) ->
                 side.api.skip("/services/" + Site.name(round * 7 % services)));
         time("service ps", size.of(199, 1), (side, round) -> side.api.skip("/tasks?filters="
                 + Request.escaped("{\"service\":{\"" + Site.name(round * 7 % services)
                 + "\":true}}")));
         time("list all tasks", size.of(5, 1), (side, _) -> side.api.skip("/tasks"));
-        Lab.pause(Duration.ofSeconds(size.of(40, 0)));
-        for (Side side : sides) {
-            side.add("resident 40 s later, MiB", Idle.residentMiB(side.pid));
+    }
+
+    private void rest() throws IOException {
+        Lab.pause(Duration.ofSeconds(size.of(SETTLE_S, 0)));
+        List<ProcessorTime> clocks = List.of(new ProcessorTime(sides.getFirst().pid),
+                new ProcessorTime(sides.getLast().pid));
+        int seconds = size.of(IDLE_S, 1);
+        Lab.pause(Duration.ofSeconds(seconds));
+        for (int i = 0; i < sides.size(); i++) {
+            Side side = sides.get(i);
+            side.add("idle, ms of processor time a second", clocks.get(i).allMs() / seconds);
+            side.add("idle, MiB resident", Idle.residentMiB(side.pid));
         }
+    }
+
+    /// Starts a daemon that was killed, and times it until it shows the last service.
+    private void restart(Side side, String host, IoAction start) throws IOException {
+        long begun = System.nanoTime();
+        start.run();
+        try (ApiClient api = new ApiClient(host)) {
+            Lab.await("the last service is shown", () ->
+                    api.read("/services/" + Site.name(stacks * Site.STACK - 1)).status() == 200);
+        }
+        side.add("answers again after kill -9, s", (System.nanoTime() - begun) / 1e9);
     }
 
     private void time(String figure, int rounds, Action action) throws IOException {
@@ -116,12 +152,21 @@ final class SiteTable {
         }
     }
 
-    private String text() {
-        StringBuilder text = new StringBuilder(String.format(Locale.ROOT, "%-46s %9s %9s%n",
-                stacks * Site.STACK + " services whose tasks wait (medians)", "swarm", "Docker"));
-        sides.getFirst().figures.forEach((name, ours) -> text.append(String.format(Locale.ROOT,
-                "  %-44s %9.1f %9.1f%n", name, ours.median(),
-                sides.getLast().figures.get(name).median())));
+    private static String text(int stacks, String version, List<Side> ours, List<Side> theirs) {
+        StringBuilder text = new StringBuilder(String.format(Locale.ROOT,
+                "%d services whose tasks wait; median (least to most) of %d runs%n%54s %28s %s%n",
+                stacks * Site.STACK, ours.size(), "swarm", "Docker", version));
+        for (String name : ours.getFirst().figures.keySet()) {
+            text.append(String.format(Locale.ROOT, "  %-44s %-28s %s%n", name, cell(ours, name),
+                    cell(theirs, name)));
+        }
         return text.toString();
+    }
+
+    private static String cell(List<Side> runs, String figure) {
+        Samples all = new Samples();
+        runs.forEach(run -> all.add(run.figures.get(figure).median()));
+        return String.format(Locale.ROOT, "%7.1f (%.1f to %.1f)", all.median(), all.quantile(0),
+                all.quantile(1));
     }
 }

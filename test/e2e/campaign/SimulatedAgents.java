@@ -200,8 +200,15 @@ public final class SimulatedAgents implements AutoCloseable {
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
                     "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, RANDOM, now());
             around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
-                    () -> dialer, _ -> Optional.empty(), inputs::add,
+                    () -> dialer, _ -> Optional.empty(), this::receive,
                     problem -> lastError = problem.getMessage());
+        }
+
+        /// The links of all members share a few carrier threads, which are not time-sliced. So a
+        /// reader yields, or its backlog would hold up the heartbeats of other members.
+        private void receive(AgentInput input) {
+            inputs.add(input);
+            Thread.yield();
         }
 
         /// Runs the member until it has a session, so that the number of
