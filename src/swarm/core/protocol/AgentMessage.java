@@ -2,6 +2,7 @@ package swarm.core.protocol;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import swarm.Program;
 import swarm.core.model.Backend;
@@ -170,6 +171,12 @@ public sealed interface AgentMessage {
         /// Returns the update for a network that the host's tasks have left.
         public static NetworkUpdate left(String id) {
             return new NetworkUpdate(id, Optional.empty(), List.of(), List.of());
+        }
+
+        /// Reads only the first task, because an update is looked up for each node that gets it.
+        @Override public int hashCode() {
+            return Objects.hash(id, endpoints.isEmpty() ? "" : endpoints.getFirst().task(),
+                    gone.isEmpty() ? "" : gone.getFirst(), endpoints.size());
         }
 
         /// Whether the host has no task on this network any more.

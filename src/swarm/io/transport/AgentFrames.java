@@ -1,6 +1,6 @@
 package swarm.io.transport;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -28,18 +28,16 @@ final class AgentFrames {
             return message.toBytes(release);
         }
         byte[] empty = new AgentMessage.Networks(all, port, List.of()).toBytes(release);
-        ByteArrayOutputStream frame = new ByteArrayOutputStream();
-        frame.write(empty, 0, empty.length - END.length);
-        frame.writeBytes(FIELD);
-        char before = '[';
-        for (AgentMessage.NetworkUpdate update : networks) {
-            frame.write(before);
-            frame.writeBytes(encode(update));
+        List<byte[]> items = networks.stream().map(this::encode).toList();
+        int listBytes = 1 + items.stream().mapToInt(item -> 1 + item.length).sum();
+        ByteBuffer frame = ByteBuffer.allocate(empty.length + FIELD.length + listBytes)
+                .put(empty, 0, empty.length - END.length).put(FIELD);
+        byte before = '[';
+        for (byte[] item : items) {
+            frame.put(before).put(item);
             before = ',';
         }
-        frame.write(']');
-        frame.writeBytes(END);
-        return frame.toByteArray();
+        return frame.put((byte) ']').put(END).array();
     }
 
     private synchronized byte[] encode(AgentMessage.NetworkUpdate update) {
