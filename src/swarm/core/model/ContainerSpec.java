@@ -51,6 +51,9 @@ public record ContainerSpec(String image, SortedMap<String, String> labels, List
 
     /// Returns the secrets and configs that the container gets as files.
     public List<FileReference> files() {
+        if (configs.isEmpty()) {
+            return List.copyOf(secrets);
+        }
         return Stream.<FileReference>concat(secrets.stream(), configs.stream()).toList();
     }
 
