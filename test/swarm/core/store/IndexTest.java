@@ -89,6 +89,24 @@ class IndexTest {
         assertEquals(List.of("c", "a", "b"), view.withAnswers(results).lastWrites(9));
     }
 
+    /// The parts that [Index#keepsKeys] ignores are null, so an index that reads one fails here.
+    @Test
+    void indexesReadOnlyThosePartsOfATaskThatAreCompared() {
+        for (int turn = 0; turn < 500; turn++) {
+            Task task = task();
+            TaskStatus status = new TaskStatus(null, any(List.of(TaskState.values())), null, null,
+                    Optional.of(new TaskStatus.ContainerStatus(task.containerId(), turn, turn)),
+                    null, turn, null, null);
+            Task bare = new Task(task.id(), null, null, null, null, task.spec(), task.serviceId(),
+                    task.slot(), task.nodeId(), status, task.desiredState(), task.networks(), null,
+                    null, task.serviceName(), task.serviceLabels(), null, null, null);
+            for (Index index : Index.values()) {
+                assertTrue(index.keys(task).equals(index.keys(bare))
+                        || !Index.keepsKeys(task, bare), index.name());
+            }
+        }
+    }
+
     /// Returns a task with one other part.
     private Task changed(Task task) {
         Task other = task();
