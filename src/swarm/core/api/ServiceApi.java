@@ -51,8 +51,13 @@ final class ServiceApi {
     /// Departs: Docker counts a task as running until its status changes, even on a node that
     /// Docker knows to be down.
     static Json status(View view, Service service) {
+        return status(view, service, view.tasksOf(service.id()));
+    }
+
+    /// The same for a caller that has all tasks of the service.
+    static Json status(View view, Service service, List<Task> all) {
         Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
-        List<Task> tasks = view.tasksOf(service.id()).stream()
+        List<Task> tasks = all.stream()
                 .filter(task -> task.jobIteration().equals(iteration)).toList();
         long running = tasks.stream().filter(task ->
                 task.state() == TaskState.RUNNING && heard(view, task)).count();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -38,19 +39,25 @@ final class TaskSummary {
 
     private TaskSummary() { }
 
+    /// Walks the tasks once, which is several times as fast as looking up those of each service.
     static ApiResponse list(View view) {
-        return ApiResponse.list(() -> view.services().stream().map(service -> of(service, view)));
+        Map<String, List<Task>> byService = new LinkedHashMap<>();
+        for (Task task : view.tasks()) {
+            byService.computeIfAbsent(task.serviceId().text(), _ -> new ArrayList<>()).add(task);
+        }
+        return ApiResponse.list(() -> view.services().stream().map(service ->
+                of(service, byService.getOrDefault(service.key(), List.of()), view)));
     }
 
-    private static Json of(Service service, View view) {
-        List<Task> tasks = List.copyOf(view.tasksOf(service.id()));
+    private static Json of(Service service, List<Task> tasks, View view) {
         LinkedHashMap<String, Json> members = new LinkedHashMap<>();
         members.put("ID", new Json.Str(service.key()));
         members.put("Spec", spec(service.spec()));
         service.updateStatus().ifPresent(update -> members.put("UpdateStatus",
                 json(update).without("StartedAt").without("CompletedAt")));
         service.jobStatus().ifPresent(job -> members.put("JobStatus", json(job)));
-        members.put("ServiceStatus", ProblemsJson.added(ServiceApi.status(view, service).asObj(),
+        members.put("ServiceStatus", ProblemsJson.added(
+                ServiceApi.status(view, service, tasks).asObj(),
                 SecretConfigApi.oldContent(service, view)));
         members.put("TasksByNode", byNode(tasks, view));
         members.put("DoneSlots", Json.Num.of(doneSlots(service, tasks, view)));
