@@ -101,7 +101,7 @@ public final class Daemon {
 
     /// Announces an orderly stop, unless the containers are about to stop too. The only manager of
     /// a swarm has nobody to notify: no task is replaced until it returns.
-    private void announceStop(Optional<SwarmNode> member) throws InterruptedException {
+    private void announceStop(Optional<SwarmNode> member) {
         if (status != 0 || member.filter(SwarmNode::hasOtherManagers).isEmpty()) {
             return;
         }
