@@ -17,7 +17,7 @@ import swarm.runtime.IoAction;
 
 /// One manager beside Docker's own swarm, each with the same [Site]. The nodes are drained, so the
 /// tasks wait. The two take turns, so that other load on the machine affects both alike. Each run
-/// has new daemons, and each figure is the median of the runs.
+/// has new daemons, and each figure is the median of the runs. Each is also printed alone.
 final class SiteTable {
     private static final int RUNS = 3;
     private static final int SETTLE_S = 25;
@@ -78,6 +78,10 @@ final class SiteTable {
                 lab.kill();
                 Lab.signal("KILL", docker.pid(0));
                 table.restart(theirs.getLast(), docker.host(0), () -> docker.restart(0));
+                if (size == RunSize.FULL) {
+                    System.out.println(text(stacks, version, List.of(ours.getLast()),
+                            List.of(theirs.getLast())));
+                }
             }
         }
         return text(stacks, version, ours, theirs);
