@@ -180,7 +180,7 @@ record TypeCodec(Json empty, Json none, Writing writing, Reading reading,
     }
 
     static Map<String, Json> members(Json json) throws JsonException {
-        if (json instanceof Json.Obj || json instanceof Json.Null) {
+        if (json instanceof Json.Obj || same(json, Json.NULL)) {
             return json.asObj().members();
         }
         throw JsonException.wrong(json, "an object");
