@@ -14,12 +14,14 @@ import java.util.SequencedMap;
 /// Departs: Go's encoder escapes `<`, `>` and `&` by default. Docker's daemon turns this off,
 /// `docker inspect` does not. So they are escaped in indented text only.
 final class JsonWriter {
+    /// Most objects fit, so the buffer need not grow in five steps.
+    private static final int USUAL_LENGTH = 512;
     private static final String INDENT = "    ";
     /// Characters that are escaped by a letter, and their letters.
     private static final String NAMED = "\"\\\b\f\n\r\t";
     private static final String NAMES = "\"\\bfnrt";
 
-    private final StringBuilder out = new StringBuilder();
+    private final StringBuilder out = new StringBuilder(USUAL_LENGTH);
     private final boolean indented;
 
     JsonWriter(boolean indented) {
@@ -37,7 +39,7 @@ final class JsonWriter {
             case Json.Obj(SequencedMap<String, Json> members) -> {
                 char before = '{';
                 for (Map.Entry<String, Json> member : members.entrySet()) {
-                    out.append(before).append(inside(line));
+                    next(before, line);
                     string(member.getKey());
                     out.append(indented ? ": " : ":");
                     value(member.getValue(), inside(line));
@@ -48,7 +50,7 @@ final class JsonWriter {
             case Json.Arr(List<Json> items) -> {
                 char before = '[';
                 for (Json item : items) {
-                    out.append(before).append(inside(line));
+                    next(before, line);
                     value(item, inside(line));
                     before = ',';
                 }
@@ -58,6 +60,14 @@ final class JsonWriter {
             case Json.Num(String spelling) -> out.append(spelling);
             case Json.Bool(boolean value) -> out.append(value);
             case Json.Null _ -> out.append("null");
+        }
+    }
+
+    /// Writes the bracket or comma before a member or an item.
+    private void next(char before, String line) {
+        out.append(before);
+        if (indented) {
+            out.append(line).append(INDENT);
         }
     }
 

@@ -151,7 +151,8 @@ record Filters(SortedMap<String, List<String>> values) {
 
     /// Whether a word is one of the filter's values; true if the filter is not used.
     boolean has(String filter, String word) {
-        return words(filter).findAny().isEmpty() || words(filter).anyMatch(word::equals);
+        return of(filter).isEmpty() || words(filter).findAny().isEmpty()
+                || words(filter).anyMatch(word::equals);
     }
 
     /// Returns the values of a filter that takes keywords, in lower case, because clients may write

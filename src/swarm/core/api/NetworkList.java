@@ -45,7 +45,7 @@ public record NetworkList(Filters filters) implements Query {
     Stream<Json.Obj> selected(Stream<Json.Obj> networks) {
         return networks.filter(network -> filters.prefixed("id", network.str("Id"))
                 && filters.part("name", network.str("Name"))
-                && filters.labelled("label", labels(network))
+                && (filters.of("label").isEmpty() || filters.labelled("label", labels(network)))
                 && filters.has("driver", network.str("Driver"))
                 && filters.has("scope", network.str("Scope")) && filters.has("type", "custom"));
     }
