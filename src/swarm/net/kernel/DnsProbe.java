@@ -9,8 +9,6 @@ import java.nio.channels.DatagramChannel;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import swarm.core.model.Network;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskNetwork;
@@ -29,7 +27,6 @@ final class DnsProbe {
     private static final long ANSWER_NANOS = 900_000_000L;
     private static final int LOST_MAX = 4;
     private static final long INTERVAL_NANOS = 9_000_000_000L;
-    private static final Pattern TUNNEL_PORT = Pattern.compile(" dstport ([0-9]+)");
     private static final int IP_HEADER_BYTES = 20;
     private static final int UDP_HEADER_BYTES = 8;
     private static final int PACKET_BYTES_MAX = 128;
@@ -42,26 +39,24 @@ final class DnsProbe {
     private long sentAt = System.nanoTime() - INTERVAL_NANOS;
     /// The number of probes that were lost since the last answer.
     private int lost;
-    /// Where this machine receives the tunnel's packets; read again after a loss.
-    private Optional<InetSocketAddress> tunnel = Optional.empty();
 
     DnsProbe(Network network, DnsServer server) {
         this.network = network;
         this.server = server;
     }
 
-    /// Evaluates the last probe, and sends the next one if that is due.
-    void check() throws IOException {
+    /// Evaluates the last probe, and sends the next one if that is due. This machine receives the
+    /// packets of the network's tunnel at `tunnel`.
+    void check(InetSocketAddress tunnel) throws IOException {
         long age = System.nanoTime() - sentAt;
         if (pending.isPresent() && age > ANSWER_NANOS) {
             lost = answered(pending.get()) ? 0 : lost + 1;
-            tunnel = tunnel.filter(_ -> lost == 0);
             close();
         }
         if (pending.isEmpty() && (lost > 0 || age > INTERVAL_NANOS)) {
             sentAt = System.nanoTime();
             pending = Optional.of(DatagramChannel.open());
-            send(pending.get());
+            send(pending.get(), tunnel);
         }
     }
 
@@ -93,13 +88,12 @@ final class DnsProbe {
                 || echo.flip().equals(ByteBuffer.wrap(DnsServer.PROBE));
     }
 
-    private void send(DatagramChannel channel) throws IOException {
+    private void send(DatagramChannel channel, InetSocketAddress tunnel) throws IOException {
         server.probed = false;
         channel.configureBlocking(false);
         try {
             if (server.receives()) {
-                tunnel = tunnel.isPresent() ? tunnel : Optional.of(findTunnel());
-                channel.send(packet(), tunnel.get());
+                channel.send(packet(), tunnel);
             } else {
                 channel.send(ByteBuffer.wrap(DnsServer.PROBE), new InetSocketAddress(
                         InetAddress.ofLiteral(network.gateway()), DnsServer.PORT));
@@ -108,14 +102,6 @@ final class DnsProbe {
             // The probe counts as lost.
             return;
         }
-    }
-
-    private InetSocketAddress findTunnel() throws IOException {
-        String device = Command.output("ip", "-d", "link", "show", "dev", Tunnel.device(network));
-        Matcher port = TUNNEL_PORT.matcher(device);
-        return new InetSocketAddress(InetAddress.ofLiteral(
-                device.matches("(?s).* local [0-9a-f]*:.*") ? "::1" : "127.0.0.1"),
-                port.find() ? Integer.parseInt(port.group(1)) : 0);
     }
 
     /// Returns the query as a packet of the tunnel: the headers of VXLAN, Ethernet, IP and UDP.

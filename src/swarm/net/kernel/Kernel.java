@@ -119,7 +119,8 @@ final class Kernel implements AutoCloseable {
             }
         }
         attempt(() -> networks.removeGone(pass));
-        pass.networks().forEach(table -> attempt(() -> networks.write(table, pass)));
+        attempt(() -> networks.write(pass));
+        pass.networks().forEach(table -> attempt(() -> networks.repair(table, pass)));
         if (pass.devices()) {
             attempt(() -> networks.updateInterfaces(pass.interfaces()));
         }

@@ -1,8 +1,10 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -72,6 +74,24 @@ final class KernelNetworks {
         }
     }
 
+    /// Commands for `ip` and then for `bridge`. Starting a program costs more than a hundred of
+    /// its commands, so all networks share one batch.
+    private record Batch(StringBuilder ip, StringBuilder bridge) {
+        Batch() {
+            this(new StringBuilder(), new StringBuilder());
+        }
+
+        void change(String device, Tunnel there, Tunnel wanted) {
+            ip.append(wanted.neighbourChanges(there, device));
+            bridge.append(wanted.hostChanges(there, device));
+        }
+
+        Subprocess.Result run() throws IOException {
+            Subprocess.Result done = Command.batch("ip", ip.toString());
+            return done.succeeded() ? Command.batch("bridge", bridge.toString()) : done;
+        }
+    }
+
     KernelNetworks(Firewall firewall, NameService names) {
         this.firewall = firewall;
         this.names = names;
@@ -111,32 +131,62 @@ final class KernelNetworks {
         }
     }
 
-    /// Writes the tunnel of a network and stages its rules, if they may have changed.
-    void write(NetworkTable table, Pass pass) throws IOException {
+    /// Writes the tunnels that are new or whose entries are known, and stages their rules. The
+    /// others are left to [#repair], as are all of a batch that the kernel refuses.
+    void write(Pass pass) throws IOException {
+        Batch batch = new Batch();
+        List<Written> batched = new ArrayList<>();
+        for (NetworkTable table : pass.networks()) {
+            Network network = table.network();
+            String device = Tunnel.device(network);
+            configured.putIfAbsent(device, pass.interfaces().index(network.bridge()));
+            Optional<Written> last = Optional.ofNullable(written.get(device));
+            if (!pass.check() && last.isPresent() && last.get().isCurrent(table, pass.tables())) {
+                continue;
+            }
+            written.remove(device);
+            Written now = Written.of(table, pass);
+            if (last.isPresent() && last.get().from().equals(now.from())) {
+                List<NetworkEndpoint> changed = now.since(last.get());
+                batch.change(device, Tunnel.of(last.get().table(), changed, last.get().way()),
+                        Tunnel.of(table, changed, now.way()));
+                batched.add(now);
+            } else if (pass.devices() && pass.interfaces().index(device) == 0) {
+                prepareBridge(network);
+                batch.ip().append(
+                        Tunnel.creation(network, now.from(), pass.tables().port(network)));
+                batch.change(device, Tunnel.parse("", ""), Tunnel.of(table, now.way()));
+                batched.add(now);
+            }
+        }
+        if (batch.run().succeeded()) {
+            batched.forEach(now -> onWritten(now, pass));
+        }
+    }
+
+    /// Reads and corrects a tunnel whose entries are not known, and stages its rules.
+    void repair(NetworkTable table, Pass pass) throws IOException {
         Network network = table.network();
         String device = Tunnel.device(network);
-        long port = pass.tables().port(network);
-        configured.putIfAbsent(device, pass.interfaces().index(network.bridge()));
-        Optional<Written> last = Optional.ofNullable(written.get(device));
-        if (!pass.check() && last.isPresent() && last.get().isCurrent(table, pass.tables())) {
-            return;
+        if (!written.containsKey(device)) {
+            Written now = Written.of(table, pass);
+            createTunnel(network, now.from(), pass.tables().port(network));
+            Batch batch = new Batch();
+            batch.change(device, read(device), Tunnel.of(table, now.way()));
+            batch.run().orFail("cannot set up the tunnel of network " + network.name());
+            onWritten(now, pass);
         }
-        written.remove(device);
-        Written now = Written.of(table, pass);
-        if (last.isPresent() && last.get().from().equals(now.from())) {
-            List<NetworkEndpoint> changed = now.since(last.get());
-            writeEntries(network, Tunnel.of(last.get().table(), changed, last.get().way()),
-                    Tunnel.of(table, changed, now.way()));
-        } else {
-            createTunnel(network, now.from(), port);
-            writeEntries(network, read(device), Tunnel.of(table, now.way()));
-        }
-        written.put(device, now);
-        boolean closed = network.encrypted() || table.places().samples().stream()
+    }
+
+    private void onWritten(Written now, Pass pass) {
+        Network network = now.table().network();
+        written.put(Tunnel.device(network), now);
+        boolean closed = network.encrypted() || now.table().places().samples().stream()
                 .map(NetworkEndpoint::host).allMatch(IpAddress::isLoopback);
-        FirewallRules rules = new FirewallRules(network, port, closed, now.lost());
-        firewall.stage(FirewallRules.chain(device), "networks",
-                before -> rules.of(table, pass.local(), before));
+        FirewallRules rules =
+                new FirewallRules(network, pass.tables().port(network), closed, now.lost());
+        firewall.stage(FirewallRules.chain(Tunnel.device(network)), "networks",
+                before -> rules.of(now.table(), pass.local(), before));
     }
 
     /// Sets the MTU of a network and opens its name server, if it has its tunnel and its rules.
@@ -144,16 +194,10 @@ final class KernelNetworks {
         String device = Tunnel.device(network);
         if (written.containsKey(device) && firewall.isCommitted(FirewallRules.chain(device))) {
             Mtu.set(pass.interfaces(), network.bridge(), pass.tables().mtu(network));
-            names.serve(network);
+            String loopback = written.get(device).from().contains(":") ? "::1" : "127.0.0.1";
+            names.serve(network,
+                    new InetSocketAddress(loopback, (int) pass.tables().port(network)));
         }
-    }
-
-    private static void writeEntries(Network network, Tunnel there, Tunnel wanted)
-            throws IOException {
-        String device = Tunnel.device(network);
-        String failure = "cannot set up the tunnel of network " + network.name();
-        Command.batch("ip", wanted.neighbourChanges(there, device)).orFail(failure);
-        Command.batch("bridge", wanted.hostChanges(there, device)).orFail(failure);
     }
 
     private static Tunnel read(String device) throws IOException {
@@ -162,17 +206,21 @@ final class KernelNetworks {
                 Command.output("bridge", "fdb", "show", "dev", device));
     }
 
-    /// Creates the tunnel, unless it is there as it should be.
-    private static void createTunnel(Network network, String from, long port) throws IOException {
+    private static void prepareBridge(Network network) throws IOException {
         if (!Files.exists(BRIDGE_NETFILTER) && Subprocess.find("modprobe").isPresent()) {
             Command.run("", "modprobe", "br_netfilter");
         }
+        // The bridge gets another hardware address, and containers may know the old one.
+        Path announces = Interfaces.setting(network.bridge(), "arp_notify");
+        if (Files.isWritable(announces)) {
+            Files.writeString(announces, "1");
+        }
+    }
+
+    /// Creates the tunnel, unless it is there as it should be.
+    private static void createTunnel(Network network, String from, long port) throws IOException {
+        prepareBridge(network);
         if (!isConnected(network, from, port)) {
-            // The bridge gets another hardware address, and containers may know the old one.
-            Path announces = Interfaces.setting(network.bridge(), "arp_notify");
-            if (Files.isWritable(announces)) {
-                Files.writeString(announces, "1");
-            }
             Command.run("", "ip", "link", "del", Tunnel.device(network));
             Subprocess.Result made =
                     Command.run(Tunnel.creation(network, from, port), "ip", "-batch", "-");

@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -55,8 +56,8 @@ final class NameService implements AutoCloseable {
         }
     }
 
-    /// Has the server of a network listen, if it can, and checks it. The tunnel must exist.
-    void serve(Network network) throws IOException {
+    /// Has the server of a network listen, if it can, and checks it through the `tunnel`.
+    void serve(Network network, InetSocketAddress tunnel) throws IOException {
         Served its = served.computeIfAbsent(Tunnel.device(network), _ -> {
             DnsServer server = new DnsServer(network.gateway(), () -> names, upstream, slots, log);
             return new Served(server, new DnsProbe(network, server));
@@ -66,7 +67,7 @@ final class NameService implements AutoCloseable {
         if (away && its.server().receives() && Files.isWritable(FLAG)) {
             Files.writeString(FLAG, "/", StandardOpenOption.WRITE);
         }
-        its.probe().check();
+        its.probe().check(tunnel);
     }
 
     /// Closes the server of the network with this tunnel.
