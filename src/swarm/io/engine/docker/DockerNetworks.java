@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
@@ -40,7 +40,9 @@ public final class DockerNetworks implements AutoCloseable {
     private final NetworkIds networkIds;
     private final HardwareAddresses hardwareAddresses;
     private final ResolverFiles resolvers;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    /// Whether `sweep` was called since the networks were last listed for it.
+    private final AtomicBoolean sweepDue = new AtomicBoolean();
 
     DockerNetworks(DockerApi api, IdLabels ids) {
         this.api = api;
@@ -284,23 +286,43 @@ public final class DockerNetworks implements AutoCloseable {
         }
     }
 
-    /// Removes the networks that no container has, also none that was never started.
+    /// Removes the networks that no container has, also none that was never started. A sweep in
+    /// progress is repeated instead, because it may have missed the caller's change.
     void sweep() throws IOException {
+        sweepDue.set(true);
         clean(0, () -> {
-            for (Json.Obj network : networkIds.copies(Json.obj()
-                    .with("dangling", Json.arr(List.of("true"))))) {
-                EngineResponse users = users(network);
-                if (users.status() == 200 && users.json().asArr().isEmpty()) {
-                    delete(network.str("Id"));
-                }
+            // The creation of a container does not wait for a repetition.
+            while (!lock.hasQueuedThreads() && sweepDue.getAndSet(false)) {
+                removeUnused();
             }
         });
+    }
+
+    private void removeUnused() throws IOException {
+        List<Json.Obj> idle =
+                networkIds.copies(Json.obj().with("dangling", Json.arr(List.of("true"))));
+        if (idle.isEmpty()) {
+            return;
+        }
+        EngineResponse users = users(idle);
+        if (users.status() != 200) {
+            return;
+        }
+        TreeSet<String> used = new TreeSet<>();
+        for (Json user : users.json().asArr()) {
+            used.addAll(user.asObj().obj("NetworkSettings").obj("Networks").members().keySet());
+        }
+        for (Json.Obj network : idle) {
+            if (!used.contains(network.str("Name"))) {
+                delete(network.str("Id"));
+            }
+        }
     }
 
     /// Takes the containers with these [Container#attachment] ids off the networks.
     public void disconnect(List<String> attachments) throws IOException {
         for (Json.Obj network : networkIds.copies(Json.obj())) {
-            for (Json user : users(network).json().asArr()) {
+            for (Json user : users(List.of(network)).json().asArr()) {
                 Container container = ids.listed(user.asObj());
                 if (attachments.contains(container.attachment())) {
                     api.post(CALL, "/networks/" + network.str("Id") + "/disconnect",
@@ -322,9 +344,11 @@ public final class DockerNetworks implements AutoCloseable {
                 .map(network -> network.str("Id")).findFirst().orElse("");
     }
 
-    private EngineResponse users(Json.Obj network) throws IOException {
+    /// Lists the containers that have any of these networks.
+    private EngineResponse users(List<Json.Obj> networks) throws IOException {
+        List<String> names = networks.stream().map(network -> network.str("Name")).toList();
         return list("/containers/json?all=1&filters=",
-                Json.obj().with("network", Json.arr(List.of(network.str("Name")))));
+                Json.obj().with("network", Json.arr(names)));
     }
 
     private EngineResponse list(String target, Json.Obj filters) throws IOException {
