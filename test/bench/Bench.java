@@ -22,7 +22,7 @@ public final class Bench {
             Map.entry("network", NetworkBench::run), Map.entry("placement", PlacementBench::run),
             Map.entry("replace", ReplacementBench::run),
             Map.entry("replicas", ReplicasBench::run), Map.entry("site", SiteBench::run),
-            Map.entry("wal", WalBench::run)));
+            Map.entry("stack", StackBench::run), Map.entry("wal", WalBench::run)));
 
     /// Runs the benchmark and returns its results as text.
     private interface Benchmark {

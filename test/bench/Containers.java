@@ -76,7 +76,7 @@ final class Containers implements AutoCloseable {
         return call("GET", target, Json.NULL);
     }
 
-    private Json call(String method, String target, Json body) throws IOException {
+    Json call(String method, String target, Json body) throws IOException {
         byte[] sent = body.isEmpty() ? new byte[0] : body.text().getBytes("UTF-8");
         Headers headers = sent.length == 0
                 ? Headers.NONE : Headers.of("Content-Type", "application/json");

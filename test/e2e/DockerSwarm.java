@@ -74,17 +74,26 @@ public final class DockerSwarm implements AutoCloseable {
         script("restart", host);
     }
 
+    /// Ends a host's engine with a signal. Its containers end with TERM, and stay with KILL.
+    public void halt(int host, String signal) throws IOException {
+        script("halt", host, signal);
+    }
+
     private String docker(int host, String... args) throws IOException {
         List<String> command = new ArrayList<>(List.of("docker", "-H", host(host), "swarm"));
         command.addAll(List.of(args));
         return CommandResult.run(Map.of(), command).ok().text();
     }
 
-    /// Swarm mode excludes live restore.
     private void script(String verb, int host) throws IOException {
+        script(verb, host, "TERM");
+    }
+
+    /// Swarm mode excludes live restore.
+    private void script(String verb, int host, String signal) throws IOException {
         CommandResult.run(Map.of("ENGINE_NETNS", net.name(host), "ENGINE_LIVE_RESTORE", "false",
                 "ENGINE_HOSTNAME", "node" + (host + 1)),
-                List.of("sh", SCRIPT.toString(), verb, engines.get(host).toString())).ok();
+                List.of("sh", SCRIPT.toString(), verb, engines.get(host).toString(), signal)).ok();
     }
 
     @Override public void close() throws IOException {

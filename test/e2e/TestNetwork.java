@@ -50,6 +50,13 @@ public final class TestNetwork implements AutoCloseable {
         ip("-n", host, "link", "set", "lo", "up");
     }
 
+    /// Gives a host on which nothing runs a new network stack, as a boot does.
+    public void reset(int host) throws IOException {
+        ip("link", "del", name(host));
+        ip("netns", "del", name(host));
+        connect(name(host), address(host));
+    }
+
     public String address(int host) {
         return (hidden.contains(host) ? "192.168.9." : "10.77.0.") + (host + 1);
     }

@@ -5,6 +5,7 @@
 #                             is busybox too, print its address: unix://DIR/docker.sock
 #     engine.sh stop DIR      stop it, with its containers, and remove DIR
 #     engine.sh restart DIR   stop the engine alone, hard with `restart DIR KILL`, and start it
+#     engine.sh halt DIR      the same, without the start
 #     engine.sh fetch SUITE   unpack the engine of a Debian suite into ~/.cache/swarm/engines/SUITE
 #     engine.sh fetch SUITE PACKAGE   the same for the programs of a package, into SUITE-PACKAGE
 #
@@ -19,7 +20,7 @@
 # flags of dockerd. Everything is stopped by the pid that the engine wrote into DIR.
 set -eu
 
-usage() { sed -n '4,9s/^# \{0,4\}//p' "$0" >&2; exit 2; }
+usage() { sed -n '4,10s/^# \{0,4\}//p' "$0" >&2; exit 2; }
 fail() { echo "engine.sh: $*" >&2; exit 1; }
 
 engines=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm/engines
@@ -45,7 +46,7 @@ fetch() {
     rm -rf "${engines:?}/$name" && mv programs "$engines/$name" && rm -rf "$work"
 }
 
-case ${1:-} in start|stop|restart|fetch) ;; *) usage ;; esac
+case ${1:-} in start|stop|restart|halt|fetch) ;; *) usage ;; esac
 [ -n "${2:-}" ] || usage
 [ "$1" != fetch ] || { fetch "$2" "${3:-}"; exit; }
 mkdir -p "$2"
@@ -166,9 +167,10 @@ start)
     import_image
     echo "unix://$socket"
     ;;
-restart)
+restart|halt)
     halt "$dir/pid" "${3:-TERM}"
     halt "$containerd" KILL
+    [ "$1" = restart ] || exit 0
     launch
     echo "unix://$socket"
     ;;

@@ -1,0 +1,110 @@
+package bench;
+
+import e2e.CommandResult;
+import e2e.DockerSwarm;
+import e2e.Lab;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import swarm.json.Json;
+
+/// New hosts with engines. With an installation they run our daemons, and otherwise their swarm is
+/// Docker's.
+final class StackHosts implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    /// Between two looks, which take processor time from what is measured.
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    final DockerSwarm engines;
+    final int count;
+    private final Optional<Installation> ours;
+    private final List<Lab> daemons = new ArrayList<>();
+
+    StackHosts(int count, Optional<Installation> ours) throws IOException {
+        this.engines = DockerSwarm.unformed(count - 1);
+        this.count = count;
+        this.ours = ours;
+    }
+
+    /// Forms a swarm with the default settings. The first hosts are its managers.
+    void form(int managers) throws IOException {
+        for (int host = 0; ours.isPresent() && host < count; host++) {
+            daemons.add(Lab.ofContainers(engines.host(host)));
+            startDaemon(host);
+        }
+        docker(0, "swarm init --advertise-addr " + engines.net().address(0));
+        for (int host = 1; host < count; host++) {
+            docker(host, "swarm join --advertise-addr %s --token %s %s".formatted(
+                    engines.net().address(host),
+                    docker(0, "swarm join-token -q " + (host < managers ? "manager" : "worker")),
+                    engines.net().address(0)));
+        }
+        awaitReady(count);
+    }
+
+    void awaitReady(int nodes) throws IOException {
+        await(nodes + " nodes are ready", () -> list(api(0), "/nodes").stream()
+                .filter(node -> node.obj("Status").str("State").equals("ready")).count() == nodes);
+    }
+
+    /// Kills a host's daemon, and ends its engine with a signal.
+    void halt(int host, String signal) throws IOException {
+        if (ours.isPresent()) {
+            daemons.get(host).kill();
+        }
+        engines.halt(host, signal);
+    }
+
+    /// Starts the engine and then the daemon, as systemd does.
+    void boot(int host) throws IOException {
+        engines.restart(host);
+        if (ours.isPresent()) {
+            startDaemon(host);
+        }
+    }
+
+    private void startDaemon(int host) throws IOException {
+        List<String> command = new ArrayList<>(engines.net().on(host));
+        command.addAll(List.of("env", "_JAVA_OPTIONS="
+                + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
+                ours.orElseThrow().program(), "daemon"));
+        daemons.get(host).startProgram(command);
+    }
+
+    /// Returns the address at which a host serves the swarm's API.
+    String api(int host) {
+        return ours.isPresent() ? daemons.get(host).host() : engines.host(host);
+    }
+
+    /// Runs the docker client against a host. A shell reads the arguments.
+    String docker(int host, String arguments) throws IOException {
+        return CommandResult.run(Map.of("DOCKER_HOST", api(host)),
+                List.of("sh", "-ec", "docker " + arguments)).ok().text();
+    }
+
+    static List<Json.Obj> list(String api, String path) throws IOException {
+        try (Containers client = new Containers(api)) {
+            return client.read(path).asArr().stream().map(Json::asObj).toList();
+        }
+    }
+
+    static void await(String what, Lab.Condition condition) throws IOException {
+        Lab.await(what, PATIENCE, () -> {
+            boolean holds = condition.holds();
+            Lab.pause(holds ? Duration.ZERO : PAUSE);
+            return holds;
+        });
+    }
+
+    @Override public void close() throws IOException {
+        try (engines) {
+            for (Lab daemon : daemons) {
+                daemon.kill();
+                daemon.close();
+            }
+        }
+    }
+}
