@@ -41,7 +41,7 @@ public final class Subprocess {
 
     /// Returns the file of a program; empty if it is not installed.
     public static Optional<Path> find(String program) {
-        String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
+        String path = Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin");
         return Stream.concat(Stream.of(path.split(":")), SYSTEM_DIRS.stream())
                 .map(dir -> Path.of(dir, program)).filter(Files::isExecutable).findFirst();
     }
