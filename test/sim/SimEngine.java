@@ -197,10 +197,6 @@ public final class SimEngine {
         return byNameOrId(id).filter(container -> container.startBoot == boots).isPresent();
     }
 
-    public boolean isDown(long now) {
-        return now < downUntil;
-    }
-
     public void kill(String name) {
         byName(name).filter(SimContainer::alive).ifPresent(container -> {
             exit(container, KILLED);

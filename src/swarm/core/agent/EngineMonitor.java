@@ -13,6 +13,8 @@ import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.Task;
 import swarm.core.model.TlsInfo;
 
 /// Monitors the node's engine: its description, and whether it answers. Also lists all containers
@@ -35,6 +37,13 @@ final class EngineMonitor {
     /// How long a registration waits for the engine. Much shorter than the time after which
     /// a node counts as down: after a second, tasks that run here have been replaced.
     private static final long FIRST_WAIT_MS = 300;
+
+    /// How long a lost engine is awaited for a task that has not started.
+    private static final long START_WAIT_MS = 5_000;
+    /// How long it is awaited for a job's result: as long as a lost node.
+    private static final long RESULT_WAIT_MS = 30_000;
+    /// The same for a service, which lacks the task meanwhile. It covers a restart of the engine.
+    private static final long EXIT_WAIT_MS = 10_000;
 
     private static final String AWAITED = "the engine has not answered yet";
 
@@ -248,5 +257,17 @@ final class EngineMonitor {
         next = Math.min(next, describing ? NEVER : describeAt);
         next = Math.min(next, listing ? NEVER : listAt);
         return Math.min(next, probing ? NEVER : probeAt);
+    }
+
+    /// Returns how long a task whose container does not run waits for a lost engine. One that `ran`
+    /// waits only if its exit code could rule out a restart.
+    static long waitMs(Task task, boolean ran, boolean liveRestore) {
+        if (!ran || task.jobIteration().isPresent()) {
+            return ran ? RESULT_WAIT_MS : START_WAIT_MS;
+        }
+        RestartPolicy policy = task.spec().restart();
+        boolean always = policy.conditionOrAny() == RestartPolicy.Condition.ANY
+                && policy.attempts() == 0;
+        return liveRestore && !always ? EXIT_WAIT_MS : 0;
     }
 }

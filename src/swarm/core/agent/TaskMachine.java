@@ -33,13 +33,6 @@ final class TaskMachine {
     /// Interval between inspections of a container that is becoming healthy or being removed.
     private static final long POLL_MS = 1_000;
 
-    /// How long a lost engine is awaited for a task that has not started.
-    private static final long ENGINE_WAIT_MS = 5_000;
-    /// How long it is awaited for a job's result: as long as a lost node.
-    private static final long RESULT_WAIT_MS = 30_000;
-    /// The same for a service, which lacks the task meanwhile. It covers a restart of the engine.
-    private static final long EXIT_WAIT_MS = 10_000;
-
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
 
@@ -223,17 +216,6 @@ final class TaskMachine {
         backoff.succeeded();
     }
 
-    /// Returns how long a lost engine is awaited, in case the exit code rules out a restart.
-    private long resultWaitMs(boolean liveRestore) {
-        if (task.jobIteration().isPresent()) {
-            return RESULT_WAIT_MS;
-        }
-        RestartPolicy policy = task.spec().restart();
-        boolean always = policy.conditionOrAny() == RestartPolicy.Condition.ANY
-                && policy.attempts() == 0;
-        return liveRestore && !always ? EXIT_WAIT_MS : 0;
-    }
-
     /// Ends the task without its engine if its container is among the `ended`, or does not exist.
     /// Exceptions:
     /// - A start that is in progress may still succeed.
@@ -241,7 +223,7 @@ final class TaskMachine {
     void onEngineLost(EngineMonitor.Loss loss, EngineAnswer.Ended ended, long now,
             Instant wallClock) {
         boolean ran = state() == TaskState.RUNNING;
-        long waitMs = ran ? resultWaitMs(ended.liveRestore()) : ENGINE_WAIT_MS;
+        long waitMs = EngineMonitor.waitMs(task, ran, ended.liveRestore());
         if (now - loss.since() < waitMs || forgotten || state().terminal()
                 || !containerId().map(ended.containerIds()::contains).orElse(true)
                 || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
