@@ -122,8 +122,10 @@ class SmallSiteSlow {
         lab.docker("service update -d --no-resolve-image --restart-delay 0s web").ok();
         Lab.await("both nodes serve",
                 () -> TestNetwork.sh(lab.client, pages).out().matches("(\\w+\n){2}"));
-        Lab.await("both are behind the virtual address", () -> net.sh(0,
-                "iptables-save -t nat | grep -c '^-A SWARM-4098-.* -j DNAT' || true").equals("2"));
+        Lab.await("both are behind the virtual address", () -> TestNetwork.sh(net.on(0),
+                "export DOCKER_HOST=" + cluster.engine(0).host() + "; docker exec "
+                + "$(docker ps -q -f name=web.) sh -c '" + fetch.formatted("web") + "'")
+                .out().matches("(\\w+\n){2}"));
     }
 
     @Order(6)
