@@ -159,7 +159,7 @@ class InputTest {
         world.respondWith("GET /services?status=true", 200, new Json.Arr(List.of(service)));
         world.respondWith("GET /services/refused?insertDefaults=true", 500,
                 Json.obj().with("message", HOSTILE));
-        for (String query : List.of("", "?filters={\"service\":{\"s\":true}}",
+        for (String query : List.of("?summary=1", "?filters={\"service\":{\"s\":true}}",
                 "?filters={\"_up-to-date\":{\"true\":true},\"service\":{\"s\":true}}")) {
             world.respondWith("GET /tasks" + query, 200, tasks);
         }
