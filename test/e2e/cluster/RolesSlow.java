@@ -53,7 +53,13 @@ class RolesSlow {
     void workerBecomesAManagerAndAWorkerAgainWhileItsTasksRun() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 2)) {
             TreeMap<String, Long> before = create(cluster);
-            cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
+            CommandResult promote = cluster.node(0).swarm("node", "promote", "node2", "node3");
+            // On a busy machine the command's ten seconds may end first.
+            if (promote.err().contains("It keeps trying")) {
+                awaitManagers(cluster, 0, 0, 1, 2);
+            } else {
+                promote.ok();
+            }
             for (int i = 0; i < 3; i++) {
                 assertEquals(3, managers(cluster, i).size(), cluster.logs());
             }
