@@ -128,10 +128,13 @@ final class StatusProblems {
         String name = SwarmState.name(service);
         Json.Obj count = service.obj("ServiceStatus");
         Json.Obj update = service.obj("UpdateStatus");
-        List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task)).toList();
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob
                 && count.num("RunningTasks") + service.num("DoneSlots") < count.num("DesiredTasks");
+        // A task that a reboot has ended is no problem once it is replaced.
+        List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task) && (lacks
+                || isJob || ReportedProblems.ofTask(name, task, Kind.INTERRUPTED).isEmpty()))
+                .toList();
         boolean paused = update.str("State").endsWith("paused");
         problems.addAll(ReportedProblems.typed(count));
         boolean waits = checkData(name, tasks);

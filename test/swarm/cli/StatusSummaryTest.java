@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 
 /// `swarm status` with the summary of a real store.
 class StatusSummaryTest {
@@ -70,6 +72,18 @@ class StatusSummaryTest {
         assertCheck(0);
         leader.report(once.getLast(), TaskState.FAILED);
         assertCheck(1);
+    }
+
+    @Test
+    void taskThatARebootHasEndedFailsTheCheckUntilItIsReplaced() {
+        Task first = run("web", 1, "'RestartPolicy':{}").getFirst();
+        leader.write(new Change.TaskUpdate(first.withStatus(first.status()
+                .ended(new ScriptedEnvironment("world.json").now(), TaskState.FAILED, "255")
+                .withProblem(Problem.Kind.INTERRUPTED.of("255")))));
+        assertCheck(1);
+        leader.pass(10_000);
+        leader.runAgents();
+        assertCheck(0);
     }
 
     @Test

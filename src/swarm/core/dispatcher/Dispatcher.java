@@ -401,10 +401,18 @@ public final class Dispatcher implements ControlLoop {
         }
         return Optional.ofNullable(sessions.get(node))
                 .filter(session -> session.isUsedByOtherThan(waiting.agent()))
-                .map(other -> new AgentMessage.SessionRefused("", "node " + node
-                        + " is in use by another machine, at " + other.addr() + ", and this one "
-                        + "has a copy of its state: stop the daemon here, empty its state "
-                        + "directory, and let it join as a new node", true));
+                .map(other -> new AgentMessage.SessionRefused("",
+                        "node " + node + inUse(other.addr(), waiting.addr()), true));
+    }
+
+    /// A host that has lost power has not closed its connection.
+    private static String inUse(String addr, String asking) {
+        return addr.equals(asking)
+                ? " still has a connection from " + addr + ": after a reboot, wait until that has "
+                        + "timed out; otherwise another machine there has a copy of its state"
+                : " is in use by another machine, at " + addr + ", and this one has a copy of its "
+                        + "state: stop the daemon here, empty its state directory, and let it join "
+                        + "as a new node";
     }
 
     private void describe(View latestView, List<Change> changes) {
