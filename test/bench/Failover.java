@@ -233,12 +233,11 @@ final class Failover {
         return node.taskPids().stream().filter(pid -> ProcessHandle.of(pid).isPresent()).count();
     }
 
-    /// Updates the service until the worker has at least one task.
+    /// Replaces all tasks until the worker has one.
     private void fillWorker(TestCluster cluster) throws IOException {
-        for (int i = 0; !cluster.runningTasks(0).containsValue(cluster.id(WORKER)); i++) {
-            cluster.node(0).swarm("service", "update", "--force", "--detach", "web").ok();
-            Lab.await("all replicas run", () -> cluster.runningTasks(0)
-                    .size() == TestCluster.REPLICAS);
+        while (!cluster.runningTasks(0).containsValue(cluster.id(WORKER))) {
+            cluster.node(0).swarm("service", "update", "--force", "--update-parallelism", "0",
+                    "--update-monitor", "1ms", "web").ok();
         }
     }
 

@@ -116,19 +116,31 @@ final class StackBench {
     /// Measures a step that ends when all containers of a release run.
     private void start(String step, StackHosts hosts, String release, IoAction action)
             throws IOException {
-        long begun = System.nanoTime();
-        action.run();
-        await(hosts, "/containers/json", services,
-                container -> container.obj("Labels").str("release").equals(release));
-        took(step, begun);
+        time(step, hosts, () -> {
+            action.run();
+            await(hosts, "/containers/json", services,
+                    container -> container.obj("Labels").str("release").equals(release));
+        });
     }
 
     private void remove(StackHosts hosts, IoAction action) throws IOException {
+        time("remove", hosts, () -> {
+            action.run();
+            await(hosts, "/containers/json?all=1", 0, _ -> true);
+            await(hosts, "/networks", 0, network -> network.str("Name").startsWith("bench_"));
+        });
+    }
+
+    private void time(String step, StackHosts hosts, IoAction action) throws IOException {
+        long[] before = hosts.processorMs();
         long begun = System.nanoTime();
         action.run();
-        await(hosts, "/containers/json?all=1", 0, _ -> true);
-        await(hosts, "/networks", 0, network -> network.str("Name").startsWith("bench_"));
-        took("remove", begun);
+        took(step, begun);
+        long[] after = hosts.processorMs();
+        if (size == RunSize.FULL) {
+            System.out.printf("    processor ms: machine %d, our daemons %d, their programs %d%n",
+                    after[0] - before[0], after[1] - before[1], after[2] - before[2]);
+        }
     }
 
     private static void await(StackHosts hosts, String path, int count, Predicate<Json.Obj> test)

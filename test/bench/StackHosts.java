@@ -4,11 +4,14 @@ import e2e.CommandResult;
 import e2e.DockerSwarm;
 import e2e.Lab;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import run.ProcessorTime;
 import swarm.json.Json;
 
 /// New hosts with engines. With an installation they run our daemons, and otherwise their swarm is
@@ -17,6 +20,9 @@ final class StackHosts implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     /// Between two looks, which take processor time from what is measured.
     private static final Duration PAUSE = Duration.ofMillis(100);
+    /// user, nice, system, irq and softirq. (proc_stat(5))
+    private static final List<Integer> BUSY_FIELDS = List.of(1, 2, 3, 6, 7);
+    private static final long TICK_MS = 10;
 
     final DockerSwarm engines;
     final int count;
@@ -72,6 +78,19 @@ final class StackHosts implements AutoCloseable {
                 + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
                 ours.orElseThrow().program(), "daemon"));
         daemons.get(host).startProgram(command);
+    }
+
+    /// Returns processor times so far, in ms: of the machine, of our running daemons, and of the
+    /// programs that these have run.
+    long[] processorMs() throws IOException {
+        String[] ticks = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +");
+        long[] ms = new long[3];
+        BUSY_FIELDS.forEach(field -> ms[0] += TICK_MS * Long.parseLong(ticks[field]));
+        for (Lab daemon : daemons.stream().filter(Lab::alive).toList()) {
+            ms[1] += ProcessorTime.ownMs(Path.of("/proc/" + daemon.pid()));
+            ms[2] += ProcessorTime.childrenMs(Path.of("/proc/" + daemon.pid()));
+        }
+        return ms;
     }
 
     /// Returns the address at which a host serves the swarm's API.
