@@ -60,8 +60,8 @@ final class ExpectedSlot {
         return home.filter(its -> its != host).isPresent();
     }
 
-    /// A task that is being replaced because of its host has no restart delay.
-    void onFailure(long nowMs) {
+    /// As in Docker, the restart delay does not apply on a host that the slot has to leave.
+    void onFailure(long nowMs, boolean leavesHost) {
         long attempts = service.restartPolicy().num("MaxAttempts");
         failuresMax++;
         failuresMin = service.restartPolicy().num("Window") > 0 ? 1 : failuresMin + 1;
@@ -69,9 +69,9 @@ final class ExpectedSlot {
             runs = Runs.NEVER;
         } else if (attempts > 0 && failuresMax > attempts) {
             runs = Runs.MAY;
-        } else if (!displaced) {
-            startFrom = nowMs + service.restartDelayMs();
-            startBy = startFrom + MaintenanceOracle.REACTION_MS;
+        } else {
+            startFrom = nowMs + (leavesHost ? 0 : service.restartDelayMs());
+            startBy = nowMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
         }
     }
 

@@ -113,7 +113,8 @@ final class MaintenanceOracle {
         run.host.engine.kill(run.container.name());
         run.host.wakeAgent();
         end(run, "crashes");
-        run.slot.onFailure(world.ms());
+        run.slot.onFailure(world.ms(), run.slot.displaced
+                && exceptions.stream().anyMatch(allowance -> allowance.host == run.host));
     }
 
     /// Compares a host's containers with those that were seen last.
