@@ -64,7 +64,8 @@ public final class Restarter {
     Change successor(SlotState slot, Task task, Moment moment) {
         Change.Create made =
                 NewTask.create(slot.slot(), slot.service(), TaskState.READY, slot.view(), moment);
-        boolean ownEnd = task.nodeId().isEmpty() || slot.view().nodeOf(task)
+        boolean interrupted = task.state() == TaskState.FAILED && !task.endedByItself();
+        boolean ownEnd = task.nodeId().isEmpty() || !interrupted && slot.view().nodeOf(task)
                 .filter(node -> node.reports() && !node.drained()).isPresent();
         long dueAt = moment.nowMs() + (ownEnd ? delayMs(task) : 0);
         boolean soon = task.couldNotStart() || task.state().finished()
