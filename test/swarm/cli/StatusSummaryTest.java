@@ -75,15 +75,39 @@ class StatusSummaryTest {
     }
 
     @Test
-    void taskThatARebootHasEndedFailsTheCheckUntilItIsReplaced() {
+    void taskThatARebootHasEndedIsReplacedWithoutDelayAndPassesTheCheck() {
         Task first = run("web", 1, "'RestartPolicy':{}").getFirst();
         leader.write(new Change.TaskUpdate(first.withStatus(first.status()
                 .ended(new ScriptedEnvironment("world.json").now(), TaskState.FAILED, "255")
                 .withProblem(Problem.Kind.INTERRUPTED.of("255")))));
-        assertCheck(1);
-        leader.pass(10_000);
+        assertEquals(TaskState.RUNNING, leader.desired(first.serviceId()).getLast().desiredState());
         leader.runAgents();
         assertCheck(0);
+    }
+
+    @Test
+    void dataOfAShortAbsenceIsNamedUntilTheOperatorHasChosen() {
+        leader.configure(0, false);
+        Task first = run("db", 1, "'RestartPolicy':{}").getFirst();
+        assertEquals(Optional.of(swarm.id("one")), first.nodeId());
+        for (Node.Availability next : List.of(Node.Availability.DRAIN, Node.Availability.ACTIVE)) {
+            leader.setStatus(swarm.id("one"), next);
+            leader.runAgents();
+        }
+        leader.report(leader.desired(first.serviceId()).getLast(), TaskState.COMPLETE);
+        leader.elect();
+        leader.pass(60_000);
+        leader.runAgents();
+        List<Task> back = leader.desired(first.serviceId());
+
+        String shown = status(false, "status", "--check");
+        assertTrue(shown.startsWith("0 ") && shown.contains("db.1 is back on one")
+                && shown.contains("two (volume v)")
+                && shown.contains("`swarm service move db.1 one`"), shown);
+
+        swarm.call("POST /services/db/move?slot=1&node=one", "");
+        assertTrue(status(false, "status").contains("no problems"));
+        assertEquals(back, leader.desired(first.serviceId()));
     }
 
     @Test

@@ -16,6 +16,8 @@ import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.SlotState;
@@ -58,12 +60,30 @@ final class TaskSummary {
         service.jobStatus().ifPresent(job -> members.put("JobStatus", json(job)));
         members.put("ServiceStatus", ProblemsJson.added(
                 ServiceApi.status(view, service, tasks).asObj(),
-                SecretConfigApi.oldContent(service, view)));
+                advice(service, tasks, view)));
         members.put("TasksByNode", byNode(tasks, view));
         members.put("DoneSlots", Json.Num.of(doneSlots(service, tasks, view)));
         members.put("Tasks", new Json.Arr(withErrors(tasks, view).stream()
                 .map(task -> brief(task, view)).toList()));
         return new Json.Obj(members);
+    }
+
+    private static List<Problem> advice(Service service, List<Task> tasks, View view) {
+        List<Problem> advice = new ArrayList<>(SecretConfigApi.oldContent(service, view));
+        for (Task task : tasks) {
+            if (task.serves() && Storage.of(task, service) == Storage.LOCAL) {
+                strayData(task, view).ifPresent(advice::add);
+            }
+        }
+        return advice;
+    }
+
+    private static Optional<Problem> strayData(Task task, View view) {
+        return view.slotRecord(SlotRecord.key(task))
+                .filter(record -> record.home().equals(task.nodeId()))
+                .flatMap(record -> record.holder().flatMap(SlotRecord.Holder::away)
+                        .filter(away -> !away.equals(record.node())).flatMap(view::node)
+                        .map(away -> record.strayData(task, away)));
     }
 
     private static Json.Obj json(Record value) {

@@ -80,6 +80,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task has moved without its data. `%2$s` is its slot.
         DATA_LEFT("To return to it, run `swarm service move %2$s %1$s`. To stay, name the "
                 + "present node instead."),
+        /// The task is back with its data after a short run elsewhere. `%2$s` is its slot.
+        DATA_STRAY("Copy what you need, then run `swarm service move %2$s %1$s` to end this "
+                + "notice."),
         /// The service has a secret or config that was rotated since.
         OLD_CONTENT,
 
@@ -148,7 +151,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
-        return is(Kind.OLD_CONTENT) || is(Kind.ONLY_MANAGER) || is(Kind.EVEN_MANAGERS);
+        return is(Kind.OLD_CONTENT) || is(Kind.DATA_STRAY) || is(Kind.ONLY_MANAGER)
+                || is(Kind.EVEN_MANAGERS);
     }
 
     /// Returns a copy with another subject.

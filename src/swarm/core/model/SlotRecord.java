@@ -36,6 +36,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     /// The last task that has had the slot's data, by the index of its [Task#firstVersion]. Later
     /// tasks are on probation; `away` is the last node other than the home on which one has run.
+    /// It is kept until the home is set again, because that node has what was written there.
     public record Holder(long task, Optional<NodeId> away) { }
 
     /// The restarts under one spec version. `attempts` tasks have ended by themselves, the last of
@@ -152,6 +153,13 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
                     .map(left -> note(task, left.hostname(), left.sources()));
         }
         return isOnProbation(task) ? Optional.of(note(task, hostname, sources)) : Optional.empty();
+    }
+
+    /// Returns the note for a task at home whose slot has run on another node meanwhile.
+    public Problem strayData(Task task, Node away) {
+        return Problem.Kind.DATA_STRAY.about(hostname, name(task) + " is back on " + hostname
+                + ". What it wrote meanwhile is on "
+                + describe(away.description().hostname(), sources(task, away)) + ".", name(task));
     }
 
     /// Returns whether a task is newer than the holder.

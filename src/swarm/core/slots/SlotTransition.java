@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
@@ -81,7 +82,9 @@ final class SlotTransition {
     }
 
     private static SlotRecord passedTo(Task task, SlotState slot) {
-        SlotRecord record = slot.record().with(holder(task), slot.record().restarts());
+        Optional<NodeId> away = slot.record().holder().flatMap(Holder::away)
+                .filter(_ -> slot.home(task).equals(task.nodeId()));
+        SlotRecord record = slot.record().with(holder(task, away), slot.record().restarts());
         return slot.view().nodeOf(task).filter(_ -> slot.storage(task) == Storage.LOCAL)
                 .map(node -> record.withHome(task.serviceId(), node, SlotRecord.sources(task, node))
                         .withMove(slot.isAway(task) ? Optional.of(move(task, node, slot))
@@ -89,8 +92,8 @@ final class SlotTransition {
                 .orElse(record);
     }
 
-    private static Optional<Holder> holder(Task task) {
-        return Optional.of(new Holder(task.firstVersion().index(), Optional.empty()));
+    private static Optional<Holder> holder(Task task, Optional<NodeId> away) {
+        return Optional.of(new Holder(task.firstVersion().index(), away));
     }
 
     /// Returns what the slot leaves behind when its home changes to this node. An update has caused
@@ -124,7 +127,7 @@ final class SlotTransition {
                         last.map(task -> SlotRecord.sources(task, home))
                                 .orElseGet(slot.service().spec().taskTemplate()::dataSources))
                 .withMove(Optional.empty())
-                .with(last.flatMap(SlotTransition::holder), record.restarts());
+                .with(last.flatMap(task -> holder(task, Optional.empty())), record.restarts());
     }
 
     /// Returns the record as of the service's present spec. A rollback undoes the move that the
