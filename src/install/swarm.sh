@@ -14,12 +14,14 @@ cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
     daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
-            -XX:G1PeriodicGCInterval=120000 -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
+            -XX:+ExplicitGCInvokesConcurrent -Dswarm.concurrentGc=true
+            -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
             -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=30 -XX:-G1UseAdaptiveIHOP
             -XX:InitiatingHeapOccupancyPercent=75 -XX:G1ConcRefinementThreads=0
             -XX:TrimNativeHeapInterval=30000 -XX:-UsePerfData -Xss512k
             -XX:Tier4InvocationThreshold=25000 -XX:Tier4MinInvocationThreshold=3000
-            -XX:Tier4CompileThreshold=75000 -XX:Tier4BackEdgeThreshold=200000'
+            -XX:Tier4CompileThreshold=75000 -XX:Tier4BackEdgeThreshold=200000
+            -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600'
             cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done

@@ -43,23 +43,26 @@ final class DaemonLauncher {
     /// Suitable for a process that is idle most of the time: a small heap that grows if
     /// needed and shrinks again, and the compilers' memory is returned to the system. The slow
     /// compiler waits five times as long as usual: it would work on code that only the start runs.
+    /// It also inlines less, because the daemon runs much code and has no hot loop.
     ///
-    /// G1 collects old objects while the daemon runs, also when it is quiet (JEP 346). The serial
+    /// G1 collects old objects while the daemon runs, also for the `IdleCollector`. The serial
     /// collector would stop a large swarm's leader for as long as an election timeout. It is turned
     /// off by name, because the environment may turn it on. With its usual goal for the time
     /// in pauses, G1 grows the heap of a busy leader to ten times what it needs.
     ///
     /// Marking begins only above the share of the heap that a collection leaves in use, or it would
-    /// never end. A quiet daemon collects every two minutes, as Go does. The thread for refinement
-    /// would wake twenty times a second, and has little to do for immutable objects.
+    /// never end. The thread for refinement would wake twenty times a second, and has little to do
+    /// for immutable objects.
     private static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
-            "-XX:G1HeapRegionSize=1m", "-XX:G1PeriodicGCInterval=120000", "-Xms12m",
+            "-XX:G1HeapRegionSize=1m", "-XX:+ExplicitGCInvokesConcurrent",
+            "-Dswarm.concurrentGc=true", "-Xms12m",
             "-XX:MaxRAMPercentage=50", "-XX:GCTimeRatio=1", "-XX:MaxHeapFreeRatio=40",
             "-XX:MinHeapFreeRatio=30", "-XX:-G1UseAdaptiveIHOP",
             "-XX:InitiatingHeapOccupancyPercent=75", "-XX:G1ConcRefinementThreads=0",
             "-XX:TrimNativeHeapInterval=30000", "-XX:-UsePerfData", "-Xss512k",
             "-XX:Tier4InvocationThreshold=25000", "-XX:Tier4MinInvocationThreshold=3000",
-            "-XX:Tier4CompileThreshold=75000", "-XX:Tier4BackEdgeThreshold=200000");
+            "-XX:Tier4CompileThreshold=75000", "-XX:Tier4BackEdgeThreshold=200000",
+            "-XX:MaxInlineLevel=5", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600");
 
     private DaemonLauncher() {
     }

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import swarm.http.HttpServer;
 import swarm.http.ServerLimits;
 import swarm.io.disk.StateDir;
@@ -90,7 +91,10 @@ public final class Daemon {
             ports.start(server, lifecycle);
             JarClasses.loadAll(log);
             log.info("swarm daemon ready on " + settings.host());
-            over.await();
+            IdleCollector collector = IdleCollector.ofThisProcess();
+            while (!over.await(IdleCollector.CHECK_MS, TimeUnit.MILLISECONDS)) {
+                collector.check();
+            }
             announceStop(lifecycle.member());
             lifecycle.transferLeadership();
             server.stop(STOP_MS);
