@@ -374,7 +374,7 @@ public final class Dispatcher implements ControlLoop {
 
     private void register(View latestView, Moment moment) {
         registering.forEach((node, waiting) -> refusal(latestView, node, waiting).ifPresentOrElse(
-                refused -> outgoing.add(new Outgoing(waiting.agent(), refused)), () -> {
+                refused -> refuse(waiting.agent(), refused), () -> {
                     String id = Ids.random(moment.random());
                     sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
                             waiting.request(), routes));
@@ -385,6 +385,13 @@ public final class Dispatcher implements ControlLoop {
                     markBusy(node, session -> session.suppress(suppressed));
                 }));
         registering.clear();
+    }
+
+    /// The holder of the node's session is sent a message too. If its host has rebooted, that
+    /// resets the connection, and the next registration succeeds.
+    private void refuse(AgentId agent, AgentMessage.ToAgent refusal) {
+        outgoing.add(new Outgoing(agent, refusal));
+        markBusy(agent.node(), NodeSession::membershipChanged);
     }
 
     /// Returns why a registration is refused. The deletion of the node may not be committed and can
@@ -408,8 +415,8 @@ public final class Dispatcher implements ControlLoop {
     /// A host that has lost power has not closed its connection.
     private static String inUse(String addr, String asking) {
         return addr.equals(asking)
-                ? " still has a connection from " + addr + ": after a reboot, wait until that has "
-                        + "timed out; otherwise another machine there has a copy of its state"
+                ? " still has a connection from " + addr + ": after a reboot, that ends by "
+                        + "itself; otherwise another machine there has a copy of its state"
                 : " is in use by another machine, at " + addr + ", and this one has a copy of its "
                         + "state: stop the daemon here, empty its state directory, and let it join "
                         + "as a new node";

@@ -102,7 +102,7 @@ class DispatcherTest extends DispatcherFixture {
         dispatcher.onLinkClosed(copy);
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         receive(N1, new AgentMessage.Heartbeat(session));
-        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 0)), settle());
+        assertEquals(new AgentMessage.HeartbeatAck(session, 1_000, 0), settle().getFirst());
         dispatcher.onLinkClosed(agent(N1));
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         round();
