@@ -138,7 +138,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     private boolean awaitsProof(Task old, Task next) {
-        return old.serves() && Task.BY_AGE.compare(old, next) < 0 && elsewhere(old, next)
+        return slot.mayHaveRunBefore(old, next)
+                || old.serves() && Task.BY_AGE.compare(old, next) < 0 && elsewhere(old, next)
                 && slot.storage(next).hasData() && slot.record().isOnProbation(next)
                 && (slot.storage(old) == Storage.LOCAL
                         || slot.storage(old) == Storage.SHARED && phase(old) == Phase.LOST);

@@ -133,6 +133,15 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                         .filter(holder -> holder.task() > old.firstVersion().index()).isEmpty());
     }
 
+    /// Returns whether the slot's first task may have run unreported on a node that was lost. Its
+    /// replacement is then on probation, although the slot has no home yet.
+    public boolean mayHaveRunBefore(Task old, Task next) {
+        return old.wanted() && old.state().before(TaskState.RUNNING) && old.nodeId().isPresent()
+                && !old.nodeId().equals(next.nodeId()) && Task.BY_AGE.compare(old, next) < 0
+                && old.specVersion().equals(next.specVersion()) && next.serves()
+                && storage(next) == Storage.LOCAL && home(next).isEmpty();
+    }
+
     /// Returns whether the slot gets no further task until its service changes.
     public boolean finished() {
         return record.restarts().filter(SlotRecord.Restarts::finished).isPresent();

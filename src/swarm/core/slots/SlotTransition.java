@@ -54,7 +54,8 @@ final class SlotTransition {
             return record.with(Optional.empty(), record.restarts());
         }
         List<Task> ran = slot.tasks().reversed().stream().filter(task -> task.hasRun()
-                && slot.storage(task).hasData()).toList();
+                && slot.storage(task).hasData() && slot.tasks().stream()
+                        .noneMatch(old -> slot.mayHaveRunBefore(old, task))).toList();
         Optional<Task> first = Stream.concat(ran.reversed().stream().filter(Task::serves),
                 ran.stream()).findFirst().filter(task -> slot.storage(task) == Storage.LOCAL
                         ? slot.home(task).isEmpty() : record.holder().isEmpty());

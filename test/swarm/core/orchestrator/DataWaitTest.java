@@ -189,6 +189,24 @@ final class DataWaitTest {
         assertEquals(1, leader.view.tasksOn(other).size());
     }
 
+    @Test void firstTaskThatHasRunUnseenKeepsTheSlotIfItsNodeReturnsInTime() {
+        for (long awayMs : List.of(20_000L, 40_000L)) {
+            LeaderFixture leader = LeaderFixtures.all();
+            NodeId lost = leader.node("n1");
+            ServiceId db = leader.service("db", spec(1, "i", "", ""));
+            NodeId other = leader.node("n2");
+            leader.setStatus(lost, Node.State.DOWN);
+            leader.pass(31_000);
+            leader.runAgents();
+            leader.pass(awayMs);
+            leader.setStatus(lost, Node.State.READY);
+            leader.runAgents();
+            Optional<NodeId> home = Optional.of(awayMs < 30_000 ? lost : other);
+            assertEquals(List.of(home), leader.desired(db).stream().map(Task::nodeId).toList());
+            assertEquals(home, leader.view.slotRecord("db/1").orElseThrow().home());
+        }
+    }
+
     @Test void standInDoesNotJoinTheFirstTaskWhenItsNodeReturns() {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId node = leader.node("n1");
