@@ -3,6 +3,7 @@ package sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import swarm.json.Json;
@@ -27,6 +28,8 @@ final class ServiceOperations {
     private final RandomGenerator random;
     private final List<Kind> kinds;
     private final RandomSpecs specs;
+    /// The homes that removed services have left, by the names of service and slot.
+    private final TreeMap<String, TreeMap<String, SimHost>> homes = new TreeMap<>();
 
     ServiceOperations(MaintenanceWorld world, RandomGenerator random) {
         this.world = world;
@@ -184,10 +187,14 @@ final class ServiceOperations {
     /// Removes a service, and creates one with the same name and volume in any mode.
     private void recreate(Workload old) {
         remove(old);
+        TreeMap<String, SimHost> known = homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());
+        for (ExpectedSlot slot : oracle.slotsOf(old)) {
+            slot.home.ifPresentOrElse(home -> known.put(slot.name, home),
+                    () -> known.remove(slot.name));
+        }
         Workload service = create(old.name(), old.data);
         if (service.local()) {
-            oracle.slotsOf(old).stream().filter(slot -> slot.home.isPresent())
-                    .forEach(slot -> oracle.slot(service, slot.name).home = slot.home);
+            known.forEach((name, home) -> oracle.slot(service, name).home = Optional.of(home));
         }
     }
 
