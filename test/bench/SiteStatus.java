@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// The time of the installed `swarm status` on one manager without an engine. Each service has ten
+/// The time of the installed `swarm status` on one manager, which is drained. Each service has ten
 /// tasks, which wait, so each is reported as a problem.
 final class SiteStatus {
     private static final int REPLICAS = 10;
@@ -19,6 +19,7 @@ final class SiteStatus {
     static String run(Installation installed, int services) throws IOException {
         try (Lab lab = Lab.ofProcesses(); ApiClient api = new ApiClient(lab)) {
             lab.startProgram(List.of(installed.program(), "daemon", "--engine", "none")).init();
+            Site.at(api).setAvailability(api.list("/nodes").getFirst().str("ID"), "drain");
             for (int i = 0; i < services; i++) {
                 api.ask("POST", "/services/create", """
                         {"Name":"app%d","TaskTemplate":{"ContainerSpec":{"Image":"none"}},

@@ -1,5 +1,6 @@
 package swarm.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Phrases;
@@ -28,15 +29,23 @@ final class ReportedProblems {
 
     /// Returns the error of a task of this service, if it is of this kind.
     static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
+        return ofTask(service, task).filter(problem -> problem.is(kind));
+    }
+
+    static Optional<Problem> ofTask(String service, Json.Obj task) {
         Json.Obj status = task.obj("Status");
-        return typed(status).stream().findFirst()
-                .or(() -> Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err")))
-                .filter(problem -> problem.is(kind));
+        return status.arr(PROBLEMS).isEmpty()
+                ? Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err"))
+                : Optional.of(typed(status).getFirst());
     }
 
     static List<Problem> typed(Json.Obj owner) {
-        return owner.arr(PROBLEMS).stream().map(Json::asObj).map(json -> new Problem(
-                json.str("Kind"), json.str("Subject"), json.str("Cause"), json.str("Remedy")))
-                .toList();
+        List<Problem> problems = new ArrayList<>();
+        for (Json each : owner.arr(PROBLEMS)) {
+            Json.Obj json = each.asObj();
+            problems.add(new Problem(json.str("Kind"), json.str("Subject"), json.str("Cause"),
+                    json.str("Remedy")));
+        }
+        return problems;
     }
 }

@@ -23,6 +23,7 @@ final class StatusProblems {
     private static final int PROMOTED = 2;
     /// The remedy for a node whose problems name none.
     private static final String CHECK = "Check its daemon, for example with `journalctl -u swarm`.";
+    private static final Problem UNTYPED = Kind.OTHER.of("");
     private static final int NAMES_MAX = 5;
     private static final int REASON_MAX = 200;
     private static final Comparator<Json.Obj> BY_TIME =
@@ -124,20 +125,27 @@ final class StatusProblems {
     }
 
     private void checkService(Json.Obj service, TreeMap<String, String> names) {
-        List<Json.Obj> tasks = service.arr("Tasks").stream().map(Json::asObj).toList();
         String name = SwarmState.name(service);
         Json.Obj count = service.obj("ServiceStatus");
         Json.Obj update = service.obj("UpdateStatus");
         boolean isJob = !service.find("JobStatus").isEmpty();
         boolean lacks = !isJob
                 && count.num("RunningTasks") + service.num("DoneSlots") < count.num("DesiredTasks");
-        // A task that a reboot has ended is no problem once it is replaced.
-        List<Json.Obj> failed = tasks.stream().filter(task -> hasFailed(name, task) && (lacks
-                || isJob || ReportedProblems.ofTask(name, task, Kind.INTERRUPTED).isEmpty()))
-                .toList();
+        List<Json.Obj> ofData = new ArrayList<>();
+        List<Json.Obj> failed = new ArrayList<>();
+        for (Json task : service.arr("Tasks")) {
+            Problem problem = ReportedProblems.ofTask(name, task.asObj()).orElse(UNTYPED);
+            // A task that a reboot has ended is no problem once it is replaced.
+            boolean counts = lacks || isJob || !problem.is(Kind.INTERRUPTED);
+            if (problem.concernsData()) {
+                ofData.add(task.asObj());
+            } else if (counts && hasFailed(task.asObj())) {
+                failed.add(task.asObj());
+            }
+        }
         boolean paused = update.str("State").endsWith("paused");
         problems.addAll(ReportedProblems.typed(count));
-        boolean waits = checkData(name, tasks);
+        boolean waits = !ofData.isEmpty() && checkData(name, ofData);
         Optional<Json.Obj> last = failed.stream().max(BY_TIME);
         String running = !lacks ? "" : count.num("RunningTasks") + " of "
                 + count.num("DesiredTasks") + " tasks run. ";
@@ -191,11 +199,8 @@ final class StatusProblems {
     }
 
     /// Whether the task says why it does not run, and this still matters.
-    private boolean hasFailed(String service, Json.Obj task) {
+    private boolean hasFailed(Json.Obj task) {
         return !error(task).isEmpty()
-                && ReportedProblems.ofTask(service, task, Kind.DATA_AWAITED).isEmpty()
-                && ReportedProblems.ofTask(service, task, Kind.DATA_IN_USE).isEmpty()
-                && ReportedProblems.ofTask(service, task, Kind.DATA_LEFT).isEmpty()
                 && (List.of("ready", "running").contains(task.str("DesiredState"))
                         || changedAt(task).isAfter(state.now().minus(RECENT)));
     }

@@ -34,20 +34,19 @@ import swarm.json.RecordCodec;
 /// - `Tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
 ///   task that should run and of one that should not.
 final class TaskSummary {
-    private static final List<Problem.Kind> OF_DATA =
-            List.of(Problem.Kind.DATA_AWAITED, Problem.Kind.DATA_IN_USE, Problem.Kind.DATA_LEFT);
     private static final BinaryOperator<Task> LATER =
             BinaryOperator.maxBy(Comparator.comparing(task -> task.status().timestamp()));
 
     private TaskSummary() { }
 
     /// Walks the tasks once, which is several times as fast as looking up those of each service.
+    /// The items are in the order of their names, which leaves the client little to sort.
     static ApiResponse list(View view) {
         Map<String, List<Task>> byService = new LinkedHashMap<>();
         for (Task task : view.tasks()) {
             byService.computeIfAbsent(task.serviceId().text(), _ -> new ArrayList<>()).add(task);
         }
-        return ApiResponse.list(() -> view.services().stream().map(service ->
+        return ApiResponse.list(() -> view.serviceTable().withNamePrefix("").map(service ->
                 of(service, byService.getOrDefault(service.key(), List.of()), view)));
     }
 
@@ -127,7 +126,7 @@ final class TaskSummary {
         TreeMap<Boolean, Task> latest = new TreeMap<>();
         for (Task task : tasks) {
             Optional<Problem> problem = TaskApi.problem(view, task);
-            if (problem.isPresent() && OF_DATA.stream().anyMatch(problem.get()::is)) {
+            if (problem.isPresent() && problem.get().concernsData()) {
                 if (task.wanted()) {
                     found.add(task);
                 }

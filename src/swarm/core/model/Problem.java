@@ -97,6 +97,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// Reported or stored without a kind.
         OTHER;
 
+        private final String word = name().toLowerCase(Locale.ROOT);
         private final String remedy;
 
         Kind() {
@@ -119,8 +120,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
         /// Returns a problem of a service that concerns the named node.
         public Problem about(String subject, String cause, String service) {
-            return new Problem(word(), subject, cause,
-                    String.format(Locale.ROOT, remedy, subject, service));
+            return new Problem(word, subject, cause,
+                    remedy.replace("%2$s", service).replace("%1$s", subject));
         }
 
         /// Returns a problem as [#of] does, or none if the cause is empty.
@@ -132,10 +133,6 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         public boolean isIn(List<Problem> problems) {
             return problems.stream().anyMatch(problem -> problem.is(this));
         }
-
-        private String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 
     /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
@@ -146,7 +143,12 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     }
 
     public boolean is(Kind other) {
-        return kind.equals(other.word());
+        return kind.equals(other.word);
+    }
+
+    /// Whether a task waits for its data, or has left it.
+    public boolean concernsData() {
+        return is(Kind.DATA_AWAITED) || is(Kind.DATA_IN_USE) || is(Kind.DATA_LEFT);
     }
 
     /// Whether nothing has failed, so that no monitor should alert.
