@@ -14,7 +14,7 @@ import java.util.Set;
 import run.ProcessorTime;
 
 /// The processor time that one change of a [Site] costs, until its tasks run: on the leader, and on
-/// all simulated nodes together. The time that they use while nothing happens is subtracted.
+/// one simulated node. The time that they use while nothing happens is subtracted.
 final class SiteCosts {
     /// The pause between two changes, so that they do not share the rounds of the leader.
     private static final Duration PACE = Duration.ofMillis(150);
@@ -115,7 +115,7 @@ final class SiteCosts {
     String beside(SiteCosts small, int smallServices, int services) {
         StringBuilder text = new StringBuilder(String.format(Locale.ROOT,
                 "%-40s %17s %17s%n  %-38s %8d %8d %8d %8d%n", "processor time of a change, in ms",
-                "the leader", "all nodes", "services", smallServices, services, smallServices,
+                "the leader", "a node", "services", smallServices, services, smallServices,
                 services));
         costs.forEach((name, cost) -> text.append(row(name, small.costs.get(name), cost)));
         return text + row("nothing, for a second", small.idleSecond(), idleSecond());
@@ -127,7 +127,7 @@ final class SiteCosts {
     }
 
     private static String row(String name, Cost small, Cost large) {
-        return String.format(Locale.ROOT, "  %-38s %8.1f %8.1f %8.1f %8.1f%n", name,
+        return String.format(Locale.ROOT, "  %-38s %8.1f %8.1f %8.2f %8.2f%n", name,
                 small.leaderMs, large.leaderMs, small.nodesMs, large.nodesMs);
     }
 }

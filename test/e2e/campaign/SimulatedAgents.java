@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import sim.SimEngine;
@@ -41,6 +42,7 @@ import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.TlsInfo;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.roles.SavedEpoch;
 import swarm.core.routes.RouteOutput;
 import swarm.io.transport.ManagerLink;
@@ -55,9 +57,17 @@ import swarm.runtime.Time;
 
 /// Many nodes in one process: real agents with simulated engines. They join real managers with the
 /// worker token and are connected to them over TLS, each with a key of its own.
+///
+/// Hundreds of hosts would have hundreds of processors. So all members receive and decode the
+/// tables of their networks, but only some keep them. The managers' work is the same.
 public final class SimulatedAgents implements AutoCloseable {
     /// The number of concurrent joins.
     private static final int JOINS = 8;
+    /// One in this many members keeps the tables.
+    private static final int TABLES_EVERY = 20;
+    /// The agents take turns. All at once would starve the few threads that carry all links.
+    private static final Semaphore TURNS =
+            new Semaphore(Runtime.getRuntime().availableProcessors(), true);
     private static final int TRIES_MAX = 20;
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     private static final long IDLE_MS = 60_000;
@@ -75,7 +85,8 @@ public final class SimulatedAgents implements AutoCloseable {
             List<Future<Member>> coming = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 String address = "10.78." + i / 250 + "." + (1 + i % 250);
-                coming.add(joins.submit(() -> joined(manager, token).start(address)));
+                boolean tables = i % TABLES_EVERY == 0;
+                coming.add(joins.submit(() -> joined(manager, token).start(address, tables)));
             }
             for (Future<Member> each : coming) {
                 agents.members.add(each.get());
@@ -142,11 +153,11 @@ public final class SimulatedAgents implements AutoCloseable {
         members.forEach(member -> member.kill(container));
     }
 
-    /// The processor time of all members' agents and engines, since they were last cut off.
+    /// The mean processor time of the members that keep tables, since they were last cut off.
     public double processorMs() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return members.stream().mapToLong(member ->
-                threads.getThreadCpuTime(member.thread.threadId())).sum() / 1e6;
+        return members.stream().filter(member -> member.keepsTables).mapToLong(member ->
+                threads.getThreadCpuTime(member.thread.threadId())).average().orElse(0) / 1e6;
     }
 
     /// The number of members whose session was granted after a moment of System.nanoTime.
@@ -192,6 +203,7 @@ public final class SimulatedAgents implements AutoCloseable {
         private volatile List<String> managers;
         /// The start of the current session, by System.nanoTime; 0 without a session.
         private volatile long sessionSince;
+        private volatile boolean keepsTables;
 
         Member(String id, Dialer dialer, Json.Obj joined) {
             this.id = id;
@@ -207,13 +219,17 @@ public final class SimulatedAgents implements AutoCloseable {
         /// The links of all members share a few carrier threads, which are not time-sliced. So a
         /// reader yields, or its backlog would hold up the heartbeats of other members.
         private void receive(AgentInput input) {
-            inputs.add(input);
+            if (keepsTables
+                    || !(input instanceof AgentInput.FromManager(AgentMessage.Networks _))) {
+                inputs.add(input);
+            }
             Thread.yield();
         }
 
         /// Runs the member until it has a session, so that the number of
         /// concurrent joins is limited.
-        Member start(String address) throws IOException {
+        Member start(String address, boolean tables) throws IOException {
+            keepsTables = tables;
             inputs.add(new AgentInput.DataPathRead(
                     new DataPath(address, true, List.of(address), 1_500, true)));
             resume();
@@ -251,7 +267,16 @@ public final class SimulatedAgents implements AutoCloseable {
         private void run() {
             try {
                 while (true) {
-                    work(Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS)));
+                    List<AgentInput> taken = new ArrayList<>();
+                    Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS))
+                            .ifPresent(taken::add);
+                    TURNS.acquire();
+                    try {
+                        inputs.drainTo(taken);
+                        work(taken);
+                    } finally {
+                        TURNS.release();
+                    }
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
@@ -262,8 +287,8 @@ public final class SimulatedAgents implements AutoCloseable {
             return Math.clamp(Math.min(agent.deadline(), engine.next()) - now(), 0, IDLE_MS);
         }
 
-        private synchronized void work(Optional<AgentInput> input) {
-            input.ifPresent(this::step);
+        private synchronized void work(List<AgentInput> taken) {
+            taken.forEach(this::step);
             engine.run(now()).forEach(this::step);
             engine.calls().clear();
             if (agent.deadline() <= now()) {
