@@ -56,7 +56,7 @@ public final class Agent {
     private final DependencyStore held = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
-    private final TaskMachines machines = new TaskMachines(calls);
+    private final TaskMachines machines = new TaskMachines(calls, held);
     private final SavedLines lines = new SavedLines(machines);
 
     /// True once this session has brought the full set of assignments. Nothing is removed before
@@ -282,6 +282,7 @@ public final class Agent {
     private void onNeeded(AgentMessage.AssignDependency assignDependency, List<AgentOutput> out) {
         if (follows(assignDependency.number(), out)) {
             held.hold(assignDependency.file());
+            machines.wakeFor(assignDependency.file());
             acknowledge(assignDependency.number(), out);
         }
     }

@@ -44,9 +44,10 @@ final class DependencyStore {
         use.takeUnused().forEach(held::remove);
     }
 
-    /// True if all secrets and configs of the task are present.
-    boolean completeFor(Task task) {
-        return task.files().stream().allMatch(file -> held.containsKey(file.id()));
+    /// Returns the id of a secret or config that the task lacks; empty if it has all.
+    Optional<String> missingFor(Task task) {
+        return task.files().stream().map(FileReference::id).filter(id -> !held.containsKey(id))
+                .findFirst();
     }
 
     /// Returns the files of a task. `data` has the fields that templates can refer to. A secret or

@@ -445,7 +445,7 @@ final class TaskMachine {
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
         if (state() != TaskState.PREPARING || task.shouldStop()
-                || !run.hasImage || run.plan.isPresent() || !held.completeFor(task)) {
+                || !run.hasImage || run.plan.isPresent() || held.missingFor(task).isPresent()) {
             return false;
         }
         try {

@@ -14,14 +14,15 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import swarm.core.agent.PendingCalls.Lane;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Dependency;
 import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 
 /// The machines of a node's tasks. Most tasks run or have ended, and change only when an input
 /// concerns them. Their machines are idle, and a step of the agent advances only the others. So
-/// are machines whose next call has to wait for other calls: a node may get thousands of tasks at
-/// once.
+/// are machines that wait for other calls, or for a secret or config: a node may get thousands of
+/// tasks at once.
 ///
 /// Invariant: an idle machine does not change. A caller wakes the machine that it changes, and all
 /// of them if it changes something that running or ended tasks depend on.
@@ -38,10 +39,15 @@ final class TaskMachines {
 
     /// The idle ones that wait for room for a call, by its lane.
     private final Map<Lane, TreeSet<TaskId>> queued = new EnumMap<>(Lane.class);
-    private final PendingCalls calls;
+    /// The idle ones that wait for a secret or config, by its id. Some may have been woken since.
+    private final Map<String, TreeSet<TaskId>> awaiting = new TreeMap<>();
 
-    TaskMachines(PendingCalls calls) {
+    private final PendingCalls calls;
+    private final DependencyStore held;
+
+    TaskMachines(PendingCalls calls, DependencyStore held) {
         this.calls = calls;
+        this.held = held;
     }
 
     void add(TaskMachine machine) {
@@ -83,6 +89,7 @@ final class TaskMachines {
         active.putAll(all);
         idle.clear();
         queued.clear();
+        awaiting.clear();
         return active();
     }
 
@@ -94,6 +101,11 @@ final class TaskMachines {
                 || machine.task().containerName().equals(name)).toList();
     }
 
+    /// Makes the machines active that wait for this secret or config.
+    void wakeFor(Dependency file) {
+        Optional.ofNullable(awaiting.remove(file.id())).ifPresent(ids -> ids.forEach(this::wake));
+    }
+
     /// Wakes one queued machine after the other and lets it `advance`, while its lane has room.
     void wakeQueued(Consumer<TaskMachine> advance) {
         queued.forEach((lane, tasks) -> {
@@ -103,11 +115,15 @@ final class TaskMachines {
         });
     }
 
-    /// Makes a machine idle if it has nothing to do or to wait for, except room for a call.
+    /// Makes a machine idle if it has nothing to do or to await but a file or room for a call.
     void idleIfPossible(TaskMachine machine, long now, boolean alone) {
         Optional<EngineCall> call = machine.nextCall(now);
-        if (machine.deadline(now, alone) == NEVER
-                && call.map(next -> !calls.room(next)).orElseGet(() -> isDone(machine))) {
+        Optional<String> file = machine.status().state() == TaskState.PREPARING
+                && !machine.forgotten() ? held.missingFor(machine.task()) : Optional.empty();
+        if (machine.deadline(now, alone) == NEVER && call.map(next -> !calls.room(next))
+                .orElseGet(() -> isDone(machine) || file.isPresent())) {
+            file.ifPresent(id ->
+                    awaiting.computeIfAbsent(id, _ -> new TreeSet<>()).add(machine.id()));
             active.remove(machine.id());
             machine.containerId().ifPresent(id -> idle.put(id, machine));
             call.ifPresent(next -> queued.computeIfAbsent(PendingCalls.lane(next),
