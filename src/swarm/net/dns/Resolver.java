@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import swarm.runtime.Time;
 
 /// Forwards one query for a name outside the swarm to the upstream servers, by datagrams or, if
 /// `stream` is set, over TCP.
@@ -26,8 +27,8 @@ record Resolver(DnsMessage query, boolean stream) {
     static final int SERVERS_MAX = 3;
 
     private static final int PORT = 53;
-    private static final long LATE_NANOS = 1_000_000_000L;
-    private static final long TIMEOUT_NANOS = 3_700_000_000L;
+    private static final long LATE_MS = 1_000;
+    private static final long TIMEOUT_MS = 3_700;
 
     /// The reply of the server at this place in the list; empty if it failed or refused.
     private record Outcome(int place, Optional<byte[]> reply) { }
@@ -59,16 +60,16 @@ record Resolver(DnsMessage query, boolean stream) {
         TreeMap<Integer, byte[]> replies = new TreeMap<>();
         TreeMap<Integer, String> open = new TreeMap<>();
         servers.forEach(server -> open.put(open.size(), server));
-        long end = System.nanoTime() + TIMEOUT_NANOS;
-        while (System.nanoTime() < end && !open.isEmpty()
+        long end = Time.now() + TIMEOUT_MS;
+        while (Time.now() < end && !open.isEmpty()
                 && (replies.isEmpty() || open.firstKey() < replies.firstKey())) {
             int next = asked.size();
             if (next < servers.size()) {
                 asked.add(Thread.ofVirtual().name("dns-upstream")
                         .start(() -> outcomes.add(new Outcome(next, ask(servers.get(next))))));
             }
-            Optional.ofNullable(outcomes.poll(Math.min(LATE_NANOS, end - System.nanoTime()),
-                    TimeUnit.NANOSECONDS)).ifPresent(outcome -> {
+            Optional.ofNullable(outcomes.poll(Math.min(LATE_MS, end - Time.now()),
+                    TimeUnit.MILLISECONDS)).ifPresent(outcome -> {
                         open.remove(outcome.place());
                         outcome.reply().ifPresent(reply -> replies.put(outcome.place(), reply));
                     });

@@ -13,6 +13,7 @@ import swarm.core.model.Network;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskNetwork;
 import swarm.net.dns.DnsServer;
+import swarm.runtime.Time;
 
 /// Checks that the queries of a network's containers arrive at a daemon. Our rules cannot open a
 /// firewall that is written with nftables, and another program may have the port.
@@ -24,9 +25,9 @@ import swarm.net.dns.DnsServer;
 /// Owned by one thread, which calls `check` from time to time. It never waits for an answer.
 final class DnsProbe {
     /// The time for an answer, and the number of probes in a row that must have none.
-    private static final long ANSWER_NANOS = 900_000_000L;
+    private static final long ANSWER_MS = 900;
     private static final int LOST_MAX = 4;
-    private static final long INTERVAL_NANOS = 9_000_000_000L;
+    private static final long INTERVAL_MS = 9_000;
     private static final int IP_HEADER_BYTES = 20;
     private static final int UDP_HEADER_BYTES = 8;
     private static final int PACKET_BYTES_MAX = 128;
@@ -35,8 +36,8 @@ final class DnsProbe {
     private final DnsServer server;
     /// The socket of the last probe, until that is answered or lost.
     private Optional<DatagramChannel> pending = Optional.empty();
-    /// When the last probe was sent, in monotonic ns.
-    private long sentAt = System.nanoTime() - INTERVAL_NANOS;
+    /// When the last probe was sent, in monotonic ms.
+    private long sentAt = Time.now() - INTERVAL_MS;
     /// The number of probes that were lost since the last answer.
     private int lost;
 
@@ -48,13 +49,13 @@ final class DnsProbe {
     /// Evaluates the last probe, and sends the next one if that is due. This machine receives the
     /// packets of the network's tunnel at `tunnel`.
     void check(InetSocketAddress tunnel) throws IOException {
-        long age = System.nanoTime() - sentAt;
-        if (pending.isPresent() && age > ANSWER_NANOS) {
+        long age = Time.now() - sentAt;
+        if (pending.isPresent() && age > ANSWER_MS) {
             lost = answered(pending.get()) ? 0 : lost + 1;
             close();
         }
-        if (pending.isEmpty() && (lost > 0 || age > INTERVAL_NANOS)) {
-            sentAt = System.nanoTime();
+        if (pending.isEmpty() && (lost > 0 || age > INTERVAL_MS)) {
+            sentAt = Time.now();
             pending = Optional.of(DatagramChannel.open());
             send(pending.get(), tunnel);
         }

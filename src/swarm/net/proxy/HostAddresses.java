@@ -9,18 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Subnet;
 import swarm.runtime.HostInterface;
+import swarm.runtime.Time;
 
 /// The addresses at which a node binds its published ports: all of the host's, or a single one.
 ///
 /// Used only by the proxy's thread.
 final class HostAddresses {
     /// Listing the interfaces takes milliseconds on a host with many containers.
-    private static final long FRESH_NS = 2_500_000_000L;
+    private static final long FRESH_MS = 2_500;
 
     private final Optional<InetAddress> only;
-    /// The addresses of the interfaces at `readAt`, which is in ns of `System.nanoTime`.
+    /// The addresses of the interfaces at `readAt`, which is in monotonic ms.
     private List<InetAddress> known = List.of();
-    private long readAt = System.nanoTime() - FRESH_NS;
+    private long readAt = Time.now() - FRESH_MS;
 
     HostAddresses(Optional<InetAddress> only) {
         this.only = only;
@@ -43,8 +44,8 @@ final class HostAddresses {
 
     /// Returns the addresses of the interfaces, except link-local ones.
     List<InetAddress> all() {
-        if (System.nanoTime() - readAt >= FRESH_NS) {
-            readAt = System.nanoTime();
+        if (Time.now() - readAt >= FRESH_MS) {
+            readAt = Time.now();
             try {
                 known = HostInterface.readAll().stream().flatMap(each -> each.ips().stream())
                         .filter(address -> !address.isLinkLocalAddress()).distinct().toList();

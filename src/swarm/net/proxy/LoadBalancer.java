@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import swarm.runtime.Time;
 
 /// The tasks behind one published port, used in turn. An unreachable task is reported once and is
 /// tried after all others for some seconds. So a lost node delays one client, not every client.
 final class LoadBalancer {
-    private static final long UNREACHABLE_NS = 5_000_000_000L;
+    private static final long UNREACHABLE_MS = 5_000;
 
     private final String port;
     private final Consumer<String> log;
@@ -19,7 +20,7 @@ final class LoadBalancer {
     private List<Target> targets = List.of();
     /// Number of calls of `next`.
     private int turn;
-    /// When each unreachable target failed last, in ns of `System.nanoTime`. Removed when the
+    /// When each unreachable target failed last, in monotonic ms. Removed when the
     /// target works again or is no longer used.
     private final Map<Target, Long> unreachable = new HashMap<>();
 
@@ -43,13 +44,13 @@ final class LoadBalancer {
         if (!order.isEmpty()) {
             Collections.rotate(order, -Math.floorMod(turn++, order.size()));
         }
-        long now = System.nanoTime();
+        long now = Time.now();
         order.sort((a, b) -> Boolean.compare(isUnreachable(a, now), isUnreachable(b, now)));
         return order;
     }
 
     private boolean isUnreachable(Target target, long now) {
-        return unreachable.containsKey(target) && now - unreachable.get(target) < UNREACHABLE_NS;
+        return unreachable.containsKey(target) && now - unreachable.get(target) < UNREACHABLE_MS;
     }
 
     synchronized void markReachable(Target target) {
@@ -57,7 +58,7 @@ final class LoadBalancer {
     }
 
     synchronized void markUnreachable(Target target, IOException why) {
-        if (targets.contains(target) && unreachable.put(target, System.nanoTime()) == null) {
+        if (targets.contains(target) && unreachable.put(target, Time.now()) == null) {
             log.accept("published port " + port + ": " + target.task() + " at "
                     + target.address().getHostString() + ":" + target.address().getPort()
                     + " is unreachable and is tried last: " + why.getMessage());

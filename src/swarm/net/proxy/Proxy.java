@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import swarm.runtime.Time;
 
 /// Binds published ports and forwards their traffic to tasks. One thread serves all ports and
 /// connections, and never waits for one of them. A port that cannot be bound is tried again
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public final class Proxy implements AutoCloseable {
     /// The most connections, datagrams or reads of one socket before the others have their turn.
     static final int TURN_MAX = 16;
-    private static final long TICK_NS = 1_000_000_000L;
+    private static final long TICK_MS = 1_000;
     /// Holds the largest datagram.
     private static final int BUFFER_BYTES = 64 << 10;
     /// With more UDP ports, only those that are used get a socket for each of the host's addresses.
@@ -50,8 +50,8 @@ public final class Proxy implements AutoCloseable {
     final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     /// See [Mesh#onMissingRule].
     volatile Runnable repair = () -> { };
-    /// When that was called last, in ns of `System.nanoTime`.
-    private long repairedAt = System.nanoTime() - TICK_NS;
+    /// When that was called last, in monotonic ms.
+    private long repairedAt = Time.now() - TICK_MS;
     private final Consumer<String> log;
     private final Consumer<Status> changed;
     /// Null until the first port is set and the thread starts.
@@ -142,16 +142,16 @@ public final class Proxy implements AutoCloseable {
 
     private void run() {
         try (Selector _ = selector) {
-            long tickAt = System.nanoTime();
+            long tickAt = Time.now();
             while (!closed || !applied.isEmpty() || !selector.keys().isEmpty()) {
-                long now = System.nanoTime();
+                long now = Time.now();
                 if (wanted != applied || now - tickAt >= 0) {
-                    tickAt = now + TICK_NS;
+                    tickAt = now + TICK_MS;
                     apply(wanted);
                     udp.expire();
                 } else {
-                    long waitNs = Math.min(tickAt - now, tcp.expire());
-                    selector.select(Proxy::onReady, TimeUnit.NANOSECONDS.toMillis(waitNs) + 1);
+                    long waitMs = Math.min(tickAt - now, tcp.expire());
+                    selector.select(Proxy::onReady, waitMs + 1);
                 }
             }
         } catch (IOException e) {
@@ -211,8 +211,8 @@ public final class Proxy implements AutoCloseable {
     boolean admits(PublishedPort port, InetAddress client) {
         boolean admitted = !port.kernelOnly() || client instanceof Inet6Address
                 || client.isLoopbackAddress() || addresses.all().contains(client);
-        if (!admitted && System.nanoTime() - repairedAt >= TICK_NS) {
-            repairedAt = System.nanoTime();
+        if (!admitted && Time.now() - repairedAt >= TICK_MS) {
+            repairedAt = Time.now();
             repair.run();
         }
         return admitted;

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
+import swarm.runtime.Time;
 
 /// Accepts the connections of all TCP ports, and finds a task for each: if one does not accept,
 /// the next is tried. The client is reset if none accepts, or if it has used up its share of the
@@ -18,8 +19,8 @@ import java.util.function.Consumer;
 /// Used only by the proxy's thread.
 final class TcpProxy {
     /// Connection timeout of a task's machine. TCP repeats a lost first packet after a second.
-    private static final long CONNECT_NS = 1_500_000_000L;
-    private static final long LOG_INTERVAL_NS = 60_000_000_000L;
+    private static final long CONNECT_MS = 1_500;
+    private static final long LOG_INTERVAL_MS = 60_000;
     /// A connection has one socket to the client and one to the task.
     private static final int SOCKETS = 2;
 
@@ -27,14 +28,14 @@ final class TcpProxy {
     private final Consumer<String> log;
     /// The attempts in progress, in the order of their deadlines.
     private final SequencedSet<Attempt> attempts = new LinkedHashSet<>();
-    /// When a refusal was logged last, in ns of `System.nanoTime`.
-    private long loggedAt = System.nanoTime() - LOG_INTERVAL_NS;
+    /// When a refusal was logged last, in monotonic ms.
+    private long loggedAt = Time.now() - LOG_INTERVAL_MS;
 
     /// An accepted client, and the tasks that it has not tried yet.
     private record Client(SocketChannel socket, String name, LoadBalancer balancer,
             Iterator<Target> untried) { }
 
-    /// A connection to a task that is being made. `deadline` is in ns of `System.nanoTime`.
+    /// A connection to a task that is being made. `deadline` is in monotonic ms.
     private record Attempt(Client client, Target target, SocketChannel task, long deadline) { }
 
     TcpProxy(Proxy proxy, Consumer<String> log) {
@@ -71,8 +72,8 @@ final class TcpProxy {
             return;
         }
         TcpConnection.reset(socket);
-        if (System.nanoTime() - loggedAt >= LOG_INTERVAL_NS) {
-            loggedAt = System.nanoTime();
+        if (Time.now() - loggedAt >= LOG_INTERVAL_MS) {
+            loggedAt = Time.now();
             log.accept("published ports refuse further connections of " + from.getHostString()
                     + ": it has used up its share of the daemon's memory or open files");
         }
@@ -82,7 +83,7 @@ final class TcpProxy {
         try {
             while (client.untried().hasNext()) {
                 if (begin(new Attempt(client, client.untried().next(), SocketChannel.open(),
-                        System.nanoTime() + CONNECT_NS))) {
+                        Time.now() + CONNECT_MS))) {
                     return;
                 }
             }
@@ -134,13 +135,13 @@ final class TcpProxy {
         attempt.client().balancer().markUnreachable(attempt.target(), why);
     }
 
-    /// Ends the attempts that have taken too long. Returns the ns until the next one does.
+    /// Ends the attempts that have taken too long. Returns the ms until the next one does.
     long expire() {
         while (!attempts.isEmpty()) {
             Attempt first = attempts.getFirst();
-            long leftNs = first.deadline() - System.nanoTime();
-            if (leftNs > 0) {
-                return leftNs;
+            long leftMs = first.deadline() - Time.now();
+            if (leftMs > 0) {
+                return leftMs;
             }
             abandon(first, new SocketTimeoutException("Connect timed out"));
             tryNext(first.client());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import swarm.runtime.Time;
 
 /// Forwards the datagrams of all UDP ports to tasks, and their replies back. All datagrams from one
 /// port of a client form a session and go to the same task. A session ends after a minute without
@@ -18,7 +19,7 @@ import java.util.SequencedMap;
 ///
 /// Used only by the proxy's thread.
 final class UdpProxy {
-    private static final long IDLE_NS = 60_000_000_000L;
+    private static final long IDLE_MS = 60_000;
 
     private final Proxy proxy;
     /// The sessions of each client that has any, the least recently used first.
@@ -38,7 +39,7 @@ final class UdpProxy {
         private final DatagramChannel task;
         /// Changes once if the session began before the port had a socket for its address.
         private Source source;
-        /// The time of the last datagram in either direction, in ns of `System.nanoTime`.
+        /// The time of the last datagram in either direction, in monotonic ms.
         private long usedAt;
 
         Session(Source source, LoadBalancer balancer, Target target, DatagramChannel task) {
@@ -150,7 +151,7 @@ final class UdpProxy {
         own.remove(session.source);
         own.put(source, session);
         session.source = source;
-        session.usedAt = System.nanoTime();
+        session.usedAt = Time.now();
     }
 
     /// Ends a session whose task does not listen. The client's next datagram goes to another one.
@@ -161,9 +162,9 @@ final class UdpProxy {
 
     /// Ends the sessions that are idle, or whose port is closed.
     void expire() {
-        long now = System.nanoTime();
+        long now = Time.now();
         byClient.values().stream().flatMap(own -> own.values().stream())
-                .filter(one -> now - one.usedAt > IDLE_NS || !one.source.socket().isOpen())
+                .filter(one -> now - one.usedAt > IDLE_MS || !one.source.socket().isOpen())
                 .toList().forEach(this::end);
     }
 

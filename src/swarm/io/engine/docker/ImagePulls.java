@@ -13,6 +13,7 @@ import swarm.http.ClientResponse;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.http.Timeouts;
+import swarm.runtime.Time;
 
 /// The image pulls in progress, each on a thread of its own. The engine reports progress as a
 /// stream, which is read to its end because errors arrive in it, with status 200. The stream may
@@ -69,7 +70,7 @@ final class ImagePulls {
         Pull pull;
         synchronized (this) {
             pull = pulls.computeIfAbsent(key, _ -> new Pull(wanted, present));
-            pull.askedAt = now();
+            pull.askedAt = Time.now();
         }
         Object answer = CompletableFuture.anyOf(pull.answer, pull.news).completeOnTimeout(
                 new EngineAnswer.InProgress(""), ANSWER_MS, TimeUnit.MILLISECONDS).join();
@@ -88,16 +89,12 @@ final class ImagePulls {
 
     /// Cancels pulls that were not requested lately.
     synchronized void sweep() {
-        long oldest = now() - ABANDONED_MS;
+        long oldest = Time.now() - ABANDONED_MS;
         pulls.values().removeIf(pull -> pull.askedAt < oldest && pull.end());
     }
 
     synchronized void close() {
         pulls.values().removeIf(Pull::end);
-    }
-
-    private static long now() {
-        return System.nanoTime() / 1_000_000;
     }
 
     private final class Pull {
@@ -109,9 +106,9 @@ final class ImagePulls {
         private volatile String source = "";
         /// The thread that reads the engine's response. Set once, when it starts.
         private volatile Thread thread;
-        /// When the engine last reported progress, in `now` ms. Set by the thread.
-        private volatile long heardAt = now();
-        /// When the image was last requested, in `now` ms. Guarded by the outer object.
+        /// When the engine last reported progress, in monotonic ms. Set by the thread.
+        private volatile long heardAt = Time.now();
+        /// When the image was last requested, in monotonic ms. Guarded by the outer object.
         private long askedAt;
 
         Pull(EngineCall.EnsureImage wanted, boolean present) {
@@ -125,7 +122,7 @@ final class ImagePulls {
             if (!source.isEmpty()) {
                 return "image " + DockerImages.name(wanted.image()) + ": receiving from " + source;
             }
-            long silentMs = now() - heardAt;
+            long silentMs = Time.now() - heardAt;
             return "still pulling" + (silentMs < SILENT_MS ? "" : ", silent for "
                     + silentMs / 1_000 + " s") + ": " + wanted.image();
         }
@@ -169,7 +166,7 @@ final class ImagePulls {
                 if (call.status() != 200) {
                     return refused(EngineResponse.by(call).message());
                 }
-                String error = new JsonLines(call.body()).error(_ -> heardAt = now());
+                String error = new JsonLines(call.body()).error(_ -> heardAt = Time.now());
                 return error.isEmpty() ? new EngineAnswer.Done() : refused(error);
             }
         }

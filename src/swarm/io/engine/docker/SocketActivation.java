@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import swarm.runtime.Time;
 
 /// Finds out without a connection whether an engine serves its unix socket. With socket activation
 /// systemd has the socket too, and keeps it when the engine is stopped. Any connection would then
@@ -24,7 +25,7 @@ final class SocketActivation {
     private static final int PATH = 7;
     private static final String ACCEPTS = "00010000";
     /// How often all processes are searched while none serves the socket.
-    private static final long LOOK_NS = 1_000_000_000L;
+    private static final long LOOK_MS = 1_000;
 
     private final Path socket;
     /// The socket among the open files of the engine's process, as last found. Guarded by this,
@@ -32,9 +33,9 @@ final class SocketActivation {
     private Optional<Path> served = Optional.empty();
     /// The target of that link.
     private String link = "";
-    /// The result of the last search, and its time in ns of `System.nanoTime`.
+    /// The result of the last search, and its time in monotonic ms.
     private boolean idle;
-    private long lookedAt = System.nanoTime() - LOOK_NS;
+    private long lookedAt = Time.now() - LOOK_MS;
 
     SocketActivation(Path socket) {
         this.socket = socket;
@@ -43,7 +44,7 @@ final class SocketActivation {
     /// Returns whether only systemd has the socket. Returns false if this user cannot find it out.
     synchronized boolean idle() {
         if (served.filter(this::isOpen).isEmpty()
-                && (served.isPresent() || System.nanoTime() - lookedAt >= LOOK_NS)) {
+                && (served.isPresent() || Time.now() - lookedAt >= LOOK_MS)) {
             served = Optional.empty();
             idle = false;
             try {
@@ -51,7 +52,7 @@ final class SocketActivation {
             } catch (IOException hidden) {
                 idle = false;
             }
-            lookedAt = System.nanoTime();
+            lookedAt = Time.now();
         }
         return idle;
     }
