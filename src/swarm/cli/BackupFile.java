@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Set;
 import swarm.io.disk.Backup;
@@ -35,7 +34,7 @@ final class BackupFile {
         Path aside = file.resolveSibling(".backup-" + Long.toHexString(random.nextLong()) + ".tmp");
         FileChannel channel = FileChannel.open(aside,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                FileDisk.OWNER_ONLY);
         aside.toFile().deleteOnExit();
         try (channel) {
             Backup.write(Channels.newOutputStream(channel), passphrase, random, content);

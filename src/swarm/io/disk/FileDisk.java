@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// Threads: any thread may use it, because it has no state except the path.
 /// Source: fdatasync(2) is `force(false)`; a directory is synced by opening it and `force(true)`.
 public final class FileDisk implements Disk {
-    static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+    public static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     /// The JDK keeps a buffer as large as a thread's largest read or write until that thread ends.
     private static final int PART_BYTES = 1 << 18;

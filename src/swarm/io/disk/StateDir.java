@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Optional;
@@ -141,12 +140,11 @@ public final class StateDir implements AutoCloseable {
                     + owner.getName() + ", and this is user " + self().getName());
         }
         Directories.requireTrusted(root);
-        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(root, Directories.OWNER_ONLY.value());
     }
 
     private static void directory(Path path) throws IOException {
-        Files.createDirectory(path, PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectory(path, Directories.OWNER_ONLY);
     }
 
     private static FileLock lock(Path root) throws IOException {

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -65,8 +64,7 @@ public final class TmpfsFiles {
         Path dir = memory.resolve(ours + container + MARK + UUID.randomUUID());
         making.add(dir);
         try {
-            Files.createDirectory(dir, PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(dir, Directories.OWNER_ONLY);
             for (ContainerFile file : files) {
                 Path path = at(dir, file);
                 Files.createDirectories(path.getParent());

@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Optional;
 import java.util.Set;
+import swarm.io.disk.Directories;
 import swarm.io.engine.docker.SharedSocket;
 
 /// The daemon's listening socket. It is bound in a directory that only the daemon can
@@ -34,8 +35,6 @@ final class SocketFile implements AutoCloseable {
     /// (net.core.somaxconn). If the queue of a unix socket is full, a non-blocking client fails at
     /// once, and Go's clients do not block.
     private static final int BACKLOG = Integer.MAX_VALUE;
-    private static final Set<PosixFilePermission> PRIVATE =
-            PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> SHARED =
             PosixFilePermissions.fromString("rw-rw----");
 
@@ -80,7 +79,7 @@ final class SocketFile implements AutoCloseable {
         Path parent = path.getParent();
         Files.createDirectories(parent);
         Path aside = Files.createTempDirectory(parent, ".swarm",
-                PosixFilePermissions.asFileAttribute(PRIVATE));
+                Directories.OWNER_ONLY);
         Path made = aside.resolve("s");
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {

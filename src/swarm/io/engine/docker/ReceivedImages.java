@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.io.disk.Directories;
 
 /// The images that came from other nodes. An engine with another kind of store than the sender's
 /// gives an image another id, and cannot find it by the digest that the service has.
@@ -72,8 +72,7 @@ record ReceivedImages(Path dir) {
     }
 
     private void replace(Path file, byte[] content) throws IOException {
-        Files.createDirectories(dir, PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(dir, Directories.OWNER_ONLY);
         Path written = Files.write(Files.createTempFile(dir, "", ".tmp"), content,
                 StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);

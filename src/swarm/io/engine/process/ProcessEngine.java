@@ -6,7 +6,6 @@ import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -32,6 +31,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Resources;
+import swarm.io.disk.Directories;
 import swarm.io.engine.Engine;
 import swarm.io.engine.FileAccess;
 import swarm.io.engine.HostBoot;
@@ -92,8 +92,7 @@ public final class ProcessEngine implements Engine {
     /// removed by a former daemon are deleted.
     public static ProcessEngine open(Path root, Map<String, String> environment)
             throws IOException {
-        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(root, Directories.OWNER_ONLY);
         ProcessEngine engine = new ProcessEngine(root, environment);
         try (DirectoryStream<Path> found = Files.newDirectoryStream(root)) {
             for (Path dir : found) {
