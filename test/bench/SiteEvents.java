@@ -21,6 +21,7 @@ final class SiteEvents {
     private static final int SERVICES_PER_NODE = 10;
     private static final int NODES_MIN = 10;
     private static final int NODES_MAX = 200;
+    private static final int TABLES_EVERY = 20;
     /// One in this many nodes is lost, and one in this many services is updated.
     private static final int LOST_PART = 10;
     private static final int UPDATED_PART = 20;
@@ -53,8 +54,8 @@ final class SiteEvents {
         int count = Math.clamp(stacks * Site.STACK / SERVICES_PER_NODE, NODES_MIN, NODES_MAX);
         try (SiteManagers managers = new SiteManagers(installed)) {
             managers.form();
-            try (SimulatedAgents nodes = SimulatedAgents.join(count, managers.address(0),
-                    managers.token("Worker"))) {
+            try (SimulatedAgents nodes = SimulatedAgents.join(count, TABLES_EVERY,
+                    managers.address(0), managers.token("Worker"))) {
                 return new SiteEvents(managers, nodes, stacks, size).run();
             } catch (InterruptedException | ExecutionException failed) {
                 throw new IOException(failed);

@@ -39,7 +39,7 @@ public final class AgentsCampaign {
             int leader = cluster.leader(0).orElseThrow();
             long begun = System.nanoTime();
             try (SimulatedAgents crowd =
-                    SimulatedAgents.join(agents, cluster.address(leader),
+                    SimulatedAgents.join(agents, 1, cluster.address(leader),
                     cluster.token("worker"))) {
                 return agents + " agents, " + stopLeader(cluster, leader, crowd, begun, standby);
             }

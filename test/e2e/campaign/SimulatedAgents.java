@@ -42,12 +42,12 @@ import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.TlsInfo;
-import swarm.core.protocol.AgentMessage;
 import swarm.core.roles.SavedEpoch;
 import swarm.core.routes.RouteOutput;
 import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.EpochTracker;
+import swarm.io.wire.FrameChannel;
 import swarm.io.wire.HandshakeConfig;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
@@ -58,13 +58,11 @@ import swarm.runtime.Time;
 /// Many nodes in one process: real agents with simulated engines. They join real managers with the
 /// worker token and are connected to them over TLS, each with a key of its own.
 ///
-/// Hundreds of hosts would have hundreds of processors. So all members receive and decode the
-/// tables of their networks, but only some keep them. The managers' work is the same.
+/// Hundreds of hosts would have hundreds of processors. So all members receive the tables of their
+/// networks, but some may drop them. These have no standby links. The leader sends the same.
 public final class SimulatedAgents implements AutoCloseable {
     /// The number of concurrent joins.
     private static final int JOINS = 8;
-    /// One in this many members keeps the tables.
-    private static final int TABLES_EVERY = 20;
     /// The agents take turns. All at once would starve the few threads that carry all links.
     private static final Semaphore TURNS =
             new Semaphore(Runtime.getRuntime().availableProcessors(), true);
@@ -77,15 +75,16 @@ public final class SimulatedAgents implements AutoCloseable {
     /// The last error of any member that failed to open a link; "" for none.
     private static volatile String lastError = "";
 
-    /// Joins this many nodes, and returns when all have had a session.
-    public static SimulatedAgents join(int count, String manager, String token)
+    /// Joins this many nodes, and returns when all have had a session. One in `tablesEvery` keeps
+    /// the tables of its networks.
+    public static SimulatedAgents join(int count, int tablesEvery, String manager, String token)
             throws InterruptedException, ExecutionException {
         SimulatedAgents agents = new SimulatedAgents();
         try (ExecutorService joins = Executors.newFixedThreadPool(JOINS)) {
             List<Future<Member>> coming = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 String address = "10.78." + i / 250 + "." + (1 + i % 250);
-                boolean tables = i % TABLES_EVERY == 0;
+                boolean tables = i % tablesEvery == 0;
                 coming.add(joins.submit(() -> joined(manager, token).start(address, tables)));
             }
             for (Future<Member> each : coming) {
@@ -212,17 +211,23 @@ public final class SimulatedAgents implements AutoCloseable {
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
                     "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, RANDOM, now());
             around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
-                    () -> dialer, _ -> Optional.empty(), this::receive,
+                    () -> dialer, addr -> dialUnlessFull(dialer, addr), this::receive,
                     problem -> lastError = problem.getMessage());
+        }
+
+        private Optional<FrameChannel> dialUnlessFull(Dialer dialer, String addr) {
+            try {
+                return keepsTables ? Optional.empty() : Optional.of(
+                        new WithoutNetworks(dialer.dial(addr, Protocol.AGENT, PATIENCE_MS)));
+            } catch (IOException leftToTheLink) {
+                return Optional.empty();
+            }
         }
 
         /// The links of all members share a few carrier threads, which are not time-sliced. So a
         /// reader yields, or its backlog would hold up the heartbeats of other members.
         private void receive(AgentInput input) {
-            if (keepsTables
-                    || !(input instanceof AgentInput.FromManager(AgentMessage.Networks _))) {
-                inputs.add(input);
-            }
+            inputs.add(input);
             Thread.yield();
         }
 
@@ -302,7 +307,7 @@ public final class SimulatedAgents implements AutoCloseable {
                     case AgentOutput.ToManager said -> link.send(said.message());
                     case AgentOutput.Call call -> engine.call(call.callId(), call.call(), now());
                     case AgentOutput.Redial redial -> link.redial(redial.to());
-                    case AgentOutput.OpenStandbyLinks _ -> link.openStandbyLinks();
+                    case AgentOutput.OpenStandbyLinks _ when keepsTables -> link.openStandbyLinks();
                     case AgentOutput.RoleAndManagers roleAndManagers ->
                         managers = roleAndManagers.managers();
                     case AgentOutput.Event event -> onEvent(event.event());
@@ -315,7 +320,7 @@ public final class SimulatedAgents implements AutoCloseable {
                                     List.of()));
                     case AgentOutput.Traffic _, AgentOutput.ReportAttached _,
                             AgentOutput.ReleaseAddresses _ -> { }
-                    case AgentOutput.Save _ -> { }
+                    case AgentOutput.Save _, AgentOutput.OpenStandbyLinks _ -> { }
                 }
             }
         }
