@@ -15,9 +15,10 @@ for word; do
     case $word in
     daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
             -XX:+ExplicitGCInvokesConcurrent -Dswarm.concurrentGc=true
+            -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=1
             -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
-            -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=30 -XX:-G1UseAdaptiveIHOP
-            -XX:InitiatingHeapOccupancyPercent=75 -XX:G1ConcRefinementThreads=0
+            -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=15 -XX:-G1UseAdaptiveIHOP
+            -XX:InitiatingHeapOccupancyPercent=70 -XX:G1ConcRefinementThreads=0
             -XX:TrimNativeHeapInterval=30000 -XX:-UsePerfData -Xss512k
             -XX:Tier4InvocationThreshold=25000 -XX:Tier4MinInvocationThreshold=3000
             -XX:Tier4CompileThreshold=75000 -XX:Tier4BackEdgeThreshold=200000

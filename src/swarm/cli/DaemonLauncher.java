@@ -7,15 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -23,6 +19,9 @@ import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.io.disk.Directories;
+import swarm.io.disk.FileDisk;
+import swarm.runtime.Deadline;
+import swarm.runtime.Time;
 
 /// Starts a daemon in the background and waits until its socket responds, or stops the daemon of a
 /// state directory.
@@ -31,8 +30,6 @@ import swarm.io.disk.Directories;
 /// after the terminal is closed, and `ssh host java -jar swarm.jar init` returns. If it ends before
 /// it responds, the last line of its log is reported.
 final class DaemonLauncher {
-    private static final FileAttribute<Set<PosixFilePermission>> PRIVATE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     private static final long PATIENCE_MS = 30_000;
     /// A daemon that uses this much processor time in `PATIENCE_MS` is starting on a crowded
     /// machine, and is waited for. One that waits for something uses less.
@@ -48,17 +45,19 @@ final class DaemonLauncher {
     /// G1 collects old objects while the daemon runs, also for the `IdleCollector`. The serial
     /// collector would stop a large swarm's leader for as long as an election timeout. It is turned
     /// off by name, because the environment may turn it on. With its usual goal for the time
-    /// in pauses, G1 grows the heap of a busy leader to ten times what it needs.
+    /// in pauses, G1 grows the heap of a busy leader to ten times what it needs. With its usual
+    /// steps, the heap grows faster than the garbage, which is then never collected.
     ///
     /// Marking begins only above the share of the heap that a collection leaves in use, or it would
     /// never end. The thread for refinement would wake twenty times a second, and has little to do
     /// for immutable objects.
-    private static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
+    static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
             "-XX:G1HeapRegionSize=1m", "-XX:+ExplicitGCInvokesConcurrent",
-            "-Dswarm.concurrentGc=true", "-Xms12m",
+            "-Dswarm.concurrentGc=true", "-XX:+UnlockExperimentalVMOptions",
+            "-XX:G1ExpandByPercentOfAvailable=1", "-Xms12m",
             "-XX:MaxRAMPercentage=50", "-XX:GCTimeRatio=1", "-XX:MaxHeapFreeRatio=40",
-            "-XX:MinHeapFreeRatio=30", "-XX:-G1UseAdaptiveIHOP",
-            "-XX:InitiatingHeapOccupancyPercent=75", "-XX:G1ConcRefinementThreads=0",
+            "-XX:MinHeapFreeRatio=15", "-XX:-G1UseAdaptiveIHOP",
+            "-XX:InitiatingHeapOccupancyPercent=70", "-XX:G1ConcRefinementThreads=0",
             "-XX:TrimNativeHeapInterval=30000", "-XX:-UsePerfData", "-Xss512k",
             "-XX:Tier4InvocationThreshold=25000", "-XX:Tier4MinInvocationThreshold=3000",
             "-XX:Tier4CompileThreshold=75000", "-XX:Tier4BackEdgeThreshold=200000",
@@ -81,11 +80,10 @@ final class DaemonLauncher {
                 startUnit(host);
                 return known;
             }
-            Files.createDirectories(log.getParent(), PRIVATE);
+            Files.createDirectories(log.getParent(), Directories.OWNER_ONLY);
             Directories.requireTrusted(log.getParent());
             if (!Files.exists(log)) {
-                Files.createFile(log, PosixFilePermissions.asFileAttribute(
-                        PosixFilePermissions.fromString("rw-------")));
+                Files.createFile(log, FileDisk.OWNER_ONLY);
             }
             long begun = Files.size(log);
             Process process = launch(log.toFile(), global);
@@ -120,13 +118,10 @@ final class DaemonLauncher {
 
     private static void startUnit(String host)
             throws CommandException, IOException, InterruptedException {
-        boolean started = SystemdUnit.start();
-        for (long waited = 0; !answers(host); waited += POLL_MS) {
-            if (!started || waited > PATIENCE_MS) {
-                throw CommandException.of("cannot start the daemon: " + SystemdUnit.NAME
-                        + " does not answer on " + host + "; see `journalctl --unit=swarm`");
-            }
-            Thread.sleep(POLL_MS);
+        long patienceMs = SystemdUnit.start() ? PATIENCE_MS : 0;
+        if (!Time.poll(Time.now() + patienceMs, POLL_MS, () -> answers(host))) {
+            throw CommandException.of("cannot start the daemon: " + SystemdUnit.NAME
+                    + " does not answer on " + host + "; see `journalctl --unit=swarm`");
         }
     }
 
@@ -142,18 +137,14 @@ final class DaemonLauncher {
             ProcessHandle daemon = named.get();
             daemon.destroy();
             // A process without a command has ended, even if its parent has not waited for it.
-            for (long waited = 0; daemon.info().command().isPresent(); waited += POLL_MS) {
-                if (waited > STOP_MS) {
-                    throw CommandException.of("cannot stop the daemon: process " + daemon.pid()
-                            + " does not end; end it with `kill -KILL " + daemon.pid() + "`");
-                }
-                Thread.sleep(POLL_MS);
+            if (!Time.poll(Time.now() + STOP_MS, POLL_MS,
+                    () -> daemon.info().command().isEmpty())) {
+                throw CommandException.of("cannot stop the daemon: process " + daemon.pid()
+                        + " does not end; end it with `kill -KILL " + daemon.pid() + "`");
             }
             return "The daemon of " + state + " has stopped.";
         } catch (IOException failed) {
             throw CommandException.of("stop the daemon in " + state, failed);
-        } catch (InterruptedException ended) {
-            throw CommandException.of("interrupted while the daemon was stopping");
         }
     }
 
@@ -169,9 +160,7 @@ final class DaemonLauncher {
         stop(global);
         Thread.ofPlatform().daemon().name("ready").start(() -> {
             try {
-                while (!answers(global.text("host"))) {
-                    Thread.sleep(POLL_MS);
-                }
+                Time.poll(Deadline.NEVER, POLL_MS, () -> answers(global.text("host")));
                 SystemdUnit.ready();
             } catch (IOException | InterruptedException failed) {
                 System.err.println("swarm: cannot report to systemd: " + failed.getMessage());
