@@ -138,11 +138,11 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
     }
 
     private boolean awaitsProof(Task old, Task next) {
-        return slot.mayHaveRunBefore(old, next)
-                || old.serves() && Task.BY_AGE.compare(old, next) < 0 && elsewhere(old, next)
+        return old.serves() && Task.BY_AGE.compare(old, next) < 0 && elsewhere(old, next)
                 && slot.storage(next).hasData() && slot.record().isOnProbation(next)
                 && (slot.storage(old) == Storage.LOCAL
-                        || slot.storage(old) == Storage.SHARED && phase(old) == Phase.LOST);
+                        || slot.storage(old) == Storage.SHARED && phase(old) == Phase.LOST)
+                || slot.mayHaveRunBefore(old, next);
     }
 
     /// Returns the tasks that make way for the newest one, which does not run yet. One of them
