@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -82,9 +84,8 @@ final class DaemonLauncher {
             }
             Files.createDirectories(log.getParent(), Directories.OWNER_ONLY);
             Directories.requireTrusted(log.getParent());
-            if (!Files.exists(log)) {
-                Files.createFile(log, FileDisk.OWNER_ONLY);
-            }
+            Files.newByteChannel(log, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                    FileDisk.OWNER_ONLY).close();
             long begun = Files.size(log);
             Process process = launch(log.toFile(), global);
             Duration used = Duration.ZERO;
