@@ -12,7 +12,7 @@ import swarm.core.model.Problem.Kind;
 import swarm.json.Json;
 
 /// Finds what is wrong in a swarm and what to do about it: first the managers, without which
-/// nothing can be changed, then the other nodes, then the services.
+/// nothing can be changed, then the other nodes, then the services. Mere advice comes last.
 ///
 /// Nodes with the same problem are reported together. A service is reported once, with the reason
 /// of its latest failure.
@@ -43,6 +43,7 @@ final class StatusProblems {
         TreeMap<String, String> names = new TreeMap<>();
         state.nodes().forEach(node -> names.put(node.str("ID"), SwarmState.hostname(node)));
         state.services().forEach(service -> found.checkService(service, names));
+        found.problems.sort(Comparator.comparing(Problem::advice));
         return found.problems;
     }
 

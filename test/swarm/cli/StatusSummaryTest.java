@@ -101,13 +101,31 @@ class StatusSummaryTest {
         List<Task> back = leader.desired(first.serviceId());
 
         String shown = status(false, "status", "--check");
-        assertTrue(shown.startsWith("0 ") && shown.contains("db.1 is back on one")
+        assertTrue(shown.startsWith("0 ") && shown.contains("db.1 runs on one")
                 && shown.contains("two (volume v)")
                 && shown.contains("`swarm service move db.1 one`"), shown);
 
         swarm.call("POST /services/db/move?slot=1&node=one", "");
         assertTrue(status(false, "status").contains("no problems"));
         assertEquals(back, leader.desired(first.serviceId()));
+    }
+
+    @Test
+    void eachNodeOfAShortStayIsNamedBelowTheFailures() {
+        swarm.join("zero");
+        run("db", 1, "'RestartPolicy':{}");
+        for (String drained : List.of("one", "two")) {
+            leader.setStatus(swarm.id(drained), Node.Availability.DRAIN);
+            leader.runAgents();
+        }
+        leader.setStatus(swarm.id("one"), Node.Availability.ACTIVE);
+        leader.setStatus(swarm.id("zero"), Node.Availability.DRAIN);
+        leader.runAgents();
+        run("nowhere", 1, "'Placement':{'Constraints':['node.labels.a==b']}");
+
+        String shown = status(false, "status");
+        assertTrue(shown.matches("(?s).*no suitable node.*zero\\s+.volume.*two\\s+.volume.*"),
+                shown);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -71,17 +72,18 @@ final class TaskSummary {
         List<Problem> advice = new ArrayList<>(SecretConfigApi.oldContent(service, view));
         for (Task task : tasks) {
             if (task.serves() && Storage.of(task, service) == Storage.LOCAL) {
-                strayData(task, view).ifPresent(advice::add);
+                strayData(task, view).forEach(advice::add);
             }
         }
         return advice;
     }
 
-    private static Optional<Problem> strayData(Task task, View view) {
+    private static Stream<Problem> strayData(Task task, View view) {
         return view.slotRecord(SlotRecord.key(task))
-                .filter(record -> record.home().equals(task.nodeId()))
-                .flatMap(record -> record.holder().flatMap(SlotRecord.Holder::away)
-                        .filter(away -> !away.equals(record.node())).flatMap(view::node)
+                .filter(record -> record.home().equals(task.nodeId())).stream()
+                .flatMap(record -> record.away().stream()
+                        .filter(away -> !away.equals(record.node()))
+                        .flatMap(away -> view.node(away).stream())
                         .map(away -> record.strayData(task, away)));
     }
 

@@ -35,9 +35,9 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     /// The last task that has had the slot's data, by the index of its [Task#firstVersion]. Later
-    /// tasks are on probation; `away` is the last node other than the home on which one has run.
-    /// It is kept until the home is set again, because that node has what was written there.
-    public record Holder(long task, Optional<NodeId> away) { }
+    /// tasks are on probation; `away` are the nodes besides the home on which one has run, the
+    /// latest first. They have what was written there, and are kept until the operator sets a home.
+    public record Holder(long task, List<NodeId> away) { }
 
     /// The restarts under one spec version. `attempts` tasks have ended by themselves, the last of
     /// them being `lastTask`; `expired` of these are outside the policy's window. A slot that has
@@ -57,6 +57,10 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     public Optional<NodeId> home() {
         return node.equals(NO_HOME) ? Optional.empty() : Optional.of(node);
+    }
+
+    public List<NodeId> away() {
+        return holder.map(Holder::away).orElse(List.of());
     }
 
     public boolean isEmpty() {
@@ -155,10 +159,10 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         return isOnProbation(task) ? Optional.of(note(task, hostname, sources)) : Optional.empty();
     }
 
-    /// Returns the note for a task at home whose slot has run on another node meanwhile.
+    /// Returns the note for a task at home whose slot has run on another node for a while.
     public Problem strayData(Task task, Node away) {
-        return Problem.Kind.DATA_STRAY.about(hostname, name(task) + " is back on " + hostname
-                + ". What it wrote meanwhile is on "
+        return Problem.Kind.DATA_STRAY.about(hostname, name(task) + " runs on " + hostname
+                + ". What it wrote in a short stay is on "
                 + describe(away.description().hostname(), sources(task, away)) + ".", name(task));
     }
 

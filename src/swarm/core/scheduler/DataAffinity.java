@@ -143,7 +143,7 @@ final class DataAffinity {
     /// Decides for a task that cannot return to its data. It follows a task that was replaced
     /// during its probation, because clients have written to that.
     private Verdict away(Context context) {
-        return afterOldTasks(context.slot.record().holder().flatMap(SlotRecord.Holder::away)
+        return afterOldTasks(context.slot.record().away().stream().findFirst()
                 .filter(node -> !waits.couldNotStart(context.task, node)).map(nodes::get)
                 .filter(node -> obstacle(node, context.task, context).isEmpty()), context);
     }

@@ -64,7 +64,9 @@ final class SlotTransition {
                 .map(task -> passedTo(task, slot)).orElse(record);
         return ran.stream().filter(task -> passed.isOnProbation(task) && slot.isAway(task))
                 .findFirst().map(task -> passed.with(Optional.of(new Holder(
-                        passed.holder().map(Holder::task).orElse(0L), task.nodeId())),
+                        passed.holder().map(Holder::task).orElse(0L),
+                        Stream.concat(task.nodeId().stream(), passed.away().stream()).distinct()
+                                .toList())),
                         passed.restarts())).orElse(passed);
     }
 
@@ -83,8 +85,8 @@ final class SlotTransition {
     }
 
     private static SlotRecord passedTo(Task task, SlotState slot) {
-        Optional<NodeId> away = slot.record().holder().flatMap(Holder::away)
-                .filter(_ -> slot.home(task).equals(task.nodeId()));
+        List<NodeId> away = slot.record().away().stream().filter(node -> slot.home(task).isPresent()
+                && !task.nodeId().equals(Optional.of(node))).toList();
         SlotRecord record = slot.record().with(holder(task, away), slot.record().restarts());
         return slot.view().nodeOf(task).filter(_ -> slot.storage(task) == Storage.LOCAL)
                 .map(node -> record.withHome(task.serviceId(), node, SlotRecord.sources(task, node))
@@ -93,7 +95,7 @@ final class SlotTransition {
                 .orElse(record);
     }
 
-    private static Optional<Holder> holder(Task task, Optional<NodeId> away) {
+    private static Optional<Holder> holder(Task task, List<NodeId> away) {
         return Optional.of(new Holder(task.firstVersion().index(), away));
     }
 
@@ -128,7 +130,7 @@ final class SlotTransition {
                         last.map(task -> SlotRecord.sources(task, home))
                                 .orElseGet(slot.service().spec().taskTemplate()::dataSources))
                 .withMove(Optional.empty())
-                .with(last.flatMap(task -> holder(task, Optional.empty())), record.restarts());
+                .with(last.flatMap(task -> holder(task, List.of())), record.restarts());
     }
 
     /// Returns the record as of the service's present spec. A rollback undoes the move that the
