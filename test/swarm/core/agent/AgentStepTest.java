@@ -2,71 +2,36 @@ package swarm.core.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sim.Allocation;
-import sim.SiteRoutes;
 import sim.TestObjects;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
-import swarm.core.model.DataPath;
 import swarm.core.model.Dependency;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Placement;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Problem;
-import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
-import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.SavedRoutes;
 import swarm.json.JsonException;
 
 /// The agent's outputs, one input at a time, for sequences that the simulated world does not
 /// produce.
-class AgentStepTest {
-    private static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
-    private final Agent agent = new Agent(new AgentConfig(new NodeId("n1"), "cluster",
-            "host", "", "", true, TlsInfo.NONE), SavedTasks.NONE, new Random(1), 0);
-    /// The numbers of the calls for images that are not answered.
-    private final List<Long> pulls = new ArrayList<>();
-    private long now;
-
-    @BeforeEach
-    void engineIsDescribed() {
-        List<AgentOutput> first = step(new AgentInput.Tick());
-        assertTrue(first.contains(new AgentOutput.Redial("no link to a manager",
-                Optional.empty())));
-        answer(first, EngineCall.Describe.class, new EngineAnswer.Described(
-                new Placement.Platform("x86_64", "linux"), Resources.NONE,
-                new Node.Engine("1", new TreeMap<>(), List.of()), "boot"));
-        answer(first, EngineCall.ListContainers.class, new EngineAnswer.Listed(List.of()));
-        List<AgentOutput> linked = step(new AgentInput.LinkUp());
-        assertInstanceOf(AgentMessage.Register.class, sent(linked).getFirst());
-    }
-
+class AgentStepTest extends SteppedAgent {
     @Test
     void assignmentsAreSavedBeforeTheyAreAcknowledgedOrActedOn() throws JsonException {
         grant("s");
@@ -349,38 +314,11 @@ class AgentStepTest {
     }
 
     @Test
-    void eventOfOneContainerCostsTheSameAmongManyTasks() {
-        grant("s");
-        long few = bytesOfAnEvent(10);
-        long many = bytesOfAnEvent(1_000);
-        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
-    }
-
-    @Test
     void renamedContainerIsInspectedAfterItsEvent() {
         grant("s");
         run(3);
         assertEquals(List.of(new EngineCall.Inspect("id-t1")), calls(step(new AgentInput.FromEngine(
                 new EngineEvent.ContainerChanged("id-t1", "mine"))), EngineCall.Inspect.class));
-    }
-
-    /// `SiteRulesTest` has the way from the agent's outputs to the kernel's rules.
-    @Test
-    void taskOfAnotherNodeCostsTheSameOnALargeSite() {
-        grant("s");
-        step(new AgentInput.DataPathRead(
-                new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true)));
-        long few = bytesOfAReplacement(100);
-        long many = bytesOfAReplacement(10_000);
-        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
-    }
-
-    @Test
-    void answerCostsTheSameHoweverManyTasksWaitForTheEngine() {
-        grant("s");
-        long few = bytesOfAnAnswer(300);
-        long many = bytesOfAnAnswer(3_000);
-        assertTrue(many < 2 * few, many + " bytes allocated, against " + few);
     }
 
     /// The list gives them their name server again.
@@ -399,109 +337,5 @@ class AgentStepTest {
         EngineCall list = new EngineCall.ListContainers(Container.ATTACHMENT, "", List.of("plain"));
         assertTrue(out.stream().anyMatch(output ->
                 output instanceof AgentOutput.Call call && call.call().equals(list)), "" + out);
-    }
-
-    private long bytesOfAReplacement(int services) {
-        SiteRoutes site = new SiteRoutes(services);
-        run(3 * services / SiteRoutes.NODES);
-        send(site.all());
-        Iterator<List<SavedRoutes>> replacements =
-                Stream.iterate(1, nth -> nth + 1).map(site::replacement).limit(10).toList()
-                        .iterator();
-        return Allocation.leastOf(() -> replacements.next().forEach(this::send));
-    }
-
-    private void send(SavedRoutes routes) {
-        Stream.of(routes.peers(), routes.backends(), routes.networks())
-                .filter(message -> routes.peers().all() || message != routes.peers())
-                .forEach(message -> step(new AgentInput.FromManager(message)));
-    }
-
-    /// Assigns new tasks, and answers one of the calls for their images at a time.
-    private long bytesOfAnAnswer(int tasks) {
-        pulls.addAll(calls(step(assignAll("s", 1, IntStream.range(0, tasks)
-                .mapToObj(i -> TestObjects.task("t" + i, "n1", "run")).toArray(Task[]::new)))));
-        return Allocation.leastOf(() ->
-                step(new AgentInput.CallFinished(pulls.removeFirst(), new EngineAnswer.Done())));
-    }
-
-    private static List<Long> calls(List<AgentOutput> out) {
-        return out.stream().filter(output -> output instanceof AgentOutput.Call(
-                        long _, EngineCall.EnsureImage _))
-                .map(output -> ((AgentOutput.Call) output).callId()).toList();
-    }
-
-    private long bytesOfAnEvent(int tasks) {
-        run(tasks);
-        return Allocation.leastOf(() -> answer(step(new AgentInput.FromEngine(
-                new EngineEvent.ContainerChanged("id-t1", "web.1.t1"))), EngineCall.Inspect.class,
-                new EngineAnswer.Inspected(container("t1"))));
-    }
-
-    /// Assigns running tasks, and lets the agent find their containers.
-    private void run(int count) {
-        List<AgentOutput> out = new ArrayList<>(step(assignAll("s", 1, IntStream.range(0, count)
-                .mapToObj(i -> TestObjects.task("t" + i, "n1", "run")).map(task -> task.withStatus(
-                        task.status().withState(WALL, TaskState.RUNNING, "started")))
-                .toArray(Task[]::new))));
-        while (!out.isEmpty()) {
-            if (out.removeLast()
-                    instanceof AgentOutput.Call(long id, EngineCall.Inspect(var of, _))) {
-                out.addAll(step(new AgentInput.CallFinished(id,
-                        new EngineAnswer.Inspected(container(of.replace("web.1.", ""))))));
-            }
-        }
-    }
-
-    private List<AgentOutput> step(AgentInput input) {
-        return agent.step(now, WALL, input);
-    }
-
-    private void grant(String session) {
-        step(new AgentInput.FromManager(
-                new AgentMessage.Session(session, new NodeId("n1"), 1_000)));
-    }
-
-    private List<AgentOutput> answer(List<AgentOutput> asked, Class<? extends EngineCall> kind,
-            EngineAnswer answer) {
-        long id = asked.stream().filter(AgentOutput.Call.class::isInstance)
-                .map(output -> (AgentOutput.Call) output)
-                .filter(call -> kind.isInstance(call.call())).findFirst().orElseThrow().callId();
-        return step(new AgentInput.CallFinished(id, answer));
-    }
-
-    private static AgentInput assignAll(String session, long number, Task... tasks) {
-        return new AgentInput.FromManager(
-                new AgentMessage.AssignAll(session, number, List.of(tasks)));
-    }
-
-    private static List<AgentMessage.ToManager> sent(List<AgentOutput> out) {
-        List<AgentMessage.ToManager> sent = new ArrayList<>();
-        for (AgentOutput output : out) {
-            if (output instanceof AgentOutput.ToManager to) {
-                sent.add(to.message());
-            }
-        }
-        return sent;
-    }
-
-    private static AgentMessage.UpdateTaskStatus statuses(List<AgentOutput> out) {
-        return (AgentMessage.UpdateTaskStatus) sent(out).stream()
-                .filter(AgentMessage.UpdateTaskStatus.class::isInstance).findFirst().orElseThrow();
-    }
-
-    private static List<EngineCall> calls(List<AgentOutput> out, Class<?> kind) {
-        return out.stream().filter(AgentOutput.Call.class::isInstance)
-                .map(output -> ((AgentOutput.Call) output).call()).filter(kind::isInstance)
-                .toList();
-    }
-
-    private static Container container(String task) {
-        TreeMap<String, String> labels = new TreeMap<>();
-        labels.put(ContainerLabels.LABEL, "cluster/n1");
-        labels.put(Container.TASK, task);
-        labels.put(Container.TASK_NAME, "web.1." + task);
-        return new Container("id-" + task, "web.1." + task, labels, Container.State.RUNNING, 1, 0,
-                false, "", Optional.empty(), Optional.empty(), Optional.empty(), List.of());
     }
 }
