@@ -174,14 +174,13 @@ class PortsSlow {
         TreeMap<String, String> before = cluster.runningTasks(0);
         Process load = lab.start(lab.client, "load 8080 10.77.0.1 10.77.0.2 10.77.0.3");
         lab.exec(1, "inner", "touch /failed; while [ ! -e /over ]; do sleep 0.2; timeout 60 wget "
-                + "-q -O /dev/null http://web/ 2>>/failed; done >/dev/null 2>&1 &").ok();
+                + "-q -O /dev/null http://web/ 2>>/failed || date >>/failed; touch /asked; "
+                + "done >/dev/null 2>&1 &").ok();
         for (int host = 0; host < HOSTS; host++) {
             cluster.node(host).swarm("daemon", "--stop").ok();
-            cluster.start(host);
-            cluster.awaitStates(TreeMap::new);
+            startAndAwaitRequest(host);
             cluster.node(host).kill();
-            cluster.start(host);
-            cluster.awaitStates(TreeMap::new);
+            startAndAwaitRequest(host);
         }
         assertEquals(before, cluster.runningTasks(0));
         lab.docker("node update --availability drain " + cluster.id(2)).ok();
@@ -189,9 +188,17 @@ class PortsSlow {
                 .isEmpty());
         lab.awaitTasks(before.size());
         assertEquals("[]", TrafficLab.failures(load), cluster.logs());
-        assertEquals("", lab.exec(1, "inner", "touch /over; cat /failed").ok().text());
+        assertEquals("", lab.exec(1, "inner", "touch /over; cat /failed").ok().text(),
+                cluster.logs());
         before.values().removeIf(cluster.id(2)::equals);
         assertTrue(cluster.runningTasks(0).keySet().containsAll(before.keySet()));
+    }
+
+    /// A look-up is repeated for 40 s. That covers one restart on a busy machine, but not two.
+    private void startAndAwaitRequest(int host) throws IOException {
+        cluster.start(host);
+        cluster.awaitStates(TreeMap::new);
+        lab.exec(1, "inner", "rm -f /asked; until [ -e /asked ]; do sleep 0.1; done").ok();
     }
 
     @Order(5)
