@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import run.Argument;
 
 /// The time that a swarm of real processes needs to recover: three managers and two workers on
 /// hosts of their own, with one kind of failure after the other. Each figure is shown with its goal
 /// and with the time that Docker's own swarm took on such a machine with its defaults. At the end
-/// `WorkerLoss` measures Docker itself.
+/// `WorkerLoss` measures Docker itself. `N` is the number of tries.
 final class Failover {
     private static final int MANAGERS = 3;
     private static final int WORKER = 4;
@@ -37,7 +38,9 @@ final class Failover {
 
     static String run(RunSize size) throws IOException {
         Figures figures = new Figures(size);
-        Failover failover = new Failover(figures, size.of(8, 1), size.of(30_000, 0));
+        long tries = new Argument("N", System.getProperty("bench.n", ""))
+                .number(1, 100, size.of(8, 1));
+        Failover failover = new Failover(figures, (int) tries, size.of(30_000, 0));
         String title = "back after a loss, ms (goal; Docker 20.10 with its defaults), "
                 + failover.tries + " tries";
         figures.print(title);

@@ -4,6 +4,7 @@ import e2e.ApiClient;
 import e2e.Lab;
 import e2e.campaign.SimulatedAgents;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import run.ProcessorTime;
 import swarm.json.Json;
 
@@ -22,6 +24,8 @@ final class SiteEvents {
     private static final int NODES_MIN = 10;
     private static final int NODES_MAX = 200;
     private static final int TABLES_EVERY = 20;
+    /// More than the nodes with tables can keep busy, so that one is free for each heartbeat.
+    private static final int CARRIERS = NODES_MAX / TABLES_EVERY + 4;
     /// One in this many nodes is lost, and one in this many services is updated.
     private static final int LOST_PART = 10;
     private static final int UPDATED_PART = 20;
@@ -52,6 +56,8 @@ final class SiteEvents {
 
     static String run(Installation installed, int stacks, RunSize size) throws IOException {
         int count = Math.clamp(stacks * Site.STACK / SERVICES_PER_NODE, NODES_MIN, NODES_MAX);
+        ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
+                .setParallelism(CARRIERS);
         try (SiteManagers managers = new SiteManagers(installed)) {
             managers.form();
             try (SimulatedAgents nodes = SimulatedAgents.join(count, TABLES_EVERY,

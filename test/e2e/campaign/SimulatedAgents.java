@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -42,6 +42,7 @@ import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.TlsInfo;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.roles.SavedEpoch;
 import swarm.core.routes.RouteOutput;
 import swarm.io.transport.ManagerLink;
@@ -66,6 +67,7 @@ public final class SimulatedAgents implements AutoCloseable {
     /// The agents take turns. All at once would starve the few threads that carry all links.
     private static final Semaphore TURNS =
             new Semaphore(Runtime.getRuntime().availableProcessors(), true);
+    private static final long TURN_MS = 5;
     private static final int TRIES_MAX = 20;
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     private static final long IDLE_MS = 60_000;
@@ -194,7 +196,7 @@ public final class SimulatedAgents implements AutoCloseable {
         private final SimEngine engine = new SimEngine(new SplittableRandom());
         private final Agent agent;
         private final ManagerLink.Context around;
-        private final BlockingQueue<AgentInput> inputs = new LinkedBlockingQueue<>();
+        private final BlockingDeque<AgentInput> inputs = new LinkedBlockingDeque<>();
         /// Both are replaced when the member continues after a cut.
         private volatile ManagerLink link;
         private volatile Thread thread;
@@ -225,9 +227,14 @@ public final class SimulatedAgents implements AutoCloseable {
         }
 
         /// The links of all members share a few carrier threads, which are not time-sliced. So a
-        /// reader yields, or its backlog would hold up the heartbeats of other members.
+        /// reader yields, or its backlog would hold up the heartbeats of other members. The
+        /// answer to a heartbeat does not wait for work that a host of its own would have done.
         private void receive(AgentInput input) {
-            inputs.add(input);
+            if (input instanceof AgentInput.FromManager(AgentMessage.HeartbeatAck _)) {
+                inputs.addFirst(input);
+            } else {
+                inputs.add(input);
+            }
             Thread.yield();
         }
 
@@ -272,13 +279,11 @@ public final class SimulatedAgents implements AutoCloseable {
         private void run() {
             try {
                 while (true) {
-                    List<AgentInput> taken = new ArrayList<>();
-                    Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS))
-                            .ifPresent(taken::add);
+                    Optional<AgentInput> first =
+                            Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS));
                     TURNS.acquire();
                     try {
-                        inputs.drainTo(taken);
-                        work(taken);
+                        work(first);
                     } finally {
                         TURNS.release();
                     }
@@ -292,8 +297,12 @@ public final class SimulatedAgents implements AutoCloseable {
             return Math.clamp(Math.min(agent.deadline(), engine.next()) - now(), 0, IDLE_MS);
         }
 
-        private synchronized void work(List<AgentInput> taken) {
-            taken.forEach(this::step);
+        private synchronized void work(Optional<AgentInput> first) {
+            long endMs = now() + TURN_MS;
+            first.ifPresent(this::step);
+            while (!inputs.isEmpty() && now() < endMs) {
+                step(inputs.remove());
+            }
             engine.run(now()).forEach(this::step);
             engine.calls().clear();
             if (agent.deadline() <= now()) {
