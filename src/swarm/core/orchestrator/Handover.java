@@ -85,6 +85,12 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
         }).orElse(true);
     }
 
+    /// Returns whether a task is lost, and a later one has had the slot's data and has just ended.
+    boolean isOutlived(Task task) {
+        return isUnreachable(task) && slot.holder().filter(holder -> holder.wanted()
+                && holder.state().finished() && Task.BY_AGE.compare(task, holder) < 0).isPresent();
+    }
+
     /// Returns whether a task on a drained node runs on while its replacement starts. A task with
     /// data does not, so that its slot never has two writers.
     boolean outlastsDrain(Task task) {

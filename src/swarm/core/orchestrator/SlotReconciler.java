@@ -66,7 +66,8 @@ final class SlotReconciler {
     private List<Change> restart() {
         List<Change> changes = new ArrayList<>();
         for (Task task : wanted) {
-            if ((task.state().terminal() || handover.isEvicted(task)) && !isDelayed(task)) {
+            if ((task.state().terminal() || handover.isEvicted(task) || handover.isOutlived(task))
+                    && !isDelayed(task)) {
                 changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));
                 boolean unused = task.desiredState() == TaskState.READY && !task.state().terminal();
                 if (task == wanted.getLast() && (unused || slot.mayRestart(task))) {

@@ -207,6 +207,19 @@ final class DataWaitTest {
         }
     }
 
+    @Test void replacementOfAnUnseenFirstTaskIsNotRepeatedAfterItsSuccess() {
+        LeaderFixture leader = LeaderFixtures.all();
+        NodeId lost = leader.node("n1");
+        ServiceId db = leader.service("db",
+                spec(1, "i", "'RestartPolicy':{'Condition':'on-failure'}", ""));
+        leader.node("n2");
+        leader.setStatus(lost, Node.State.DOWN);
+        leader.pass(31_000);
+        leader.runAgents();
+        leader.report(leader.desired(db).getLast(), TaskState.COMPLETE);
+        assertEquals(List.of(), leader.desired(db));
+    }
+
     @Test void standInDoesNotJoinTheFirstTaskWhenItsNodeReturns() {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId node = leader.node("n1");
