@@ -90,11 +90,15 @@ final class MaintenanceOracle {
     }
 
     /// Allows an exception for the slots that run on a host, from now until the next rest. It also
-    /// holds for those at home there, and those whose end the managers may not know yet.
+    /// holds for those at home there, those whose end the managers may not know yet, and those
+    /// whose only try is about to start.
     void allow(SimHost host, Consumer<ExpectedSlot> exception) {
         Allowance allowance = new Allowance(host, exception);
         exceptions.add(allowance);
         running.values().forEach(allowance::apply);
+        host.engine.containers().stream().filter(its -> its.state() == Container.State.CREATED)
+                .flatMap(container -> runOf(host, container).stream())
+                .filter(run -> !run.slot.service.restarts()).forEach(allowance::apply);
         events.stream().filter(event -> event.atMs > world.ms() - REACTION_MS).map(Event::run)
                 .forEach(allowance::apply);
         renewExceptions();
@@ -113,8 +117,9 @@ final class MaintenanceOracle {
         run.host.engine.kill(run.container.name());
         run.host.wakeAgent();
         end(run, "crashes");
-        run.slot.onFailure(world.ms(), run.slot.displaced
-                && exceptions.stream().anyMatch(allowance -> allowance.host == run.host));
+        boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
+        run.slot.onFailure(world.ms(), run.slot.displaced && (returns
+                || exceptions.stream().anyMatch(allowance -> allowance.host == run.host)));
     }
 
     /// Compares a host's containers with those that were seen last.
@@ -127,13 +132,16 @@ final class MaintenanceOracle {
         }
         for (String name : names) {
             if (!running.containsKey(name)) {
-                Container container = host.engine.find(name).orElseThrow();
-                String id = container.labels().get("com.docker.swarm.service.id");
-                services.stream().filter(service -> service.id.equals(id))
-                        .map(service -> slot(service, name.substring(0, name.lastIndexOf('.'))))
-                        .forEach(slot -> onStart(new Run(slot, host, container)));
+                runOf(host, host.engine.find(name).orElseThrow()).ifPresent(this::onStart);
             }
         }
+    }
+
+    private Optional<Run> runOf(SimHost host, Container container) {
+        String id = container.labels().get("com.docker.swarm.service.id");
+        String name = container.name().replaceFirst("\\.[^.]*$", "");
+        return services.stream().filter(service -> service.id.equals(id)).findFirst()
+                .map(service -> new Run(slot(service, name), host, container));
     }
 
     private void onStart(Run run) {

@@ -17,6 +17,7 @@ import swarm.json.Json;
 /// jump, or both. It must start and stop the same containers on the same hosts at the same times.
 final class MaintenanceWorld {
     private static final int STEPS = 10;
+    private static final int TRANSFERS_MAX = 10;
     private static final long POLL_MS = 1_000;
     /// At rest no container has started or ended for longer than any restart delay or stop.
     private static final long QUIET_MS = 10_000;
@@ -61,8 +62,24 @@ final class MaintenanceWorld {
                     + difference.get().what + plain.story.all() + "\nand in the other world:"
                     + other.story.lastStep());
             events += expected.size();
+            electSameLeader(List.of(plain, other));
         }
         return "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000;
+    }
+
+    /// An election may have another winner in each world. The next fault of a host would then cost
+    /// only one of them an election. Both get a new leader, which begins its windows again.
+    private static void electSameLeader(List<MaintenanceWorld> both) {
+        for (int turn = 0; turn == 1 || turn < TRANSFERS_MAX
+                && both.getFirst().leader().number != both.getLast().leader().number; turn++) {
+            MaintenanceWorld world = both.get(turn % 2);
+            world.cluster.membership.transferLeadership(world.leader());
+            both.forEach(each -> each.pass(POLL_MS));
+        }
+    }
+
+    private SimHost leader() {
+        return cluster.leader().orElseThrow().host;
     }
 
     /// A start or an end of a container, and its time since the beginning of its step.
