@@ -212,11 +212,11 @@ final class DataWaitTest {
         NodeId lost = leader.node("n1");
         ServiceId db = leader.service("db",
                 spec(1, "i", "'RestartPolicy':{'Condition':'on-failure'}", ""));
-        leader.node("n2");
+        NodeId other = leader.node("n2");
         leader.setStatus(lost, Node.State.DOWN);
         leader.pass(31_000);
         leader.runAgents();
-        leader.report(leader.desired(db).getLast(), TaskState.COMPLETE);
+        leader.report(leader.view.tasksOn(other).getFirst(), TaskState.COMPLETE);
         assertEquals(List.of(), leader.desired(db));
     }
 
