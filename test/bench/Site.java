@@ -102,9 +102,17 @@ record Site(Client client) {
         setOfNode(node, "Availability", new Json.Str(availability));
     }
 
+    /// The node's agent may change the record between the read and the write.
     private void setOfNode(String id, String field, Json value) throws IOException {
         Json.Obj node = read("/nodes/" + id);
-        update("/nodes/", node, node.obj("Spec").with(field, value));
+        try {
+            update("/nodes/", node, node.obj("Spec").with(field, value));
+        } catch (AssertionError refused) {
+            if (!refused.getMessage().contains("out of sequence")) {
+                throw refused;
+            }
+            setOfNode(id, field, value);
+        }
     }
 
     private void update(String kind, Json.Obj object, Json.Obj spec) throws IOException {
