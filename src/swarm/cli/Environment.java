@@ -85,7 +85,8 @@ interface Environment extends Api {
 
     void pause(long ms);
 
-    /// Makes an interrupt print `farewell` and end the process with status 0.
+    /// Makes an interrupt print `farewell` and end the process with status 0. It also follows the
+    /// error of a lost connection.
     void onInterrupt(String farewell);
 
     /// Gives the command time to clean up after an interrupt. Returns the test for an interrupt.

@@ -46,6 +46,8 @@ final class HostEnvironment implements Environment {
     private final GlobalFlags global;
     /// The connection. Opened by the first request and kept until the process ends.
     private Optional<HttpClient> http = Optional.empty();
+    /// What follows the error of a lost connection, once the command only waits; else empty.
+    private String continuing = "";
 
     HostEnvironment(GlobalFlags global) {
         this.global = global;
@@ -80,12 +82,12 @@ final class HostEnvironment implements Environment {
                     + wrong);
         } catch (ConnectException nobody) {
             throw CommandException.of("Cannot connect to the swarm daemon at " + global.text("host")
-                    + whyNot(nobody));
+                    + whyNot(nobody) + continuing);
         } catch (IOException broken) {
             throw CommandException.of("error during connect: " + broken.getMessage()
                     + (!global.remote() ? "" : endpoint().tls().isEmpty()
                     ? "; if the daemon uses TLS, set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH"
-                    : "; if the daemon refuses the certificate, its log says why"));
+                    : "; if the daemon refuses the certificate, its log says why") + continuing);
         }
     }
 
@@ -250,6 +252,7 @@ final class HostEnvironment implements Environment {
     /// status. A command that finishes normally halts, so this hook does not run then.
     @Override
     public void onInterrupt(String farewell) {
+        continuing = ("\n" + farewell).stripTrailing();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             print(farewell);
             Runtime.getRuntime().halt(0);
