@@ -174,6 +174,9 @@ public final class Dispatcher implements ControlLoop {
         known.ifPresentOrElse(session -> {
             session.spokeFrom(addr);
             hear(from, session, message, now);
+            // Any message counts: the heartbeat of a busy node may wait behind its reports.
+            liveness.heard(from.node(), now, periodMs);
+            awaitIfStopping(from.node(), session.description(), now);
             busy.put(from.node(), session);
         }, () -> outgoing.add(new Outgoing(from,
                 new AgentMessage.SessionRefused(message.session(), "session invalid", true))));
@@ -337,19 +340,12 @@ public final class Dispatcher implements ControlLoop {
         switch (message) {
             case AgentMessage.Register _, AgentMessage.NoImage _ -> { }
             case AgentMessage.Heartbeat _ -> {
-                liveness.heard(from.node(), now, periodMs);
-                awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
                 outgoing.add(new Outgoing(from,
                         new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
             }
-            case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
-                if (description.stopping() != session.description().stopping()) {
-                    liveness.heard(from.node(), now, periodMs);
-                    awaitIfStopping(from.node(), description, now);
-                }
+            case AgentMessage.UpdateDescription(String _, Node.Description description) ->
                 session.describes(description);
-            }
             case AgentMessage.UpdateTaskStatus updateTaskStatus ->
                 session.reports(updateTaskStatus);
             case AgentMessage.AssignmentsAck assignmentsAck -> {

@@ -28,7 +28,7 @@ final class Liveness {
 
     private static final long ORPHANED_MS = 24 * 3_600_000L;
 
-    /// When each node will be marked down, in monotonic ms. Every heartbeat moves it. Nodes
+    /// When each node will be marked down, in monotonic ms. Every message moves it. Nodes
     /// that are down have none.
     private final SortedMap<NodeId, Long> deadlines = new TreeMap<>();
 

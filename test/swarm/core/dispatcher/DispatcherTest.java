@@ -136,12 +136,13 @@ class DispatcherTest extends DispatcherFixture {
     }
 
     @Test
-    void lateMessagesOfALostNodeAreNotAConflict() {
+    void anyMessageOfTheSessionCountsAsAHeartbeat() {
         String session = register();
         pass(3_400);
-        receive(N1, new AgentMessage.UpdateDescription(session, Node.Description.EMPTY));
-        now += 200;
-        round();
+        receive(N1, new AgentMessage.AssignmentsAck(session, 1));
+        pass(3_400);
+        assertEquals(Node.State.READY, node(latestView).status().state());
+        pass(200);
         assertEquals(Node.State.DOWN, node(latestView).status().state());
     }
 
