@@ -215,9 +215,8 @@ public final class LeakCampaign implements AutoCloseable {
                 held.merge(kind(each), 1, Integer::sum);
             }
         }
-        try (Stream<Path> files = Files.walk(lab.state())) {
-            held.put("files", (int) files.count());
-        }
+        held.put("files", (int) lab.with("find", lab.state().toString(), "-ignore_readdir_race")
+                .ok().text().lines().count());
         return held;
     }
 

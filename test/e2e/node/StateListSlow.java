@@ -39,10 +39,9 @@ class StateListSlow {
         }
     }
 
+    /// `Files.walk` would fail on a temporary file that is renamed meanwhile.
     private static List<String> files(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            return all.filter(Files::isRegularFile).map(it -> root.relativize(it).toString())
-                    .toList();
-        }
+        return CommandResult.run("find", root.toString(), "-ignore_readdir_race", "-type", "f",
+                "-printf", "%P\\n").ok().text().lines().toList();
     }
 }
