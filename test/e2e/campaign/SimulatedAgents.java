@@ -11,10 +11,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import sim.SimEngine;
 import swarm.ca.Certificate;
@@ -60,7 +63,7 @@ import swarm.runtime.Time;
 /// worker token and are connected to them over TLS, each with a key of its own.
 ///
 /// Hundreds of hosts would have hundreds of processors. So all members receive the tables of their
-/// networks, but some may drop them. These have no standby links. The leader sends the same.
+/// networks, but some may drop them. The leader sends the same.
 public final class SimulatedAgents implements AutoCloseable {
     /// The number of concurrent joins.
     private static final int JOINS = 8;
@@ -68,12 +71,14 @@ public final class SimulatedAgents implements AutoCloseable {
     private static final Semaphore TURNS =
             new Semaphore(Runtime.getRuntime().availableProcessors(), true);
     private static final long TURN_MS = 5;
+    private static final long LATE_MS = 1_000;
     private static final int TRIES_MAX = 20;
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
     private static final long IDLE_MS = 60_000;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final List<Member> members = new ArrayList<>();
+    private final Thread clock = Thread.ofPlatform().daemon().unstarted(this::runTimers);
     /// The last error of any member that failed to open a link; "" for none.
     private static volatile String lastError = "";
 
@@ -93,7 +98,16 @@ public final class SimulatedAgents implements AutoCloseable {
                 agents.members.add(each.get());
             }
         }
+        agents.clock.start();
         return agents;
+    }
+
+    /// A member may wait many seconds for its turn. A host would send its heartbeat meanwhile.
+    private void runTimers() {
+        while (!Thread.currentThread().isInterrupted()) {
+            members.forEach(Member::runLateTimer);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LATE_MS));
+        }
     }
 
     /// Joins one node. Tries again if the manager is too busy for a handshake, as a daemon does.
@@ -187,6 +201,8 @@ public final class SimulatedAgents implements AutoCloseable {
     }
 
     @Override public void close() {
+        clock.interrupt();
+        Time.awaitEnd(clock);
         members.forEach(Member::stop);
     }
 
@@ -197,6 +213,8 @@ public final class SimulatedAgents implements AutoCloseable {
         private final Agent agent;
         private final ManagerLink.Context around;
         private final BlockingDeque<AgentInput> inputs = new LinkedBlockingDeque<>();
+        /// The standby links of a member without tables, by address.
+        private final Map<String, Link> standby = new ConcurrentHashMap<>();
         /// Both are replaced when the member continues after a cut.
         private volatile ManagerLink link;
         private volatile Thread thread;
@@ -205,6 +223,8 @@ public final class SimulatedAgents implements AutoCloseable {
         /// The start of the current session, by System.nanoTime; 0 without a session.
         private volatile long sessionSince;
         private volatile boolean keepsTables;
+        /// While this is set, only the holder of the lock takes inputs.
+        private volatile boolean waitsForTurn;
 
         Member(String id, Dialer dialer, Json.Obj joined) {
             this.id = id;
@@ -213,16 +233,32 @@ public final class SimulatedAgents implements AutoCloseable {
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
                     "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, RANDOM, now());
             around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
-                    () -> dialer, addr -> dialUnlessFull(dialer, addr), this::receive,
+                    () -> dialer, this::dialUnlessFull, this::receive,
                     problem -> lastError = problem.getMessage());
         }
 
-        private Optional<FrameChannel> dialUnlessFull(Dialer dialer, String addr) {
+        private Optional<FrameChannel> dialUnlessFull(String addr) {
             try {
+                Optional<Link> ready = Optional.ofNullable(standby.remove(addr))
+                        .filter(Link::isOpen);
                 return keepsTables ? Optional.empty() : Optional.of(
-                        new WithoutNetworks(dialer.dial(addr, Protocol.AGENT, PATIENCE_MS)));
+                        new WithoutNetworks(ready.isPresent() ? ready.get() : dial(addr)));
             } catch (IOException leftToTheLink) {
                 return Optional.empty();
+            }
+        }
+
+        private Link dial(String addr) throws IOException {
+            return around.dialer().get().dial(addr, Protocol.AGENT, PATIENCE_MS);
+        }
+
+        private void openStandby(String addr) {
+            try {
+                if (!standby.containsKey(addr)) {
+                    Optional.ofNullable(standby.put(addr, dial(addr))).ifPresent(Link::close);
+                }
+            } catch (IOException unreachable) {
+                lastError = unreachable.getMessage();
             }
         }
 
@@ -250,6 +286,7 @@ public final class SimulatedAgents implements AutoCloseable {
         }
 
         void resume() {
+            waitsForTurn = false;
             link = new ManagerLink(around);
             inputs.add(sessionSince == 0 ? new AgentInput.Tick() : new AgentInput.LinkDown("cut"));
             thread = Thread.ofPlatform().name("agent-" + id).daemon().start(this::run);
@@ -259,6 +296,8 @@ public final class SimulatedAgents implements AutoCloseable {
             thread.interrupt();
             Time.awaitEnd(thread);
             link.close();
+            standby.values().forEach(Link::close);
+            standby.clear();
         }
 
         synchronized List<String> running() {
@@ -281,9 +320,11 @@ public final class SimulatedAgents implements AutoCloseable {
                 while (true) {
                     Optional<AgentInput> first =
                             Optional.ofNullable(inputs.poll(idleMs(), TimeUnit.MILLISECONDS));
+                    first.ifPresent(inputs::addFirst);
+                    waitsForTurn = true;
                     TURNS.acquire();
                     try {
-                        work(first);
+                        work();
                     } finally {
                         TURNS.release();
                     }
@@ -297,9 +338,16 @@ public final class SimulatedAgents implements AutoCloseable {
             return Math.clamp(Math.min(agent.deadline(), engine.next()) - now(), 0, IDLE_MS);
         }
 
-        private synchronized void work(Optional<AgentInput> first) {
+        synchronized void runLateTimer() {
+            if (thread.isAlive() && agent.deadline() <= now() - LATE_MS && waitsForTurn) {
+                Optional.ofNullable(inputs.poll()).ifPresent(this::step);
+                step(new AgentInput.Tick());
+            }
+        }
+
+        private synchronized void work() {
             long endMs = now() + TURN_MS;
-            first.ifPresent(this::step);
+            waitsForTurn = false;
             while (!inputs.isEmpty() && now() < endMs) {
                 step(inputs.remove());
             }
@@ -317,6 +365,8 @@ public final class SimulatedAgents implements AutoCloseable {
                     case AgentOutput.Call call -> engine.call(call.callId(), call.call(), now());
                     case AgentOutput.Redial redial -> link.redial(redial.to());
                     case AgentOutput.OpenStandbyLinks _ when keepsTables -> link.openStandbyLinks();
+                    case AgentOutput.OpenStandbyLinks _ ->
+                        Thread.startVirtualThread(() -> managers.forEach(this::openStandby));
                     case AgentOutput.RoleAndManagers roleAndManagers ->
                         managers = roleAndManagers.managers();
                     case AgentOutput.Event event -> onEvent(event.event());
@@ -329,7 +379,7 @@ public final class SimulatedAgents implements AutoCloseable {
                                     List.of()));
                     case AgentOutput.Traffic _, AgentOutput.ReportAttached _,
                             AgentOutput.ReleaseAddresses _ -> { }
-                    case AgentOutput.Save _, AgentOutput.OpenStandbyLinks _ -> { }
+                    case AgentOutput.Save _ -> { }
                 }
             }
         }
