@@ -7,10 +7,11 @@ import org.junit.jupiter.api.Test;
 
 /// Plays a few scripts of ordinary maintenance. `make sim WORLD=maintenance` is the campaign.
 final class MaintenanceSimulationSlow {
-    private static final int SEEDS = 4;
+    /// In this one a task with data outlasts the failed tasks of an update.
+    private static final long OUTLASTING = 12_023;
 
     @Test void everythingHoldsInAllSeeds() {
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> assertDoesNotThrow(
+        LongStream.of(1, 2, 3, 4, OUTLASTING).forEach(seed -> assertDoesNotThrow(
                 () -> MaintenanceWorld.run(seed),
                 "make sim WORLD=maintenance SEED=" + seed + " N=1"));
     }

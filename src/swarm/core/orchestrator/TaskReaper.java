@@ -141,7 +141,11 @@ public final class TaskReaper implements ControlLoop {
                 .filter(task -> task.desiredState() != TaskState.REMOVE).toList();
         SlotState state = SlotState.of(service, slot, all, view);
         Optional<TaskId> holder = state.holder().map(Task::id);
-        List<Task> old = all.stream().filter(task -> task != all.getLast() && dead(task, view)
+        // Beside a task that has outlasted its replacements, one of them is enough.
+        boolean outlasted = state.holder()
+                .filter(task -> Task.BY_AGE.compare(state.last(), task) < 0).isPresent();
+        List<Task> old = all.stream().filter(task -> dead(task, view)
+                && (outlasted || task != all.getLast())
                 && !holder.equals(Optional.of(task.id()))
                 && (!state.tasks().contains(task) || task.shouldStop() && task != state.last()))
                 .toList();
