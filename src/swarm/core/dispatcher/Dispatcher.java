@@ -173,10 +173,8 @@ public final class Dispatcher implements ControlLoop {
                 .filter(session -> session.id().equals(message.session()));
         known.ifPresentOrElse(session -> {
             session.spokeFrom(addr);
+            liveness.active(from.node(), now, periodMs);
             hear(from, session, message, now);
-            // Any message counts: the heartbeat of a busy node may wait behind its reports.
-            liveness.heard(from.node(), now, periodMs);
-            awaitIfStopping(from.node(), session.description(), now);
             busy.put(from.node(), session);
         }, () -> outgoing.add(new Outgoing(from,
                 new AgentMessage.SessionRefused(message.session(), "session invalid", true))));
@@ -340,12 +338,19 @@ public final class Dispatcher implements ControlLoop {
         switch (message) {
             case AgentMessage.Register _, AgentMessage.NoImage _ -> { }
             case AgentMessage.Heartbeat _ -> {
+                liveness.heard(from.node(), now, periodMs);
+                awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
                 outgoing.add(new Outgoing(from,
                         new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
             }
-            case AgentMessage.UpdateDescription(String _, Node.Description description) ->
+            case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
+                if (description.stopping() != session.description().stopping()) {
+                    liveness.heard(from.node(), now, periodMs);
+                    awaitIfStopping(from.node(), description, now);
+                }
                 session.describes(description);
+            }
             case AgentMessage.UpdateTaskStatus updateTaskStatus ->
                 session.reports(updateTaskStatus);
             case AgentMessage.AssignmentsAck assignmentsAck -> {

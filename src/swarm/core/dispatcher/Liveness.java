@@ -28,7 +28,7 @@ final class Liveness {
 
     private static final long ORPHANED_MS = 24 * 3_600_000L;
 
-    /// When each node will be marked down, in monotonic ms. Every message moves it. Nodes
+    /// When each node will be marked down, in monotonic ms. Every heartbeat moves it. Nodes
     /// that are down have none.
     private final SortedMap<NodeId, Long> deadlines = new TreeMap<>();
 
@@ -84,6 +84,13 @@ final class Liveness {
         if (unheard.remove(node)) {
             comingUntil = now + (MISSED - 1) * periodMs;
         }
+    }
+
+    /// The heartbeat of a busy node may wait behind its other messages. So each of them counts as
+    /// a heartbeat of one period ago, which changes nothing for a node that is on time.
+    void active(NodeId node, long now, long periodMs) {
+        deadlines.computeIfPresent(node,
+                (_, deadline) -> Math.max(deadline, now - periodMs + silenceMs(periodMs)));
     }
 
     /// Extends the deadline that the node was just given, because its daemon restarts.

@@ -136,11 +136,11 @@ class DispatcherTest extends DispatcherFixture {
     }
 
     @Test
-    void anyMessageOfTheSessionCountsAsAHeartbeat() {
+    void anyMessageOfTheSessionCountsAsAHeartbeatOfOnePeriodAgo() {
         String session = register();
         pass(3_400);
         receive(N1, new AgentMessage.AssignmentsAck(session, 1));
-        pass(3_400);
+        pass(2_400);
         assertEquals(Node.State.READY, node(latestView).status().state());
         pass(200);
         assertEquals(Node.State.DOWN, node(latestView).status().state());
