@@ -209,8 +209,8 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         return status.state() == State.READY && spec.availability() == Availability.ACTIVE;
     }
 
-    /// True if the node takes the tasks whose data it has. An unstable contact is no reason to keep
-    /// those away, as no other node is better for them.
+    /// True if the node takes the tasks whose data it has, and its global ones. An unstable contact
+    /// is no reason to keep those away, as no other node is better for them.
     public boolean schedulableAsHome() {
         return schedulable() || spec.availability() == Availability.ACTIVE
                 && Problem.Kind.UNSTABLE.isIn(NodeProblems.of(this));

@@ -43,7 +43,7 @@ final class SlotReconciler {
         if (wanted.isEmpty()) {
             return List.of();
         }
-        boolean open = slot.slot().node().flatMap(slot.view()::node).map(Node::schedulable)
+        boolean open = slot.slot().node().flatMap(slot.view()::node).map(Node::schedulableAsHome)
                 .orElse(true);
         List<Supplier<List<Change>>> steps = !open ? List.of(this::stopSuperfluous)
                 : List.of(this::restart, this::replaceLost, this::stopSuperfluous, this::relocate);

@@ -20,7 +20,8 @@ import swarm.core.store.View;
 /// reason, NODES stands for the rejected nodes. (swarmkit manager/scheduler/filter.go)
 record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     static final Filter READY = new Filter("NODES not available for new tasks",
-            (node, _) -> node.node().schedulable());
+            (node, task) -> task.nodeId().isPresent() && task.slot() == 0
+                    ? node.node().schedulableAsHome() : node.node().schedulable());
 
     /// Departs: in Docker a node without its engine is down.
     private static final Filter ENGINE = new Filter("container engine not usable on NODES",
