@@ -90,15 +90,11 @@ final class MaintenanceOracle {
     }
 
     /// Allows an exception for the slots that run on a host, from now until the next rest. It also
-    /// holds for those at home there, those whose end the managers may not know yet, and those
-    /// whose only try is about to start.
+    /// holds for those at home there, and those whose end the managers may not know yet.
     void allow(SimHost host, Consumer<ExpectedSlot> exception) {
         Allowance allowance = new Allowance(host, exception);
         exceptions.add(allowance);
         running.values().forEach(allowance::apply);
-        host.engine.containers().stream().filter(its -> its.state() == Container.State.CREATED)
-                .flatMap(container -> runOf(host, container).stream())
-                .filter(run -> !run.slot.service.restarts()).forEach(allowance::apply);
         events.stream().filter(event -> event.atMs > world.ms() - REACTION_MS).map(Event::run)
                 .forEach(allowance::apply);
         renewExceptions();

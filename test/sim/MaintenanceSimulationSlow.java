@@ -7,11 +7,12 @@ import org.junit.jupiter.api.Test;
 
 /// Plays a few scripts of ordinary maintenance. `make sim WORLD=maintenance` is the campaign.
 final class MaintenanceSimulationSlow {
-    /// In this one a task with data outlasts the failed tasks of an update.
-    private static final long OUTLASTING = 12_023;
+    /// The last three: a task outlasts the failed ones of an update; a task that is never restarted
+    /// is drained before its start; a global task fails on a node with an unstable contact.
+    private static final long[] SEEDS = {1, 2, 3, 4, 12_023, 13_026, 13_108};
 
     @Test void everythingHoldsInAllSeeds() {
-        LongStream.of(1, 2, 3, 4, OUTLASTING).forEach(seed -> assertDoesNotThrow(
+        LongStream.of(SEEDS).forEach(seed -> assertDoesNotThrow(
                 () -> MaintenanceWorld.run(seed),
                 "make sim WORLD=maintenance SEED=" + seed + " N=1"));
     }

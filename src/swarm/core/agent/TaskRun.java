@@ -5,6 +5,7 @@ import java.util.Optional;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Problem;
+import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
@@ -37,7 +38,10 @@ final class TaskRun {
     /// Returns the task's next status; empty if it must wait. `inspected`: `container` is current.
     Optional<TaskStatus> nextStatus(Task task, TaskStatus status, boolean inspected, Instant now) {
         if (task.shouldStop() && !status.state().terminal()) {
-            return when(inspected && !container.alive(), status, TaskState.SHUTDOWN, now);
+            boolean unused = !mayHaveRun && startError.isEmpty() && task.jobIteration().isEmpty()
+                    && task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+            return when(inspected && !container.alive(), status, TaskState.SHUTDOWN, now)
+                    .map(end -> unused ? end.withProblem(Problem.Kind.NOT_STARTED.of("")) : end);
         }
         return switch (status.state()) {
             case NEW, PENDING, ASSIGNED -> to(status, TaskState.ACCEPTED, status.timestamp());

@@ -175,7 +175,7 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return state().finished() && !has(Problem.Kind.INTERRUPTED);
     }
 
-    private boolean has(Problem.Kind kind) {
+    public boolean has(Problem.Kind kind) {
         return problem().filter(problem -> problem.is(kind)).isPresent();
     }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
@@ -191,12 +192,13 @@ final class SlotTransition {
 
     /// A job's slot has finished once a task has completed. Any slot has if its last task is not to
     /// be restarted, except that a slot on a node is filled again after a drain, or if the node
-    /// has kept the task from running.
+    /// has kept the task from running. So is any slot whose task was shut down before its start.
     private static boolean hasFinished(SlotState slot, long attempts) {
         Task last = slot.last();
         return last.jobIteration().isPresent()
                 && slot.tasks().stream().anyMatch(task -> task.state() == TaskState.COMPLETE)
                 || last.shouldStop() && slot.wanted().isEmpty()
+                && !last.has(Problem.Kind.NOT_STARTED)
                 && (last.slot() > 0 || last.state().finished()
                         && (last.hasRun() || last.endedByItself()))
                 && !last.spec().restart().allowsAfter(last, attempts);
