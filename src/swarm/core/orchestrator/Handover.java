@@ -49,7 +49,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
 
     /// Returns whether a task with data belongs on another node: its own no longer meets the
     /// constraints, or its home has changed, or has become available since the task was created.
-    /// A task on probation that must not run twice stays where it is.
+    /// A task on probation that must not run twice stays where it is. A slot's first task ends its
+    /// start first: it may have written, and the slot has no home yet.
     boolean isMisplaced(Task task) {
         TaskSpec spec = slot.service().spec().taskTemplate();
         if (!slot.storage(task).hasData() || slot.view().nodeOf(task).isEmpty()) {
@@ -58,7 +59,8 @@ record Handover(SlotState slot, TaskTimers timers, long now) {
         Node own = slot.view().nodeOf(task).get();
         boolean repeatable = task.jobIteration().isEmpty() && slot.mayRestart(task);
         if (repeatable && own.schedulable() && !spec.allows(own) && !task.spec().allows(own)) {
-            return true;
+            return task.state() != TaskState.STARTING || slot.storage(task) != Storage.LOCAL
+                    || slot.home(task).isPresent();
         }
         return slot.isAway(task) && slot.home(task).flatMap(slot.view()::node)
                 .filter(home -> !home.drained() && (spec.allows(home)
