@@ -30,6 +30,7 @@ class PinnedVolumesSoak {
                     assertEquals(Hosts.name(host), rows(hosts, host, "db"));
                 }
                 moveAwayAndBack(hosts);
+                drainDuringFirstStart(hosts);
             } catch (AssertionError failed) {
                 throw new AssertionError(failed.getMessage() + "\n" + hosts.describe(), failed);
             }
@@ -64,10 +65,7 @@ class PinnedVolumesSoak {
     }
 
     private static void moveAwayAndBack(Hosts hosts) throws IOException {
-        int home = 0;
-        while (hosts.engine(home, "ps -qf name=^db.1").isEmpty()) {
-            home++;
-        }
+        int home = hostOf(hosts, "db.1");
         int other = (home + 1) % Hosts.COUNT;
         hosts.daemon(0).swarm("service", "move", "db.1", Hosts.name(other)).ok();
         assertEquals("", rows(hosts, other, "db.1"));
@@ -75,6 +73,29 @@ class PinnedVolumesSoak {
         hosts.daemon(0).swarm("service", "move", "db.1", Hosts.name(home)).ok();
         assertEquals(Hosts.name(home), rows(hosts, home, "db.1"));
         assertEquals(Hosts.COUNT, hosts.containers().size());
+    }
+
+    /// The program has written, is not yet healthy, and exits with 0 when it is stopped.
+    private static void drainDuringFirstStart(Hosts hosts) throws IOException {
+        hosts.docker("service create -d --name new --mount src=new,dst=/data --health-cmd false "
+                + "--health-start-period 1h --no-resolve-image busybox:lab "
+                + "sh -c 'trap \"exit 0\" TERM; echo first >> /data/rows; sleep 1d & wait'");
+        Lab.await("it has started", () -> hosts.containers().size() > Hosts.COUNT);
+        int home = hostOf(hosts, "new");
+        Lab.await("it has written", () -> rows(hosts, home, "new").equals("first"));
+        hosts.docker("node update --availability drain " + Hosts.name(home));
+        Lab.await("the slot waits",
+                () -> hosts.docker("service ps --no-trunc new").contains("the slot is pinned"));
+        hosts.docker("node update --availability active " + Hosts.name(home));
+        Lab.await("it is back", () -> rows(hosts, home, "new").equals("first\nfirst"));
+    }
+
+    private static int hostOf(Hosts hosts, String name) throws IOException {
+        int host = 0;
+        while (hosts.engine(host, "ps -qf name=^" + name).isEmpty()) {
+            host++;
+        }
+        return host;
     }
 
     private static String rows(Hosts hosts, int host, String name) throws IOException {

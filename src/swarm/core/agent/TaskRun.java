@@ -38,10 +38,8 @@ final class TaskRun {
     /// Returns the task's next status; empty if it must wait. `inspected`: `container` is current.
     Optional<TaskStatus> nextStatus(Task task, TaskStatus status, boolean inspected, Instant now) {
         if (task.shouldStop() && !status.state().terminal()) {
-            boolean unused = !mayHaveRun && startError.isEmpty() && task.jobIteration().isEmpty()
-                    && task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
-            return when(inspected && !container.alive(), status, TaskState.SHUTDOWN, now)
-                    .map(end -> unused ? end.withProblem(Problem.Kind.NOT_STARTED.of("")) : end);
+            return inspected && !container.alive() ? Optional.of(shutDown(task, status, now))
+                    : Optional.empty();
         }
         return switch (status.state()) {
             case NEW, PENDING, ASSIGNED -> to(status, TaskState.ACCEPTED, status.timestamp());
@@ -66,6 +64,17 @@ final class TaskRun {
         boolean started = container.alive() || container.ended() || container.leaving();
         return state == TaskState.STARTING && !started && boot.confirmed()
                 ? container.id().map(EngineCall.Start::new) : Optional.empty();
+    }
+
+    /// The exit code 0 does not tell the leader whether the program has run, so the status does.
+    private TaskStatus shutDown(Task task, TaskStatus status, Instant now) {
+        TaskStatus end = status.reached(now, TaskState.SHUTDOWN);
+        if (status.state() == TaskState.STARTING && container.ended() && startError.isEmpty()) {
+            return end.withProblem(Problem.Kind.STOPPED_EARLY.of(""));
+        }
+        boolean unused = !mayHaveRun && startError.isEmpty() && task.jobIteration().isEmpty()
+                && task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+        return unused ? end.withProblem(Problem.Kind.NOT_STARTED.of("")) : end;
     }
 
     private Optional<TaskStatus> afterPreparing(Task task, TaskStatus status, Instant now) {

@@ -73,6 +73,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         INTERRUPTED,
         /// A task that must not run twice was shut down before its start. It shows no error.
         NOT_STARTED,
+        /// The task's program was stopped before it was healthy. It shows no error.
+        STOPPED_EARLY,
         /// The task waits for the node with its data. `%2$s` is its slot.
         DATA_AWAITED("Make %1$s available. To move now, without the data, run "
                 + "`swarm service move %2$s NODE`."),

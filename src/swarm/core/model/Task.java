@@ -159,6 +159,7 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     /// Returns whether the task's program has run. A task that ends quickly is never seen RUNNING.
     public boolean hasRun() {
         return state() == TaskState.RUNNING || state() == TaskState.COMPLETE
+                || has(Problem.Kind.STOPPED_EARLY)
                 || (state() == TaskState.FAILED || state() == TaskState.SHUTDOWN)
                 && status.containerStatus().filter(container -> state() == TaskState.FAILED
                         || container.exitCode() != 0).isPresent() && !couldNotStart();

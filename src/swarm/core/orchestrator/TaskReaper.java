@@ -24,8 +24,8 @@ import swarm.core.store.View;
 
 /// Deletes tasks from the store. Tasks with desired state REMOVE are deleted once they have
 /// stopped. Of the others, the oldest ended tasks of a slot beyond the history limit are deleted.
-/// History is only for people. The newest task and the holder are not history, nor is a task whose
-/// effect on the slot's record has not been stored.
+/// History is only for people. The holder and the task whose restart policy counts are not history,
+/// nor is a task whose effect on the slot's record has not been stored.
 ///
 /// Departs: Docker keeps every task that was shut down on a node that is down, until the node is
 /// back or removed. Here a slot keeps two; otherwise tasks would pile up while nodes disconnect and
