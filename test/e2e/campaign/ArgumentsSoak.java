@@ -32,7 +32,7 @@ class ArgumentsSoak {
         "leaks | N=0 | a whole number from 1 to 100000",
         "mutants | NAME=no(such | a part of a planted bug's name in test/sim/mutants.txt",
         "bench | NAME=nosuch | one of cli, commits, failover, idle, images, "
-                + "mesh, network, placement, replace, replicas, site, wal"})
+                + "mesh, network, placement, replace, replicas, site, stack, wal"})
         void invalidArgumentIsRefusedInOneSentence(String target, String word, String expected)
                 throws IOException {
             CommandResult result = make(target, word);
