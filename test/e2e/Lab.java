@@ -4,11 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ServerSocket;
-import java.net.SocketException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +32,6 @@ public final class Lab implements AutoCloseable {
     /// never happens, however busy the machine is.
     public static final long PATIENCE_S = 60;
     private static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_S);
-    private static final byte[] PING = "GET /_ping HTTP/1.1\r\nHost: d\r\n\r\n"
-            .getBytes(StandardCharsets.US_ASCII);
     private static final Pattern ID = Pattern.compile("\\b[0-9a-z]{25}\\b");
     private static final String JAR = System.getProperty("swarm.jar");
     private static final List<String> FAST = List.of("-XX:+UseSerialGC",
@@ -161,17 +154,10 @@ public final class Lab implements AutoCloseable {
     }
 
     /// Whether a ping on the socket gets status 200.
-    public boolean answers() throws IOException {
-        try (SocketChannel channel = SocketChannel.open(
-                UnixDomainSocketAddress.of(dir.resolve("s.sock")))) {
-            channel.write(ByteBuffer.wrap(PING));
-            ByteBuffer head = ByteBuffer.allocate(12);
-            int read = 0;
-            while (head.hasRemaining() && read >= 0) {
-                read = channel.read(head);
-            }
-            return new String(head.array(), StandardCharsets.US_ASCII).equals("HTTP/1.1 200");
-        } catch (SocketException refused) {
+    public boolean answers() {
+        try (ApiClient api = new ApiClient("unix://" + dir.resolve("s.sock"))) {
+            return api.ask("GET", "/_ping", "").status() == 200;
+        } catch (IOException silent) {
             return false;
         }
     }
