@@ -84,7 +84,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
             case RpcRequest.Leave leave -> write(Membership.leave(
                     new Membership.Requester(link.peerNode(), leave.joinedMs())));
             case RpcRequest.DialBack back -> dialBackError(back.addr(), back.node())
-                    .map(why -> RpcReply.error(503, why)).orElse(RpcReply.DONE);
+                    .map(why -> RpcReply.error(503, why)).orElse(RpcReply.Result.DONE);
             case RpcRequest.IssueCertificate issueCertificate ->
                 issueCertificate(requestOf(issueCertificate.request(), link));
             case RpcRequest.Forward forward -> handle(forward);

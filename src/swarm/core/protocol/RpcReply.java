@@ -12,9 +12,6 @@ import swarm.json.Since;
 
 /// A manager's reply to an [RpcRequest], in one frame.
 public sealed interface RpcReply {
-    /// The request is done or, if it is a stream, the stream begins.
-    RpcReply DONE = new Result(ApiResponse.empty(200));
-
     static RpcReply error(int status, String why) {
         return new Result(ApiResponse.error(status, why));
     }
@@ -25,7 +22,10 @@ public sealed interface RpcReply {
 
     /// Status and message, as a client would get them. Every refusal is sent as a result too.
     @JsonName("Answered")
-    record Result(@JsonName("Answer") ApiResponse response) implements RpcReply { }
+    record Result(@JsonName("Answer") ApiResponse response) implements RpcReply {
+        /// The request is done or, if it is a stream, the stream begins.
+        public static final RpcReply DONE = new Result(ApiResponse.empty(200));
+    }
 
     /// A result whose body is not in `head`, but in the next frames, until a goodbye. After that
     /// the link can carry the next request.

@@ -97,7 +97,7 @@ public final class StreamBroker {
         if (expected.isEmpty()) {
             return RpcReply.error(404, "nobody waits for this output");
         }
-        link.send(RpcReply.DONE.frame(link.release()));
+        link.send(RpcReply.Result.DONE.frame(link.release()));
         link.expectHeartbeats();
         expected.get().link().complete(link);
         try {
@@ -105,12 +105,12 @@ public final class StreamBroker {
         } catch (InterruptedException e) {
             throw new IOException("interrupted", e);
         }
-        return RpcReply.DONE;
+        return RpcReply.Result.DONE;
     }
 
     /// Accepts the request for a stream that this end serves on the link.
     public static void accept(Link link) throws IOException {
-        link.send(RpcReply.DONE.frame(link.release()));
+        link.send(RpcReply.Result.DONE.frame(link.release()));
         link.sendHeartbeats();
     }
 

@@ -86,7 +86,7 @@ public final class ImageForwarder {
                 link.send(frame);
             }
             link.goodbye();
-            return RpcReply.DONE;
+            return RpcReply.Result.DONE;
         } finally {
             frames.leave();
             turns.release();

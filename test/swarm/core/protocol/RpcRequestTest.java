@@ -40,7 +40,7 @@ class RpcRequestTest {
     }
 
     @Test void repliesAreReadBack() throws JsonException {
-        for (RpcReply given : List.of(RpcReply.DONE,
+        for (RpcReply given : List.of(RpcReply.Result.DONE,
                 new RpcReply.Result(ApiResponse.error(503, "no")), new RpcReply.NotLeader("a:1"),
                 new RpcReply.Joined("c", Node.Role.WORKER, "pem", "root",
                         List.of(new ManagerAddress(7, "a:1"))),
