@@ -34,11 +34,14 @@ class LongListsSlow {
         }
     }
 
+    /// On a busy host a follower may need longer than an election timeout for such an entry. The
+    /// outcome of the request is then unknown, so it is repeated.
     static void create(Lab manager, int count) throws IOException {
         try (ApiClient api = new ApiClient(manager)) {
             for (int i = 0; i < count; i++) {
-                api.ask("POST", "/configs/create",
-                        "{\"Name\":\"c" + i + "\",\"Data\":\"" + DATA + "\"}").ok();
+                String spec = "{\"Name\":\"c" + i + "\",\"Data\":\"" + DATA + "\"}";
+                Lab.await("config " + i + " exists", () -> List.of(201, 409)
+                        .contains(api.ask("POST", "/configs/create", spec).status()));
             }
         }
     }
