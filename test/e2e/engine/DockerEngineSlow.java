@@ -1,7 +1,6 @@
 package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
@@ -152,7 +151,10 @@ class DockerEngineSlow {
             String image = registry.address() + "/lab/busybox:1";
             dockerd.docker("--config", registry.config(), "login", "-u", "swarm", "-p", "secret",
                     registry.address()).ok();
-            dockerd.docker("tag", "busybox:lab", image).ok();
+            // The containerd store would still have the digest of a second tag.
+            String source = dockerd.docker("create", "busybox:lab", "true").ok().text();
+            dockerd.docker("commit", source, image).ok();
+            dockerd.docker("rm", source).ok();
             String digest = dockerd.docker("--config", registry.config(), "push", image).text()
                     .replaceFirst("(?s).*(sha256:[0-9a-f]{64}).*", "$1");
             dockerd.docker("rmi", image).ok();
