@@ -37,6 +37,8 @@ final class Export {
     private final List<String> warnings = new ArrayList<>();
     /// The names of networks by their ids.
     private final TreeMap<String, String> networkNames = new TreeMap<>();
+    /// The id of this node's build for each tag that was asked for; empty if it has none.
+    private final TreeMap<String, String> builds = new TreeMap<>();
 
     private Export(CommandContext context, Optional<View> state) {
         this.context = context;
@@ -127,6 +129,7 @@ final class Export {
             if (spec.obj("Labels").find(SecretReader.NAME).isEmpty()) {
                 warnAbout(service, spec, "service " + spec.str("Name"));
                 services.add(Json.obj().with("Spec", named(named(spec, NETWORKS), "Networks"))
+                        .with("Built", state.isPresent() && runsBuild(spec))
                         .with("DataSlots", data.of(service.with("Spec", spec), warnings)));
             }
         }
@@ -134,6 +137,19 @@ final class Export {
             warnAboutFirewall(all);
         }
         return new Json.Arr(services);
+    }
+
+    /// Whether the digest of a service's image is the id of a build on this node. With the
+    /// containerd store, an import into Docker cannot tell that from a registry's digest.
+    private boolean runsBuild(Json.Obj spec) throws CommandException {
+        String[] image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr().split("@", 2);
+        if (image.length == 1) {
+            return false;
+        }
+        if (!builds.containsKey(image[0])) {
+            builds.put(image[0], ResolvedImage.ofBuild(context, image[0]).digest());
+        }
+        return image[1].equals(builds.get(image[0]));
     }
 
     /// Returns the spec for all tasks after the import. The tasks that have survived a failed

@@ -29,7 +29,8 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
         }
         String image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr();
         if (target.isDocker()) {
-            return send("create", forDocker(constrained(spec, slots), image), image);
+            return send("create",
+                    forDocker(constrained(spec, slots), image, service.bool("Built")), image);
         }
         Json.Obj pinned = inStack(spec) ? pinned(spec, image) : spec;
         return slots.isEmpty() ? send("create", pinned, image)
@@ -105,7 +106,8 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
 
     /// `stack deploy` sends privileges that set nothing. This swarm drops them, and Docker would
     /// take them for a change. Docker cannot find an image whose id stands in place of its digest.
-    private Json.Obj forDocker(Json.Obj spec, String image) throws CommandException {
+    private Json.Obj forDocker(Json.Obj spec, String image, boolean built)
+            throws CommandException {
         Json.Obj full = inStack(spec) && SpecPatch.at(spec, CONTAINER + "Privileges") == Json.NULL
                 ? SpecPatch.put(spec, CONTAINER + "Privileges", Json.obj()) : spec;
         String[] parts = image.split("@", 2);
@@ -116,7 +118,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
                 + spec.str("Name") + " needs ";
         boolean byDigest = finds("/images/", image);
         boolean byId = finds("/images/", parts[1]);
-        if (byId && !byDigest) {
+        if (built || byId && !byDigest) {
             warn(needs + parts[0]);
             return SpecPatch.put(full, ServiceCommands.IMAGE, new Json.Str(parts[0]));
         }
