@@ -39,6 +39,10 @@ public record Step(String remark, int host, String command, String printed) {
             new Mask("(follow the instructions[.]\n)\n", "$1"),
             new Mask("^(docker: Error .*)[.]$(\nSee 'docker run --help'[.])?",
                     "$1\n\nRun 'docker run --help' for more information"),
+            // Newer engines word these errors differently.
+            new Mask("failed to create task for container: (.*?)(: unknown)?\"$", "$1: unknown\""),
+            new Mask("\"invalid signal", "\"Invalid signal"),
+            new Mask("failed to resolve reference .* Head \"https(.*/v2/)[^\"]*", "Get \"http$1"),
             new Mask("(?s)-----BEGIN CERT.*?END CERTIFICATE-----(\\\\n)?", "CERTIFICATE"),
             new Mask("SWMTKN-1-\\w{50}-\\w{25}", "TOKEN"),
             new Mask("SWMKEY-1-[\\w+/]{43}", "KEY"),
