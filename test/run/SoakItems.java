@@ -45,8 +45,11 @@ public final class SoakItems {
         Argument only = Argument.of("ONLY", args, 1);
         String tree = CommandResult.run("sh", "-c", HASH).ok().text();
         SoakItems soak = new SoakItems();
-        soak.addTests(List.of(args[2].split("\\s+")));
-        soak.addSimulations(List.of(args[3].split("\\s+")), Long.parseLong(tree, 16));
+        List<String> brief = List.of(args[2].split("\\s+"));
+        List<String> simulator = List.of(args[3].split("\\s+"));
+        soak.addTests(brief);
+        soak.addBugs(brief, simulator);
+        soak.addSeeds(simulator, Long.parseLong(tree, 16));
         soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
         if (soak.items.isEmpty()) {
             only.refuse("a part of an item's name");
@@ -69,11 +72,16 @@ public final class SoakItems {
         }
     }
 
-    private void addSimulations(List<String> java, long firstSeed) throws IOException {
+    /// A unit test ends before the simulator's optimizing compiler has paid off.
+    private void addBugs(List<String> brief, List<String> simulator) throws IOException {
         for (String block : Files.readString(TESTS.resolve("sim/mutants.txt")).split("\n\n+")) {
+            List<String> java = block.matches("(?s).*\nby \\S+Test\n.*") ? brief : simulator;
             block.lines().filter(line -> !line.startsWith("#")).findFirst()
                     .ifPresent(name -> add("bug " + name, DEADLINE, java, "sim.Mutants", name));
         }
+    }
+
+    private void addSeeds(List<String> java, long firstSeed) {
         for (int batch = 0; batch < BATCHES; batch++) {
             String seed = "" + (firstSeed + batch * SEEDS);
             add("seeds from " + seed, DEADLINE, java, "sim.Simulate", seed, "" + SEEDS);

@@ -44,7 +44,7 @@ import swarm.json.Since;
 public final class LeaderFixture {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
     /// Maximum number of decisions at one instant. More means that loops undo each other's changes.
-    private static final int DECISIONS_MAX = 20_000;
+    private static final int DECISIONS_MAX = 1_000;
 
     private final Random random = new Random(11);
     private final Supplier<List<ControlLoop>> newLoops;
