@@ -124,6 +124,20 @@ final class DataReturnTest {
         db.assertRunsOn(db.home);
     }
 
+    @Test void otherServiceDoesNotTakeTheRoomAtHomeWhileTheOldTaskStops() {
+        DataFixture db = new DataFixture(MOST_MEMORY, "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(6_000);
+        db.assertRunsOn(db.spare);
+        db.leader.setStatus(db.spare, Node.Availability.DRAIN);
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.leader.pass(1_000);
+        db.leader.service("a", 1, "'ContainerSpec':{'Image':'i'}," + MOST_MEMORY);
+        db.leader.pass(1_000);
+        db.run(6_000);
+        db.assertRunsOn(db.home);
+    }
+
     @Test void updateLeavesTheTaskOnAPausedNodeUntilItIsActive() {
         DataFixture db = new DataFixture("", "");
         db.leader.setStatus(db.home, Node.Availability.PAUSE);
