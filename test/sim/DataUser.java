@@ -58,7 +58,8 @@ final class DataUser {
             create("db", Mount.VOLUME, "forever", Long.MAX_VALUE);
         }
         if (random.nextBoolean()) {
-            rejectLater(create("cache", Mount.VOLUME, "2s", 0).plan);
+            create("cache", Mount.VOLUME, "2s", 0);
+            rejectLater();
         } else {
             exitWithoutData(create("rows", Mount.VOLUME, "1s", 0));
         }
@@ -91,17 +92,17 @@ final class DataUser {
     }
 
     /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
-    /// But a start-first update keeps the healthy task there, until the user has mended the host.
-    private void rejectLater(Plan plan) {
+    /// But an update keeps the healthy task there, until the user has mended the host.
+    private void rejectLater() {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
                 world.hosts().forEach(host -> host.engine.refused.clear());
                 hostOf("cache").engine.refused.add("cache");
-            } else if (plan.overlaps()) {
+            } else {
                 world.hosts().stream().filter(host -> !host.engine.running("cache.").isEmpty())
                         .forEach(host -> host.engine.refused.clear());
             }
-            rejectLater(plan);
+            rejectLater();
         });
     }
 
