@@ -129,6 +129,11 @@ final class SimMembership {
         new SimRpc.Call(host, Protocol.JOIN, new RpcRequest.Join(token, "",
                 Node.Availability.ACTIVE, host.joinedMs)).sendToLeader(List.of(addr), JOIN_MS,
                 reply -> {
+                    if (reply.isPresent() && reply.get() instanceof RpcReply.JoinAgain again) {
+                        host.joinedMs = again.askedMs();
+                        requestJoin(host, addr);
+                        return;
+                    }
                     if (reply.isEmpty() || !(reply.get() instanceof RpcReply.Joined joined)) {
                         onRefused(host, reply);
                         return;

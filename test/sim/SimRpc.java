@@ -25,6 +25,7 @@ import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
 import swarm.io.transport.ProxiedRequest;
 import swarm.io.wire.Protocol;
+import swarm.json.Since;
 import swarm.node.membership.RpcDecision;
 
 /// Requests to managers, from clients and from other hosts. The daemon's own classes decide:
@@ -173,8 +174,8 @@ final class SimRpc {
         }
         switch (request) {
             case RpcRequest.Join join -> decide(at, reply, view -> perform(at,
-                    RpcDecision.join(view, join, new RpcDecision.Caller(caller.node, caller.ip()),
-                    at.wallClock(), _ -> certificate(view)), reply));
+                    RpcDecision.join(view, join, new RpcDecision.Caller(caller.node, caller.ip(),
+                            Since.RELEASE), at.wallClock(), _ -> certificate(view)), reply));
             case RpcRequest.JoinRaft joinRaft -> decide(at, reply, view ->
                     dialBack(at, caller, reply, () -> perform(at, RpcDecision.joinRaft(view,
                             joinRaft, caller.node, _ -> certificate(view)), reply)));

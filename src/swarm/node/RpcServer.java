@@ -117,8 +117,8 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
 
     private RpcReply join(RpcRequest.Join join, Link link) throws MalformedException {
         SigningRequest request = SigningRequest.fromPem(join.request());
-        RpcDecision.Caller caller =
-                new RpcDecision.Caller(new NodeId(request.nodeId()), link.remoteAddress());
+        RpcDecision.Caller caller = new RpcDecision.Caller(new NodeId(request.nodeId()),
+                link.remoteAddress(), link.release());
         return decide(view ->
                 RpcDecision.join(view, join, caller, Time.wall(), signer(view, request)));
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// The join of a manager that only some of the others can reach.
+/// The joins of a manager that only some of the others can reach, and of a node with a wrong clock.
 class JoinSoak {
     @Test
     void managerMustBeReachedByEveryOtherManager() throws IOException {
@@ -26,6 +26,20 @@ class JoinSoak {
             cluster.join(3, token).ok();
             cluster.awaitStates(TreeMap::new);
             assertEquals(4, cluster.list(0, "/nodes").size());
+        }
+    }
+
+    @Test
+    void nodeJoinsAgainAfterItsClockWasSetBack() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            cluster.node(1).swarm("leave").ok();
+            cluster.node(1).stop();
+            cluster.start(1, ClockSoak.withClock("FAKETIME=-20m"));
+            cluster.join(1, cluster.token("worker")).ok();
+            cluster.awaitStates(TreeMap::new);
+            cluster.node(1).swarm("leave").ok();
+            cluster.join(1, cluster.token("manager")).ok();
+            cluster.awaitStates(TreeMap::new);
         }
     }
 }

@@ -41,6 +41,11 @@ public sealed interface RpcReply {
     record Joined(String cluster, Node.Role role, String certificate, String root,
             List<ManagerAddress> managers) implements RpcReply { }
 
+    /// The node's last join has a later time than this request: its clock was set back, or the
+    /// request is stale. A node that still waits for this reply asks again, with this time.
+    @Since(5)
+    record JoinAgain(long askedMs) implements RpcReply { }
+
     /// The node is now a member of the raft group, and receives the log.
     @JsonName("Seated")
     record JoinedRaft(String certificate, List<ManagerAddress> managers) implements RpcReply { }

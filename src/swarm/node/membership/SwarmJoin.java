@@ -9,6 +9,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.RpcReply;
 import swarm.io.transport.LeaderRpc;
+import swarm.io.wire.EpochTracker;
 import swarm.runtime.Time;
 
 /// `swarm join`: makes this machine a node of a swarm.
@@ -32,9 +33,16 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         checkAddresses();
         SigningKey key = NodeState.key(host.files(), host.random());
         long askedMs = Time.wall().toEpochMilli();
-        LeaderRpc.FromLeader<RpcReply.Joined> leader =
-                client.join(wanted, key, askedMs, NodeState.epochs(host.files(), () -> { }));
-        RpcReply.Joined joined = leader.reply();
+        EpochTracker epochs = NodeState.epochs(host.files(), () -> { });
+        LeaderRpc.FromLeader<RpcReply> leader = client.join(wanted, key, askedMs, epochs);
+        if (leader.reply() instanceof RpcReply.JoinAgain again) {
+            askedMs = again.askedMs();
+            leader = client.join(wanted, key, askedMs, epochs);
+        }
+        if (!(leader.reply() instanceof RpcReply.Joined joined)) {
+            throw new IOException("another machine is joining with this node's key; give each "
+                    + "machine a state directory of its own");
+        }
         client.checkRoot(NodeState.trust(host.files(), joined.root()));
         HostPort addr = advertised(leader.addr());
         String node = NodeState.certify(host.files(), joined.certificate(), key).node().nodeId();

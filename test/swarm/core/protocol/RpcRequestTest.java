@@ -44,6 +44,7 @@ class RpcRequestTest {
                 new RpcReply.Result(ApiResponse.error(503, "no")), new RpcReply.NotLeader("a:1"),
                 new RpcReply.Joined("c", Node.Role.WORKER, "pem", "root",
                         List.of(new ManagerAddress(7, "a:1"))),
+                new RpcReply.JoinAgain(7),
                 new RpcReply.JoinedRaft("pem", List.of(new ManagerAddress(7, "a"))),
                 new RpcReply.IssuedCertificate(Optional.empty(), Optional.of(SEAT), "pem"))) {
             byte[] frame = given.frame(Since.RELEASE);
