@@ -11,7 +11,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
-import swarm.core.orchestrator.NewTask;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;

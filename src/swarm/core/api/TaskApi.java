@@ -17,7 +17,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.orchestrator.NewTask;
+import swarm.core.slots.NewTask;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;

@@ -9,6 +9,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.orchestrator.TaskTimers.Phase;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 
 /// The rules by which a slot passes from one task to the next: when the old task stops, and when

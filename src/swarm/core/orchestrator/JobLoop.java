@@ -7,6 +7,7 @@ import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
 import swarm.core.model.TaskState;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;

@@ -18,6 +18,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;

@@ -10,6 +10,7 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
+import swarm.core.slots.NewTask;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
 

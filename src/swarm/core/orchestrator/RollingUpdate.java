@@ -20,6 +20,7 @@ import swarm.core.model.UpdateConfig;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.SlotPhases.Phase;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;

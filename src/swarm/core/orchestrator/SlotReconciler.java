@@ -8,6 +8,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;

@@ -14,6 +14,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
+import swarm.core.slots.NewTask;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;

@@ -17,6 +17,7 @@ import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
@@ -185,7 +186,7 @@ final class DataAffinity {
                 && old.stream().allMatch(context.slot.wanted()::contains)) {
             return place;
         }
-        if (!task.specVersion().equals(context.slot.service().specVersion())) {
+        if (NewTask.isOutdated(task, context.slot.service(), context.view)) {
             return new Verdict.Wait();
         }
         if (context.slot.startsFirst() && old.stream().allMatch(other -> other.serves()

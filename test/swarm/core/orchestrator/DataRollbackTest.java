@@ -126,4 +126,19 @@ final class DataRollbackTest {
         assertRolledBack(db);
         db.assertRunsOn(db.spare);
     }
+
+    /// The waiting task of slot 2 is of an earlier spec version, and yet not outdated.
+    @Test void startFirstGoesOnAfterTheRollbackOfAnUpdateThatDidNotReachTheSlot() {
+        DataFixture db = new DataFixture(spec(2, "i", "", ""));
+        String config = "'UpdateConfig':{'Order':'start-first','Parallelism':%d},"
+                + "'RollbackConfig':{'Order':'start-first'}";
+        db.leader.setStatus(db.home, Node.Availability.PAUSE);
+        db.leader.update(DB, spec(2, "j", "", config.formatted(2)));
+        db.leader.update(DB, spec(2, "k", "", config.formatted(1)));
+        db.rollBack();
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(10_000);
+        assertEquals(List.of("j", "j"),
+                db.running().stream().map(task -> task.spec().container().image()).toList());
+    }
 }

@@ -16,6 +16,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
 
 /// Jobs run to completion. (swarmkit manager/orchestrator/jobs)

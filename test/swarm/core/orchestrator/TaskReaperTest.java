@@ -14,6 +14,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 

@@ -1,4 +1,4 @@
-package swarm.core.orchestrator;
+package swarm.core.slots;
 
 import java.util.Optional;
 import java.util.TreeMap;
@@ -12,7 +12,6 @@ import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
-import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -31,7 +30,7 @@ public final class NewTask {
 
     /// Creates a task in a slot of the service. The scheduler assigns a node
     /// unless the slot has one.
-    static Change.Create create(Slot slot, Service service, TaskState desired, View view,
+    public static Change.Create create(Slot slot, Service service, TaskState desired, View view,
             Moment moment) {
         TaskId id = new TaskId(Ids.random(moment.random()));
         TaskStatus status = TaskStatus.of(moment.wallClock(), TaskState.PENDING, MESSAGE);
