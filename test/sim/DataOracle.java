@@ -198,9 +198,10 @@ final class DataOracle {
         }
         List<Task> later = others.stream().filter(other -> newer(other, task)).toList();
         boolean proved = later.stream().anyMatch(other -> proofs.contains(place(other)));
+        boolean prepared =
+                later.stream().anyMatch(other -> wanted(other) && isPreparedInPlaceOf(slot, other));
         // A stop-first update begins again if it has lost the node of its new task.
-        boolean elsewhere = later.stream().anyMatch(other -> wanted(other)
-                && !isPreparedInPlaceOf(slot, other)
+        boolean elsewhere = !prepared && later.stream().anyMatch(other -> wanted(other)
                 && (plan.overlaps() || last.nodeOf(other).filter(Node::down).isEmpty())
                 && other.nodeId().isPresent() && !other.nodeId().equals(task.nodeId())
                 && (shared() ? slot.node.down() : !other.nodeId().equals(
