@@ -21,7 +21,7 @@ final class MaintenanceWorld {
     private static final long POLL_MS = 1_000;
     /// At rest no container has started or ended for longer than any restart delay or stop.
     private static final long QUIET_MS = 10_000;
-    private static final long PATIENCE_MS = 200_000;
+    static final long PATIENCE_MS = 200_000;
     private static final long CLOCK_ERROR_MAX_MS = 600_000;
 
     /// The differences between the worlds of one seed, none of which may change a decision.

@@ -157,7 +157,12 @@ final class ServiceOperations {
                 reserving(Users.spec("ballast", Users.replicas(1), "run", "any"), 7),
                 RandomSpecs.CONSTRAINTS, Json.arr(List.of("node.id==" + full.node.text()))),
                 Workload.Data.NONE);
-        world.pass(MaintenanceOracle.REACTION_MS);
+        // A host that was often lost takes no new tasks for a while.
+        for (long ms = 0; world.runsOf(ballast).isEmpty() || ms == 0;
+                ms += MaintenanceOracle.REACTION_MS) {
+            Violation.unless(ms < MaintenanceWorld.PATIENCE_MS, "the ballast does not start");
+            world.pass(MaintenanceOracle.REACTION_MS);
+        }
         update(service, reserving(service.spec, 2), slot -> !slot.home.equals(Optional.of(full)));
         return () -> {
             rollBack.run();
