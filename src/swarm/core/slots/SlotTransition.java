@@ -54,7 +54,7 @@ final class SlotTransition {
                 && slot.storage(task).hasData())) {
             return record.with(Optional.empty(), record.restarts());
         }
-        List<Task> ran = slot.tasks().reversed().stream().filter(task -> task.hasRun()
+        List<Task> ran = slot.tasks().reversed().stream().filter(task -> countsAsRun(task, slot)
                 && slot.storage(task).hasData() && slot.tasks().stream()
                         .noneMatch(old -> slot.mayHaveRunBefore(old, task))).toList();
         Optional<Task> first = Stream.concat(ran.reversed().stream().filter(Task::serves),
@@ -69,6 +69,14 @@ final class SlotTransition {
                         Stream.concat(task.nodeId().stream(), passed.away().stream()).distinct()
                                 .toList())),
                         passed.restarts())).orElse(passed);
+    }
+
+    /// A lost node cannot report how a start has ended. A pinned slot must assume that its first
+    /// task has written there.
+    private static boolean countsAsRun(Task task, SlotState slot) {
+        return task.hasRun() || task.state() == TaskState.STARTING && slot.home(task).isEmpty()
+                && slot.view().nodeOf(task).filter(node -> !node.reports()).isPresent()
+                && Storage.isPinned(task, slot.service(), slot.view().settings());
     }
 
     private static boolean isPresent(Task task, SlotState slot) {

@@ -19,6 +19,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.store.Change;
 
 /// The operator decides about data: a pinned slot waits for its home, and a move sets another.
@@ -54,6 +55,50 @@ final class PinnedSlotTest {
             db.leader.update(DB, spec(1, "j", NOT_HOME, label));
             db.run(200_000);
             assertEquals(List.of(task), db.running());
+        }
+    }
+
+    /// Returns a fixture whose slot 2 has begun its first start on `spare`, and is not healthy yet.
+    private static DataFixture starting() {
+        DataFixture db = new DataFixture("", PINNED);
+        db.leader.update(DB, spec(2, "i", "", PINNED));
+        db.leader.report(db.newest(), TaskState.STARTING);
+        return db;
+    }
+
+    @Test void firstStartOnALostAndDrainedNodeSetsTheHome() {
+        for (boolean drainFirst : List.of(false, true)) {
+            DataFixture db = starting();
+            if (drainFirst) {
+                db.leader.setStatus(db.spare, Node.Availability.DRAIN);
+            }
+            db.leader.setStatus(db.spare, Node.State.DOWN);
+            db.leader.setStatus(db.spare, Node.Availability.DRAIN);
+            db.leader.elect();
+            db.run(200_000);
+            assertTrue(db.pending().status().err().endsWith("the slot is pinned"));
+            db.leader.setStatus(db.spare, Node.State.READY);
+            db.leader.setStatus(db.spare, Node.Availability.ACTIVE);
+            db.run(10_000);
+            assertEquals(db.spare, db.nodesBySlot().get(2L));
+        }
+    }
+
+    @Test void firstStartOnALostNodeGoesOnUnlessTheSlotIsMoved() {
+        for (boolean moved : List.of(false, true)) {
+            DataFixture db = starting();
+            Task first = db.newest();
+            db.leader.setStatus(db.spare, Node.State.DOWN);
+            if (moved) {
+                assertEquals("", move(db, 2, db.home));
+            }
+            db.run(10_000);
+            assertEquals(moved, db.nodesBySlot().containsKey(2L));
+            db.leader.setStatus(db.spare, Node.State.READY);
+            db.run(2 * PROVED_MS);
+            assertEquals(2, db.leader.desired(DB).size());
+            assertEquals(!moved, db.leader.current(first).serves());
+            assertEquals(moved ? db.home : db.spare, db.nodesBySlot().get(2L));
         }
     }
 
