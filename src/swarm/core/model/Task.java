@@ -156,6 +156,11 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return state() == TaskState.RUNNING && wanted();
     }
 
+    /// Returns whether the task is known to have ended, and the orchestrator has dealt with that.
+    public boolean isHistory() {
+        return shouldStop() && state().terminal() && state() != TaskState.ORPHANED;
+    }
+
     /// Returns whether the task's program has run. A task that ends quickly is never seen RUNNING.
     public boolean hasRun() {
         return state() == TaskState.RUNNING || state() == TaskState.COMPLETE

@@ -195,8 +195,8 @@ abstract class ServiceLoop implements ControlLoop {
 
     /// A task that is only history does not count, or its presence would decide the order.
     private void touchSlotsOfNodes(View view) {
-        sweep.next(view).stream().filter(task -> !task.shouldStop() || !task.state().terminal()
-                || task.state() == TaskState.ORPHANED).forEach(task -> touch(Slot.of(task)));
+        sweep.next(view).stream().filter(task -> !task.isHistory())
+                .forEach(task -> touch(Slot.of(task)));
         homes.next(view).forEach(record -> touch(record, view));
         for (int i = 0; i < CHECKS_MAX && !changedNodes.isEmpty(); i += 1 + global.size()) {
             NodeId node = changedNodes.removeFirst();

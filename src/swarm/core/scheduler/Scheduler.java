@@ -171,7 +171,7 @@ public final class Scheduler implements ControlLoop {
         placer.dropRanking();
         replacements.onStopped(before);
         before.networks().forEach(attached -> wake(Need.address(attached.network())));
-        if (Storage.concerns(before)) {
+        if (Storage.concerns(before) && !before.isHistory()) {
             wake(Need.slot(before));
         }
         Optional<NodeInfo> host = affinity.release(before).or(() -> info(before));
@@ -305,11 +305,12 @@ public final class Scheduler implements ControlLoop {
     }
 
     /// Lets a single task wait for `more`, and for all that the verdict about it depends on.
+    /// History is not among that: a needless retry would change the order of the waiting tasks.
     private void awaitSingle(Task task, TaskStatus status, List<Need> more, Batch batch) {
         List<Need> needs = new ArrayList<>(more);
         needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
         home(task, batch).map(Need::node).ifPresent(needs::add);
-        DataAffinity.others(task, batch.view)
+        DataAffinity.others(task, batch.view).stream().filter(other -> !other.isHistory())
                 .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
         waitingSingles.await(task.id(), needs);
         batch.explain(task, status);
