@@ -66,7 +66,8 @@ final class BootOracle {
     }
 
     private void checkEnd(TaskStatus status, String id) {
-        Violation.unless(status.state() != TaskState.COMPLETE || !engine.wasStopped(id),
+        Violation.unless(status.state() != TaskState.COMPLETE
+                        || engine.byNameOrId(id).filter(its -> !its.finished).isEmpty(),
                 "a task has completed, and its container was stopped");
         Violation.unless(!status.err().contains("its host or engine was stopped")
                 || !engine.isOfThisBoot(id)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import sim.ExpectedSlot.Runs;
 import swarm.core.engine.Container;
 
@@ -28,6 +29,11 @@ final class MaintenanceOracle {
 
         boolean current() {
             return version().equals(slot.service.version());
+        }
+
+        /// Returns whether the container still exists, in such a state.
+        private boolean is(Predicate<SimContainer> state) {
+            return host.engine.byNameOrId(container.id()).filter(state).isPresent();
         }
 
         @Override public String toString() {
@@ -108,11 +114,14 @@ final class MaintenanceOracle {
         }
     }
 
-    /// Lets the program of a container fail.
+    /// Lets the program of a container fail. One that is being stopped uses up no attempt.
     void crash(Run run) {
         run.host.engine.kill(run.container.name());
         run.host.wakeAgent();
         end(run, "crashes");
+        if (run.is(container -> container.stopping)) {
+            return;
+        }
         boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
         run.slot.onFailure(world.ms(), run.slot.displaced && (returns
                 || exceptions.stream().anyMatch(allowance -> allowance.host == run.host)));
@@ -180,9 +189,7 @@ final class MaintenanceOracle {
 
     private void onEnd(Run run) {
         ExpectedSlot slot = run.slot;
-        SimEngine engine = run.host.engine;
-        if (engine.find(run.container.name()).isPresent()
-                && !engine.wasStopped(run.container.id())) {
+        if (run.is(container -> container.finished)) {
             end(run, "completes");
             slot.runs = run.current() ? Runs.NEVER : slot.runs;
         } else {

@@ -30,6 +30,8 @@ final class SimContainer {
     int startBoot;
     /// Whether its program has ended by itself.
     boolean finished;
+    /// Whether it has got the stop signal, and its grace period is not over.
+    boolean stopping;
     /// Whether its health check fails.
     boolean sick;
     Optional<Container.Health> health = Optional.empty();

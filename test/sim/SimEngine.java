@@ -187,11 +187,6 @@ public final class SimEngine {
         down(now, 1, false, true);
     }
 
-    /// Whether the container's program was ended from outside.
-    boolean wasStopped(String id) {
-        return byNameOrId(id).filter(container -> !container.finished).isPresent();
-    }
-
     /// Whether the container was started in the present boot.
     boolean isOfThisBoot(String id) {
         return byNameOrId(id).filter(container -> container.startBoot == boots).isPresent();
@@ -485,7 +480,9 @@ public final class SimEngine {
         boolean stubborn = container.request.spec().args().getFirst().equals("stubborn");
         long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
                 : 1 + random.nextLong(50);
+        container.stopping = true;
         scheduled.add(now + durationMs, () -> {
+            container.stopping = false;
             if (container.alive()) {
                 exit(container, stubborn ? KILLED : container.onSignal(TERMINATED));
                 sendEvent(container);
@@ -540,7 +537,7 @@ public final class SimEngine {
         return Optional.ofNullable(named.get(name));
     }
 
-    private Optional<SimContainer> byNameOrId(String nameOrId) {
+    Optional<SimContainer> byNameOrId(String nameOrId) {
         return Optional.ofNullable(containers.get(nameOrId)).or(() -> byName(nameOrId));
     }
 }
