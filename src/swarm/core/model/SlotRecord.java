@@ -81,6 +81,13 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
                 node.description().hostname(), sources, move, holder, restarts, transfer);
     }
 
+    /// Makes a task's node the home after its removal. Only its id is left to name it.
+    public SlotRecord withRemovedHome(Task task) {
+        NodeId home = task.nodeId().orElseThrow();
+        return new SlotRecord(key, version, createdAt, task.serviceId(), home, home.text(),
+                sources(task, home, home.text()), Optional.empty(), holder, restarts, transfer);
+    }
+
     public SlotRecord withoutHome(ServiceId service) {
         return new SlotRecord(key, version, createdAt, service, NO_HOME, "", List.of(),
                 Optional.empty(), holder, restarts, transfer);

@@ -14,9 +14,12 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
+import swarm.core.model.Slot;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
@@ -61,7 +64,9 @@ public final class ConstraintEnforcer implements ControlLoop {
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         List<Transaction> ended = new ArrayList<>();
-        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty(); i++) {
+        // A transaction has up to two changes.
+        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty() && ended.size() < BATCH_CHANGES / 2;
+                i++) {
             Optional<Node> node = view.node(dirty.getFirst());
             Check check = begun.orElseGet(() -> new Check(node.filter(found -> !checked(found))
                     .isPresent() ? Collections.emptyIterator()
@@ -69,8 +74,8 @@ public final class ConstraintEnforcer implements ControlLoop {
             begun = Optional.of(check);
             if (check.unread().hasNext()) {
                 view.task(check.unread().next().id()).flatMap(task -> node.isEmpty()
-                        ? orphan(task, moment) : check(task, node.get(), check, view, moment))
-                        .ifPresent(ended::add);
+                        ? orphan(task, view, moment)
+                        : check(task, node.get(), check, view, moment)).ifPresent(ended::add);
             } else if (ended.isEmpty()) {
                 node.ifPresent(found -> ended.addAll(overcommitted(found, check, view, moment)));
                 begun = Optional.empty();
@@ -143,10 +148,18 @@ public final class ConstraintEnforcer implements ControlLoop {
                 .isPresent();
     }
 
-    private static Optional<Transaction> orphan(Task task, Moment moment) {
-        return task.state().terminal() ? Optional.empty()
-                : Optional.of(Transaction.updateTask(task.withStatus(task.status()
-                        .withState(moment.wallClock(), TaskState.ORPHANED, GONE))));
+    /// ORPHANED hides that a task was starting, so the home that follows from that is saved too.
+    private static Optional<Transaction> orphan(Task task, View view, Moment moment) {
+        if (task.state().terminal()) {
+            return Optional.empty();
+        }
+        List<Change> changes = new ArrayList<>(List.of(new Change.TaskUpdate(task.withStatus(
+                task.status().withState(moment.wallClock(), TaskState.ORPHANED, GONE)))));
+        view.service(task.serviceId()).filter(_ -> task.state() == TaskState.STARTING)
+                .map(service -> SlotState.of(service, Slot.of(task), view))
+                .filter(slot -> slot.holder().equals(Optional.of(task)))
+                .flatMap(slot -> slot.save(moment.release())).ifPresent(changes::add);
+        return Optional.of(Transaction.of(changes));
     }
 
     private static boolean placed(Task task) {

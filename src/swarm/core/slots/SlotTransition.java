@@ -54,7 +54,8 @@ final class SlotTransition {
                 && slot.storage(task).hasData())) {
             return record.with(Optional.empty(), record.restarts());
         }
-        List<Task> ran = slot.tasks().reversed().stream().filter(task -> countsAsRun(task, slot)
+        List<Task> ran = slot.tasks().reversed().stream().filter(task ->
+                (task.hasRun() || isLostFirstStart(task, slot))
                 && slot.storage(task).hasData() && slot.tasks().stream()
                         .noneMatch(old -> slot.mayHaveRunBefore(old, task))).toList();
         Optional<Task> first = Stream.concat(ran.reversed().stream().filter(Task::serves),
@@ -71,11 +72,11 @@ final class SlotTransition {
                         passed.restarts())).orElse(passed);
     }
 
-    /// A lost node cannot report how a start has ended. A pinned slot must assume that its first
-    /// task has written there.
-    private static boolean countsAsRun(Task task, SlotState slot) {
-        return task.hasRun() || task.state() == TaskState.STARTING && slot.home(task).isEmpty()
-                && slot.view().nodeOf(task).filter(node -> !node.reports()).isPresent()
+    /// A lost or removed node cannot report how a start has ended. A pinned slot must assume that
+    /// its first task has written there.
+    private static boolean isLostFirstStart(Task task, SlotState slot) {
+        return task.state() == TaskState.STARTING && slot.home(task).isEmpty()
+                && slot.view().nodeOf(task).filter(Node::reports).isEmpty()
                 && Storage.isPinned(task, slot.service(), slot.view().settings());
     }
 
@@ -101,7 +102,8 @@ final class SlotTransition {
                 .map(node -> record.withHome(task.serviceId(), node, SlotRecord.sources(task, node))
                         .withMove(slot.isAway(task) ? Optional.of(move(task, node, slot))
                                 : record.move().filter(_ -> record.belongsTo(task))))
-                .orElse(record);
+                .orElseGet(() -> isLostFirstStart(task, slot) ? record.withRemovedHome(task)
+                        : record);
     }
 
     private static Optional<Holder> holder(Task task, List<NodeId> away) {

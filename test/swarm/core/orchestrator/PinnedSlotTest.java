@@ -84,6 +84,15 @@ final class PinnedSlotTest {
         }
     }
 
+    @Test void firstStartOnANodeThatIsRemovedBeforeItIsDownSetsTheHome() {
+        DataFixture db = starting();
+        assertEquals(200, LeaderFixtures.ask(db.leader, "DELETE", "/nodes/n1?force=1", "")
+                .status());
+        db.run(200_000);
+        assertEquals("waiting for data on n1 (volume rows2): the node was removed; the slot is "
+                + "pinned", db.pending().status().err());
+    }
+
     @Test void firstStartOnALostNodeGoesOnUnlessTheSlotIsMoved() {
         for (boolean moved : List.of(false, true)) {
             DataFixture db = starting();
