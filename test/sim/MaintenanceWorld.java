@@ -192,6 +192,7 @@ final class MaintenanceWorld {
         Optional<String> reason;
         do {
             pass(POLL_MS - cluster.ms() % POLL_MS);
+            oracle.services.forEach(services::repeatIfInterrupted);
             reason = oracle.whyNotAtRest().or(() -> whyNotQuiet(beganMs));
         } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
         Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));

@@ -128,6 +128,15 @@ final class ServiceOperations {
         }
     }
 
+    /// Repeats an update that is paused because a host has ended a task that is never restarted.
+    void repeatIfInterrupted(Workload service) {
+        if (!service.removed && !service.restarts() && world.runsOf(service).stream()
+                .anyMatch(run -> !run.current() && run.slot().displaced)
+                && world.updateState(service).endsWith("paused")) {
+            update(service, specs.nextVersion(service.spec), _ -> true);
+        }
+    }
+
     private Json.Obj broken(Json.Obj spec) {
         Json.Obj broken = random.nextInt(3) == 0
                 ? Users.withContainer(spec, "Image", new Json.Str("missing"))

@@ -214,7 +214,7 @@ final class RollingUpdate {
         if (outdated == 0) {
             return Phase.DONE;
         }
-        return outdated == present.size() && !failed ? Phase.WAITING : Phase.REMAINING;
+        return outdated < present.size() ? Phase.REMAINING : failed ? Phase.FAILED : Phase.WAITING;
     }
 
     private boolean isNew(Task task) {
@@ -225,7 +225,7 @@ final class RollingUpdate {
     /// a global service without tasks: it is reported complete, because clients could
     /// not tell from its tasks.
     private List<Transaction> begin(Context context) {
-        over = phases.allDone() && !overtaken(context);
+        over = phases.allEnded() && !overtaken(context);
         if (!over) {
             return context.status(UpdateStatus.State.UPDATING, "update in progress");
         }
@@ -287,25 +287,30 @@ final class RollingUpdate {
     /// Applies the service's failure action. A rollback is never rolled back itself.
     private List<Transaction> fail(Task task, Context context) {
         over = true;
-        String because = " due to failure or early termination of task " + task.id();
         Optional<ServiceSpec> previous = context.service.previousSpec();
-        if (context.service.rollingBack()) {
-            return context.status(UpdateStatus.State.ROLLBACK_PAUSED, "rollback paused" + because);
-        }
         boolean back = context.config().actionOrPause() == UpdateConfig.FailureAction.ROLLBACK;
-        if (!back || previous.isEmpty()) {
-            return context.status(UpdateStatus.State.PAUSED, "update paused" + because);
+        if (context.service.rollingBack() || !back || previous.isEmpty()) {
+            return paused(because(task), context);
         }
         Optional<String> obstacle = Rollback.obstacle(context.service, context.view);
         if (obstacle.isPresent()) {
-            return context.status(UpdateStatus.State.PAUSED,
-                    "update paused" + because + "; " + obstacle.get());
+            return paused(because(task) + "; " + obstacle.get(), context);
         }
         return List.of(Transaction.update(PortAllocator.allocate(
                 context.service.rolledBack(previous.get(),
                         new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED,
                                 Optional.of(context.moment.wallClock()), Optional.empty(),
-                                "update rolled back" + because)), context.view)));
+                                "update rolled back" + because(task))), context.view)));
+    }
+
+    private static String because(Task failed) {
+        return " due to failure or early termination of task " + failed.id();
+    }
+
+    private static List<Transaction> paused(String because, Context context) {
+        return context.service.rollingBack()
+                ? context.status(UpdateStatus.State.ROLLBACK_PAUSED, "rollback paused" + because)
+                : context.status(UpdateStatus.State.PAUSED, "update paused" + because);
     }
 
     /// Returns whether the slot's task has still to be started in the version that is being rolled
@@ -348,9 +353,9 @@ final class RollingUpdate {
     }
 
     /// Ends the update once its monitoring time is over. An update that replaced
-    /// nothing is not monitored.
+    /// nothing is not monitored. One that had to leave an old task is paused, not complete.
     private List<Transaction> complete(Context context) {
-        if (!phases.allDone()) {
+        if (!phases.allEnded()) {
             completeAt = NEVER;
             return List.of();
         }
@@ -358,7 +363,11 @@ final class RollingUpdate {
             completeAt = context.moment.nowMs() + (newTasks.isEmpty() ? 0 : context.watchMs());
         }
         over = context.moment.nowMs() >= completeAt;
-        return over ? completed(context) : List.of();
+        if (!over) {
+            return List.of();
+        }
+        return phases.in(Phase.FAILED).isEmpty() ? completed(context)
+                : paused(because(culprit.orElseThrow()), context);
     }
 
     private static List<Transaction> completed(Context context) {

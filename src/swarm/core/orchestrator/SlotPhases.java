@@ -21,8 +21,10 @@ final class SlotPhases {
         STARTING,
         /// Its new task runs or has failed, and the update's delay is not over.
         DELAYED,
-        /// An outdated task remains: beside the new one, or because the new ones have failed.
+        /// An outdated task remains beside the new one.
         REMAINING,
+        /// An outdated task stays, because the new one has failed and is not restarted.
+        FAILED,
         DONE
     }
 
@@ -43,8 +45,8 @@ final class SlotPhases {
         return phases.size();
     }
 
-    boolean allDone() {
-        return in(Phase.DONE).size() == size();
+    boolean allEnded() {
+        return in(Phase.DONE).size() + in(Phase.FAILED).size() == size();
     }
 
     void set(Slot slot, Phase phase) {

@@ -1,11 +1,13 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static swarm.core.orchestrator.DataFixture.DB;
 import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 
 /// A task that has outlasted a failed update is treated as if there had been no update.
@@ -40,5 +42,23 @@ final class FailedReplacementTest {
         db.leader.elect();
         db.run(10_000);
         assertEquals(List.of(), db.leader.desired(DB));
+    }
+
+    @Test void updatePausesWhenNoFurtherTaskCanReplaceAnOldOne() {
+        for (String policy : List.of("'Condition':'none'", "'MaxAttempts':2")) {
+            for (String action : List.of("'continue'", "'rollback','MaxFailureRatio':1")) {
+                String restart = "'RestartPolicy':{" + policy + "}";
+                DataFixture db = new DataFixture(DataFixture.mounting("", 1, "i", restart, ""));
+                db.leader.update(DB, DataFixture.mounting("", 1, "bad", restart,
+                        "'UpdateConfig':{'Order':'start-first','FailureAction':" + action + "}"));
+                db.run(100_000);
+                assertTrue(db.leader.view.service(DB).orElseThrow().updatePaused());
+                List<Task> tasks = db.leader.tasks(DB);
+                db.leader.elect();
+                db.run(100_000);
+                assertEquals(tasks, db.leader.tasks(DB));
+                assertEquals(List.of(db.first), db.running());
+            }
+        }
     }
 }
