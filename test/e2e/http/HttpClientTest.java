@@ -44,13 +44,12 @@ import swarm.http.Timeouts;
 @Timeout(Lab.PATIENCE_S)
 final class HttpClientTest {
     private HttpFixture fixture;
-    private HttpServer server;
     private final HttpRoutes routes = new HttpRoutes();
 
     @BeforeEach
     void start() throws IOException {
         fixture = new HttpFixture();
-        server = fixture.serve("s", HttpFixture.PATIENT, routes);
+        fixture.serve("s", HttpFixture.PATIENT, routes);
     }
 
     @AfterEach
@@ -180,11 +179,21 @@ final class HttpClientTest {
         assertFalse(first.equals(text(get(client, "/name"))));
     }
 
+    /// The first server shuts its socket down. A close alone has no effect while a process that
+    /// another test is starting has a copy of the descriptor.
     @Test
     void connectionTheServerClosedIsReplaced() throws Exception {
+        ServerSocketChannel listener = fixture.listen("s", 8);
         HttpClient client = client(4);
-        text(get(client, "/name"));
-        server.stop(LONG_MS);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<String> first = threads.submit(() -> text(get(client, "/name")));
+            try (HttpFixture.RawClient peer = new HttpFixture.RawClient(listener.accept())) {
+                peer.receiveUntil("\r\n\r\n");
+                peer.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+                assertEquals("ok", first.get());
+                peer.endOutput();
+            }
+        }
         fixture.serve("s", HttpFixture.PATIENT, routes);
         Request post = new Request("POST", "/echo", Headers.NONE);
         assertEquals("again", text(client.send(post, bytes("again"))));
