@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
-import run.ProcessorTime;
 
-/// The resources of an idle daemon with one service of 10 tasks: installed, and started by `init`.
+/// The resources of an idle host with one service of 10 tasks. The daemon is installed, and started
+/// by `init`.
 final class Idle {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -17,22 +18,22 @@ final class Idle {
     }
 
     static String run(RunSize size) throws IOException {
-        String engine = TestEngine.address();
         try (Installation installed = Installation.make();
-                Containers containers = new Containers(engine);
-                Lab lab = Lab.ofContainers(engine)) {
+                TestEngine engine = TestEngine.start();
+                Containers containers = new Containers(engine.host());
+                Lab lab = Lab.ofContainers(engine.host())) {
             lab.with(installed.program(), "init", "--advertise-addr", "127.0.0.1").ok();
             lab.docker("service", "create", "-d", "--replicas", "10", "--container-label",
                     Containers.LABEL, "busybox:lab", "sleep", "1d").ok();
             Lab.await("all run", PATIENCE, () -> containers.running().size() == 10);
-            Path process = Path.of("/proc", Long.toString(lab.backgroundPid()));
+            HostUsage host = new HostUsage(List.of(lab.backgroundPid(), engine.pid()));
             Lab.pause(Duration.ofSeconds(size.of(20, 0)));
             int watchedSeconds = size.of(60, 1);
-            long before = ProcessorTime.ownMs(process);
+            double beforeMs = host.processorMs();
             Lab.pause(Duration.ofSeconds(watchedSeconds));
-            double core = (ProcessorTime.ownMs(process) - before) / 1e3 / watchedSeconds;
-            return String.format(Locale.ROOT, "idle daemon, 10 tasks: %.2f %% of a core"
-                    + " over %d s, %d MiB resident%n", core * 100, watchedSeconds,
+            return String.format(Locale.ROOT, "idle daemon and engine, 10 tasks: %.1f ms of CPU a "
+                    + "second, %.0f MiB resident, %d of them the daemon's%n",
+                    (host.processorMs() - beforeMs) / watchedSeconds, host.residentMiB(),
                     residentMiB(lab.backgroundPid()));
         }
     }

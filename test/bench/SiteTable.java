@@ -11,22 +11,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import run.ProcessorTime;
 import swarm.http.Request;
 import swarm.runtime.IoAction;
 
 /// One manager beside Docker's own swarm, each with the same [Site]. The nodes are drained, so the
 /// tasks wait. The two take turns, so that other load on the machine affects both alike. Each run
 /// has new daemons, and each figure is the median of the runs. Each is also printed alone.
+/// Memory and processor time are those of the whole host, see [HostUsage].
 final class SiteTable {
     private static final int RUNS = 3;
     private static final int SETTLE_S = 25;
     private static final int IDLE_S = 30;
 
     /// A manager, and its figures by their names.
-    private record Side(ApiClient api, long pid, String node, Map<String, Samples> figures) {
-        Side(ApiClient api, long pid) throws IOException {
-            this(api, pid, api.list("/nodes").getFirst().str("ID"), new LinkedHashMap<>());
+    private record Side(ApiClient api, HostUsage host, String node, Map<String, Samples> figures) {
+        Side(ApiClient api, HostUsage host) throws IOException {
+            this(api, host, api.list("/nodes").getFirst().str("ID"), new LinkedHashMap<>());
         }
 
         Site site() {
@@ -59,14 +59,15 @@ final class SiteTable {
         List<String> daemon = List.of(installed.program(), "daemon");
         String version = "";
         for (int run = 0; run < size.of(RUNS, 1); run++) {
-            try (Lab lab = Lab.ofContainers(TestEngine.address());
+            try (TestEngine engine = TestEngine.start(Map.of());
+                    Lab lab = Lab.ofContainers(engine.host());
                     DockerSwarm docker = DockerSwarm.of(0);
                     ApiClient ourApi = new ApiClient(lab);
                     ApiClient theirApi = new ApiClient(docker.host(0))) {
                 lab.startProgram(daemon).init();
                 version = Site.at(theirApi).read("/version").str("Version");
-                ours.add(new Side(ourApi, lab.pid()));
-                theirs.add(new Side(theirApi, docker.pid(0)));
+                ours.add(new Side(ourApi, new HostUsage(List.of(lab.pid(), engine.pid()))));
+                theirs.add(new Side(theirApi, new HostUsage(List.of(docker.pid(0)))));
                 List<Side> both = List.of(ours.getLast(), theirs.getLast());
                 SiteTable table =
                         new SiteTable(run % 2 == 0 ? both : both.reversed(), stacks, size);
@@ -92,14 +93,15 @@ final class SiteTable {
         for (Side side : sides) {
             side.site().setAvailability(side.node(), "drain");
             side.site().createSharedNetwork();
-            ProcessorTime processor = new ProcessorTime(side.pid);
+            double beforeMs = side.host.processorMs();
             long begun = System.nanoTime();
             for (int stack = 0; stack < stacks; stack++) {
                 side.site().deploy(stack);
             }
             side.add("create all, s", (System.nanoTime() - begun) / 1e9);
             Lab.pause(Duration.ofSeconds(size.of(3, 0)));
-            side.add("create all, s of processor time", processor.allMs() / 1_000);
+            side.add("create all, s of processor time",
+                    (side.host.processorMs() - beforeMs) / 1_000);
         }
     }
 
@@ -122,14 +124,15 @@ final class SiteTable {
 
     private void rest() throws IOException {
         Lab.pause(Duration.ofSeconds(size.of(SETTLE_S, 0)));
-        List<ProcessorTime> clocks = List.of(new ProcessorTime(sides.getFirst().pid),
-                new ProcessorTime(sides.getLast().pid));
+        List<Double> beforeMs =
+                List.of(sides.getFirst().host.processorMs(), sides.getLast().host.processorMs());
         int seconds = size.of(IDLE_S, 1);
         Lab.pause(Duration.ofSeconds(seconds));
         for (int i = 0; i < sides.size(); i++) {
             Side side = sides.get(i);
-            side.add("idle, ms of processor time a second", clocks.get(i).allMs() / seconds);
-            side.add("idle, MiB resident", Idle.residentMiB(side.pid));
+            side.add("idle, ms of processor time a second",
+                    (side.host.processorMs() - beforeMs.get(i)) / seconds);
+            side.add("idle, MiB resident", side.host.residentMiB());
         }
     }
 

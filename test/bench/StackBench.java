@@ -15,7 +15,8 @@ import swarm.runtime.IoAction;
 /// on three hosts and updated, a worker boots, and the stack is removed. A step ends when the
 /// engines show its result. Our swarm, Docker's and the engines alone take turns, on new hosts.
 ///
-/// `N` is the number of rounds. `FORM` selects one side, or `recovery` for [StackRecovery].
+/// `N` is the number of rounds. `FORM` selects one side, or `recovery` or `cut` for
+/// [StackRecovery].
 final class StackBench {
     static final String PROGRAM = "trap exit TERM; sleep 1d & wait";
 
@@ -39,7 +40,7 @@ final class StackBench {
     static String run(RunSize size) throws IOException {
         Argument form = new Argument("FORM", System.getProperty("bench.form", ""));
         List<String> forms = form.word().isEmpty() && size == RunSize.FULL ? SIDES
-                : form.among(List.of("swarm", "docker", "engine", "recovery"));
+                : form.among(List.of("swarm", "docker", "engine", "recovery", "cut"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
                 .number(1, 100, size.of(3, 1));
         StackBench bench = new StackBench(size);
@@ -55,7 +56,7 @@ final class StackBench {
     }
 
     private void measure(String form, Installation installed) throws IOException {
-        boolean recovery = form.equals("recovery");
+        boolean recovery = form.equals("recovery") || form.equals("cut");
         for (String each : recovery ? SIDES.subList(0, size.of(2, 1)) : List.of(form)) {
             side = each;
             try (StackHosts hosts = new StackHosts(recovery ? StackRecovery.HOSTS : HOSTS,
@@ -63,7 +64,8 @@ final class StackBench {
                     Containers engine = new Containers(hosts.engines.host(0))) {
                 version = engine.read("/version").asObj().str("Version");
                 switch (form) {
-                    case "recovery" -> new StackRecovery(hosts).measure(this::took);
+                    case "recovery" -> new StackRecovery(hosts, false).measure(this::took);
+                    case "cut" -> new StackRecovery(hosts, true).measure(this::took);
                     case "engine" -> withoutSwarm(hosts);
                     default -> inSwarm(hosts);
                 }

@@ -7,8 +7,9 @@ import java.util.function.ObjLongConsumer;
 import swarm.json.Json;
 
 /// The losses of [Failover] that can be measured alike in both products, with real containers. Of
-/// three managers and two workers, first a worker is killed and then the leader.
-record StackRecovery(StackHosts hosts) {
+/// three managers and two workers, first a worker is killed. Then the leader is killed or, with
+/// `cut`, loses its cable: its kernel then cannot tell the others that the daemon is gone.
+record StackRecovery(StackHosts hosts, boolean cut) {
     static final int HOSTS = 5;
 
     private static final int MANAGERS = 3;
@@ -36,14 +37,21 @@ record StackRecovery(StackHosts hosts) {
             throw new IOException("the first manager is no longer the leader");
         }
         begun = System.nanoTime();
-        hosts.halt(0, "KILL");
+        if (cut) {
+            hosts.engines.net().isolate(0);
+        } else {
+            hosts.halt(0, "KILL");
+        }
+        String loss = cut ? "leader cut off" : "leader killed";
         StackHosts.await("a write is accepted", this::write);
-        took.accept("leader lost, write accepted", begun);
+        took.accept(loss + ", write accepted", begun);
         StackHosts.await("the leader's tasks have moved", () -> running(1, WORKER) >= HOSTS);
-        took.accept("leader lost, tasks moved", begun);
+        took.accept(loss + ", tasks moved", begun);
 
         // Only an engine that runs removes its containers.
-        hosts.engines.restart(0);
+        if (!cut) {
+            hosts.engines.restart(0);
+        }
         hosts.engines.restart(WORKER);
     }
 

@@ -88,6 +88,11 @@ public final class TestEngine implements AutoCloseable {
         return "unix://" + dir + "/docker.sock";
     }
 
+    /// The pid of the `dockerd`.
+    public long pid() throws IOException {
+        return Long.parseLong(Files.readString(dir.resolve("pid")).strip());
+    }
+
     /// Runs the docker client against this engine.
     public CommandResult docker(String... args) throws IOException {
         List<String> command = new ArrayList<>(List.of("docker", "-H", host()));
