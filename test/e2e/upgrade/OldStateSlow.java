@@ -23,6 +23,8 @@ class OldStateSlow {
     private static final String DATA = "1d59ab1-data";
     private static final String MOVE = "bbc81235-move";
     private static final String MOVE_PASSPHRASE = "grüße aus 0.5.0";
+    private static final String SLOTS = "27b1f01a-slots";
+    private static final String SLOTS_PASSPHRASE = "grüße aus 0.6.0";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -96,15 +98,34 @@ class OldStateSlow {
 
     @Test
     void exportOfTheFifthReleaseIsImported() throws IOException {
+        assertImported(MOVE, MOVE_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheSixthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(SLOTS);
+    }
+
+    @Test
+    void backupOfTheSixthReleaseIsRestored() throws IOException {
+        assertRestored(SLOTS, SLOTS_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheSixthReleaseIsImported() throws IOException {
+        assertImported(SLOTS, SLOTS_PASSPHRASE);
+    }
+
+    private static void assertImported(String recorded, String passphrase) throws IOException {
         try (Lab lab = Lab.ofProcesses().start("--hostname", "node1", "--engine", "none");
                 ApiClient client = new ApiClient(lab)) {
             String address = "127.0.0.1:" + Lab.freePort();
             lab.swarm("init", "--advertise-addr", address, "--listen-addr", address).ok();
-            Path input = Files.writeString(lab.dir().resolve("passphrase"), MOVE_PASSPHRASE + "\n");
-            lab.shell("swarm import --no-resolve-image '" + GOLDEN.resolve(MOVE + ".export")
+            Path input = Files.writeString(lab.dir().resolve("passphrase"), passphrase + "\n");
+            lab.shell("swarm import --no-resolve-image '" + GOLDEN.resolve(recorded + ".export")
                     + "' < '" + input + "'").ok();
             for (String kind : List.of("services", "secrets", "configs")) {
-                for (Json object : shown(MOVE).arr(kind)) {
+                for (Json object : shown(recorded).arr(kind)) {
                     Json.Obj spec = object.asObj().obj("Spec");
                     assertSame(spec, client.read("/" + kind + "/" + spec.str("Name")).ok().json()
                             .asObj().obj("Spec"), "Labels", "Mode", "EndpointSpec", "Data");
@@ -139,7 +160,9 @@ class OldStateSlow {
 
     private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
-        assertEquals(before.arr("networks"), client.list("/networks").stream()
+        List<Json.Obj> networks = before.arr("networks").stream()
+                .map(network -> network.asObj().without("EnableIPv4")).toList();
+        assertEquals(networks, client.list("/networks").stream()
                 .filter(network -> network.str("Scope").equals("swarm"))
                 .map(network -> network.without("EnableIPv4")).toList());
         for (Json task : before.arr("tasks")) {
