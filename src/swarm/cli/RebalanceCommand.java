@@ -12,7 +12,6 @@ record RebalanceCommand(CommandContext context) {
     /// How many polls in a row may find no leader.
     private static final int LEADERLESS_MAX = 300;
     private static final int MOVES_PER_REQUEST = 100;
-    private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
 
     void run() throws CommandException {
@@ -54,24 +53,12 @@ record RebalanceCommand(CommandContext context) {
                 shown = left;
                 leaderless = 0;
             } catch (CommandException refused) {
-                if (refused.answered == NOT_FOUND) {
-                    throw CommandException.of("cannot rebalance while a manager runs version 0.5; "
-                            + "upgrade " + String.join(", ", oldManagers()) + " first");
-                }
                 if (refused.answered != UNAVAILABLE || shown == 0
                         || ++leaderless > LEADERLESS_MAX) {
                     throw refused;
                 }
             }
         }
-    }
-
-    /// Nodes have no version in the list while all run the same.
-    private List<String> oldManagers() throws CommandException {
-        return context.list("/nodes").stream()
-                .filter(node -> node.obj("Spec").str("Role").equals("manager")
-                        && node.obj("Description").str("SwarmVersion").matches("(0\\.5\\..*)?"))
-                .map(SwarmState::hostname).sorted().toList();
     }
 
     /// Fails at the first slot that does not run on its new node.

@@ -59,8 +59,8 @@ final class SlotCommands {
         return arrived;
     }
 
-    /// Returns a line for each slot that a drain of the node takes from its data. A leader of
-    /// version 0.5 does not know the question; an unknown node is reported by the update.
+    /// Returns a line for each slot that a drain of the node takes from its data. An unknown
+    /// node is reported by the update.
     static String drainWarnings(CommandContext context, String node) throws CommandException {
         TreeSet<String> lines = new TreeSet<>();
         try {

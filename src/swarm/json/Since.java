@@ -18,7 +18,7 @@ public @interface Since {
     /// The number of this release. It is increased with the first change after a publication.
     int RELEASE = 6;
     /// The oldest release that may run in one swarm with this one. Files of all releases are read.
-    int OLDEST_PEER = 4;
+    int OLDEST_PEER = 5;
 
     /// The number of the release.
     int value();

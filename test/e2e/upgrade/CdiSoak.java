@@ -43,8 +43,7 @@ final class CdiSoak {
                     lab.docker("swarm", "join-token", "-q", "worker").ok().text(), lab.docker(
                     "node", "inspect", "-f", "{{.ManagerStatus.Addr}}", "self").ok().text()).ok();
             String onWorker = LABEL + CARD + " --constraint node.role==worker";
-            awaitTask(lab, "old", onWorker, CARD);
-            awaitTask(lab, "privileged", onWorker + " -l swarm.privileged=true", CARD);
+            awaitTask(lab, "old", onWorker, "Running");
         }
     }
 

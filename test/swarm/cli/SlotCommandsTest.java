@@ -5,12 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import swarm.core.api.ApiResponse;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.json.Json;
 
 /// What `service move`, `service rebalance` and a drain print. All tasks begin on `a`.
 class SlotCommandsTest {
@@ -54,16 +51,6 @@ class SlotCommandsTest {
         assertEquals("0 web.2: a -> b\noverall progress: 1 left\nMoved 1 task.\n",
                 run("service rebalance"));
         assertEquals("0 Nothing to move.\n", run("service rebalance"));
-    }
-
-    @Test void rebalanceNamesTheManagersThatLackIt() {
-        swarm.fixed.put("GET /v1.41/swarm/rebalance", ApiResponse.error(404, "page not found"));
-        swarm.fixed.put("GET /v1.41/nodes", ApiResponse.json(200, new Json.Arr(Stream.of("5", "6")
-                .<Json>map(minor -> Json.obj().with("Spec", Json.obj().with("Role", "manager"))
-                        .with("Description", Json.obj().with("Hostname", "m" + minor)
-                                .with("SwarmVersion", "0." + minor + ".0"))).toList())));
-        assertEquals("1 cannot rebalance while a manager runs version 0.5; upgrade m5 first\n",
-                run("service rebalance"));
     }
 
     @Test void rebalanceFailsWithItsNewTask() {

@@ -27,7 +27,6 @@ import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
-import swarm.json.Since;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -92,8 +91,7 @@ public final class Dispatcher implements ControlLoop {
     @Override public void onStart(View view, Moment moment) {
         liveness.tick(moment.nowMs());
         routes.onStart(view);
-        // The former leader may have known more about the releases of the managers.
-        periodMs = HeartbeatPeriod.ms(view, Since.RELEASE);
+        periodMs = HeartbeatPeriod.ms(view);
         for (Node node : view.nodes()) {
             if (node.down()) {
                 liveness.down(node.id(), moment.nowMs());
@@ -231,7 +229,7 @@ public final class Dispatcher implements ControlLoop {
 
     @Override public List<Transaction> decide(View latestView, Moment moment) {
         liveness.tick(moment.nowMs());
-        setPeriod(HeartbeatPeriod.ms(latestView, moment.release()));
+        setPeriod(HeartbeatPeriod.ms(latestView));
         for (NodeId node : fresh) {
             liveness.unheard(node, moment.nowMs(), periodMs);
         }

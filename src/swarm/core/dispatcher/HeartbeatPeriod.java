@@ -16,16 +16,14 @@ final class HeartbeatPeriod {
     private static final int PER_SECOND = 50;
     /// Docker's default, so that no swarm detects a loss much later than Docker does.
     private static final long SCALED_MAX_MS = 5_000;
-    /// A leader of an earlier release expects the period of the settings.
-    private static final int SCALED_SINCE = 5;
 
     private HeartbeatPeriod() { }
 
-    /// Returns the period for a swarm whose oldest manager is of this release.
-    static long ms(View view, int release) {
+    /// Returns the period for a swarm.
+    static long ms(View view) {
         long setMs = Math.max(MIN_MS, view.settings().dispatcher().heartbeatPeriod() / NS_PER_MS);
         int nodes = view.nodes().size();
-        if (nodes <= PER_SECOND || release < SCALED_SINCE) {
+        if (nodes <= PER_SECOND) {
             return setMs;
         }
         return Math.max(setMs, Math.min(SCALED_MAX_MS, nodes * 1_000L / PER_SECOND));

@@ -16,8 +16,6 @@ record EncodedCommand(Command command, byte[] bytes) {
     /// derive larger entries from an object, such as a task of a service or the progress of an
     /// update. These are hardly larger than the object and must also fit into `BYTES_MAX`.
     static final int CLIENT_BYTES_MAX = 1_800_000;
-    /// The same while a manager of release 4 may become the leader, whose entries are smaller.
-    static final int RELEASE_4_CLIENT_BYTES_MAX = 1_400_000;
 
     static EncodedCommand of(Command command) {
         return new EncodedCommand(command, command.toBytes());

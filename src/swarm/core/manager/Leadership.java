@@ -166,7 +166,7 @@ final class Leadership {
                 WriteAnswers.text(decided.answer()));
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
-        Optional<ApiResponse> refusal = WriteAnswers.tooLarge(encoded, releases.common(latestView))
+        Optional<ApiResponse> refusal = WriteAnswers.tooLarge(encoded)
                 .or(() -> releases.refusal(latestView, transaction));
         if (refusal.isPresent()) {
             return refusal;

@@ -12,8 +12,6 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Service;
-import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -78,7 +76,7 @@ final class Releases {
 
     /// Returns the refusal of a client's write that some manager cannot read; empty if all can.
     Optional<ApiResponse> refusal(View latestView, Transaction write) {
-        int least = needs(write);
+        int least = needed.applyAsInt(write);
         return least <= latestView.release() ? Optional.empty()
                 : others(latestView).entrySet().stream()
                 .filter(other -> release(other.getKey()) < least).findFirst()
@@ -95,25 +93,8 @@ final class Releases {
             return Optional.empty();
         }
         Transaction write = Transaction.of(decided.changes());
-        return needs(write) <= release(member) ? Optional.empty()
+        return needed.applyAsInt(write) <= release(member) ? Optional.empty()
                 : Optional.of(refused(write, member, name(leader)));
-    }
-
-    /// Returns the lowest release that obeys a write. An earlier leader would move a pinned slot,
-    /// and drop CDI devices at the next update.
-    private int needs(Transaction write) {
-        boolean labelled = write.changes().stream().anyMatch(change -> switch (change) {
-            case Change.Create(Service service) -> hasNewLabel(service);
-            case Change.Update(Service service) -> hasNewLabel(service);
-            case Change _ -> false;
-        });
-        return Math.max(needed.applyAsInt(write), labelled ? 5 : 1);
-    }
-
-    private static boolean hasNewLabel(Service service) {
-        return Storage.PINNED.equals(service.spec().labels().get(Storage.LABEL))
-                || service.spec().taskTemplate().host()
-                        .filter(host -> !host.cdiNames().isEmpty()).isPresent();
     }
 
     /// Returns the transactions of a control loop without the fields that some manager cannot read.
@@ -185,7 +166,7 @@ final class Releases {
 
     private ApiResponse refused(Transaction write, MemberId member, String manager) {
         String what = write.changes().stream()
-                .filter(change -> needs(Transaction.of(change)) > release(member))
+                .filter(change -> needed.applyAsInt(Transaction.of(change)) > release(member))
                 .findFirst().map(Releases::described).orElse("do this");
         return ApiResponse.error(501, "cannot " + what + ": manager " + manager
                 + (heard.containsKey(member) ? " runs an older version; upgrade it first"

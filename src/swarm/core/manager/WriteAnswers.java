@@ -23,18 +23,16 @@ public final class WriteAnswers {
     private WriteAnswers() { }
 
     /// Returns the refusal of a write that is larger than a client's write may be, or whose
-    /// service would be at its next update. `release` is the one that all managers read.
-    static Optional<ApiResponse> tooLarge(EncodedCommand write, int release) {
+    /// service would be at its next update.
+    static Optional<ApiResponse> tooLarge(EncodedCommand write) {
         int bytes = write.bytes().length;
-        int limit = release > 4 ? EncodedCommand.CLIENT_BYTES_MAX
-                : EncodedCommand.RELEASE_4_CLIENT_BYTES_MAX;
-        if (bytes <= limit / 2
-                || bytes <= limit && bytes + growth(write) <= EncodedCommand.CLIENT_BYTES_MAX) {
+        int limit = EncodedCommand.CLIENT_BYTES_MAX;
+        if (bytes <= limit / 2 || bytes <= limit && bytes + growth(write) <= limit) {
             return Optional.empty();
         }
         return Optional.of(ApiResponse.error(413, "the request is too large: what it writes must "
                 + "not be more than " + limit + " bytes, and a service's spec counts twice; "
-                + (release > 4 ? "make it smaller" : "make it smaller, or upgrade all managers")));
+                + "make it smaller"));
     }
 
     /// Returns the bytes that a write's services gain when their specs are the previous ones too.

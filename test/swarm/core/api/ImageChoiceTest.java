@@ -18,7 +18,6 @@ import swarm.core.model.Version;
 import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
-import swarm.json.Since;
 
 /// The table of the rule for images. The services have no tasks, and their platform is s390x. The
 /// manager's build is `b`, for amd64.
@@ -115,7 +114,7 @@ class ImageChoiceTest {
     void lastTwentyDigestsAreStoredSoThatTheOldestPeerReadsThem() throws JsonException {
         Service service = service("a b c d e f g h i j k l m n o p q r s t u v v v");
         assertEquals("b c d e f g h i j k l m n o p q r s t u", service.formerDigests());
-        assertEquals(Since.OLDEST_PEER, RecordCodec.release(service));
+        assertEquals(4, RecordCodec.release(service));
     }
 
     @Test

@@ -22,7 +22,6 @@ import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
-import swarm.json.Since;
 
 /// A dispatcher with two nodes and a latest view. The test decides when changes are committed.
 public class DispatcherFixture {
@@ -38,7 +37,6 @@ public class DispatcherFixture {
     public View latestView = View.empty();
     public View committed = View.empty();
     public long now = 1_000_000;
-    int release = Since.RELEASE;
 
     @BeforeEach
     void twoNodesAreKnown() {
@@ -127,7 +125,7 @@ public class DispatcherFixture {
     }
 
     Moment moment() {
-        return new Moment(now, WALL, random, release, 0);
+        return new Moment(now, WALL, random);
     }
 
     public Node node(View view) {

@@ -9,7 +9,6 @@ import sim.TestObjects;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.Change;
-import swarm.json.Since;
 
 /// The heartbeat period of a swarm that grows, shrinks and changes its leader.
 class HeartbeatPeriodTest extends DispatcherFixture {
@@ -51,10 +50,9 @@ class HeartbeatPeriodTest extends DispatcherFixture {
     }
 
     @Test
-    void newLeaderWaitsForTheLongPeriodEvenIfItHasNotReachedAllManagers() {
+    void newLeaderWaitsForTheLongPeriod() {
         growTo(200);
         register();
-        release = Since.OLDEST_PEER;
         startLeader();
         assertDownAfter(14_000);
     }
@@ -67,12 +65,5 @@ class HeartbeatPeriodTest extends DispatcherFixture {
         pass(13_000);
         assertEquals(1_000, beat(session));
         assertDownAfter(3_500);
-    }
-
-    @Test
-    void periodStaysWhileAnOlderManagerMayBecomeTheLeader() {
-        release = 4;
-        growTo(200);
-        assertEquals(1_000, beat(register()));
     }
 }

@@ -17,10 +17,8 @@ import swarm.core.api.ApiRouter;
 import swarm.core.api.Route;
 import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
-import swarm.core.model.HostSettings;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.ServiceSpec;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -29,7 +27,6 @@ import swarm.core.raft.Raft;
 import swarm.core.raft.RaftConfig;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
-import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
@@ -99,30 +96,6 @@ class ReleasesTest {
     }
 
     @Test
-    void pinnedServiceIsRefusedWhileAManagerWouldMoveIt() {
-        LeaderFixture leader = new LeaderFixture(List::of);
-        leader.service("db", LeaderFixture.spec("db", "'Labels':{'swarm.data':'pinned'}"));
-        link(2, Since.RELEASE);
-        link(3, 4);
-        assertEquals(Optional.of("501 cannot update service db: manager n3 runs an older version; "
-                + "upgrade it first"),
-                refusal(ROWS, Transaction.update(leader.view.services().getFirst())));
-    }
-
-    @Test
-    void cdiDeviceIsRefusedWhileAManagerWouldDropIt() {
-        LeaderFixture leader = new LeaderFixture(List::of);
-        ServiceSpec spec = LeaderFixture.spec("ai", "'Labels':{'swarm.devices':'a.com/gpu=0'}");
-        leader.service("ai",
-                spec.withTemplate(spec.taskTemplate().withHost(HostSettings.of(spec.labels()))));
-        link(2, Since.RELEASE);
-        link(3, 4);
-        assertEquals(Optional.of("501 cannot update service ai: manager n3 runs an older version; "
-                + "upgrade it first"),
-                refusal(ROWS, Transaction.update(leader.view.services().getFirst())));
-    }
-
-    @Test
     void unreachedManagerBlocksNothingThatTheOldestPeerKnows() {
         assertEquals(Optional.empty(), needing(Since.OLDEST_PEER, 1, 2, 3).refusal(ROWS, NEW));
     }
@@ -183,10 +156,10 @@ class ReleasesTest {
                         Node.Availability.ACTIVE)))), ApiResponse.empty(200)));
         assertEquals("[, ]", inspected(leader, 2));
         long token = 10;
-        for (String version : List.of("0.5.0", Program.VERSION)) {
+        for (String version : List.of("0.6.0", Program.VERSION)) {
             leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
                     new AgentMessage.Register(worker.description(), version)));
-            assertEquals(version.equals("0.5.0") ? "[0.5.0, " + Program.VERSION + "]" : "[, ]",
+            assertEquals(version.equals("0.6.0") ? "[0.6.0, " + Program.VERSION + "]" : "[, ]",
                     inspected(leader, token++));
         }
         assertEquals(1, leader.manager.committed().release(), "an old manager may still join");
