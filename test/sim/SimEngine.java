@@ -44,7 +44,7 @@ public final class SimEngine {
     private final Agenda scheduled = new Agenda();
     private final SortedMap<String, Integer> starts = new TreeMap<>();
     private final List<EngineCall> calls = new ArrayList<>();
-    private final SimVolumes volumes = new SimVolumes();
+    private final SimVolumes volumes = new SimVolumes(() -> send(new EngineEvent.VolumesChanged()));
     private final TreeSet<String> images = new TreeSet<>();
     /// By id and by name, the containers whose exit is in the events since the engine started.
     private final SortedMap<String, SimContainer> exits = new TreeMap<>();
@@ -283,6 +283,7 @@ public final class SimEngine {
         if (running) {
             begin(container, clock);
         }
+        volumes.onCreate(request);
         containers.put(container.id, container);
         named.putIfAbsent(container.name, container);
         unconnected.add(container);
@@ -390,6 +391,7 @@ public final class SimEngine {
                         .filter(container -> list.value()
                         .equals(container.request.labels().get(list.label())))
                         .map(SimContainer::listed).toList());
+            case EngineCall.ListVolumes _ -> new EngineAnswer.Volumes(volumes.listed());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
                     .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList(),
                     liveRestore);

@@ -2,6 +2,7 @@ package sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -9,6 +10,7 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall.ContainerRequest;
 import swarm.core.model.Mount;
 import swarm.core.model.TaskId;
+import swarm.core.model.Volume;
 
 /// The named volumes and bound directories of one host, by name or path. They outlast containers,
 /// prunes and boots. A container writes to each one that it has mounted writable, while it runs.
@@ -20,6 +22,43 @@ public final class SimVolumes {
     private final SortedMap<String, List<Writer>> writing = new TreeMap<>();
     /// Pairs of a container and a slot whose container has ended beside it on a volume.
     private final TreeSet<String> outlived = new TreeSet<>();
+
+    /// The named volumes that the engine has created.
+    private final SortedMap<String, Volume.Driver> created = new TreeMap<>();
+    private final Runnable onChange;
+
+    /// `onChange` runs when a named volume is created or removed.
+    SimVolumes(Runnable onChange) {
+        this.onChange = onChange;
+    }
+
+    SortedMap<String, Volume.Driver> listed() {
+        return new TreeMap<>(created);
+    }
+
+    /// Creates a volume, unless one has its name.
+    public void create(String name, String driver, SortedMap<String, String> options) {
+        if (created.putIfAbsent(name, Volume.Driver.of(driver, options)) == null) {
+            onChange.run();
+        }
+    }
+
+    public void remove(String name) {
+        created.remove(name);
+        wrote.remove(name);
+        onChange.run();
+    }
+
+    void onCreate(ContainerRequest request) {
+        for (Mount mount : request.spec().mounts()) {
+            if (mount.type().equals(Optional.of(Mount.Type.VOLUME)) && !mount.source().isEmpty()) {
+                Mount.DriverConfig driver = mount.volumeOptions()
+                        .flatMap(Mount.VolumeOptions::driverConfig)
+                        .orElse(new Mount.DriverConfig("", new TreeMap<>()));
+                create(mount.source(), driver.name(), driver.options());
+            }
+        }
+    }
 
     /// Returns the volumes that are not empty.
     public List<String> names() {

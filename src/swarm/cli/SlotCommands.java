@@ -1,7 +1,9 @@
 package swarm.cli;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
+import swarm.http.Request;
 import swarm.json.Json;
 
 /// `swarm service move`, and what a drain says about the slots with local data.
@@ -21,16 +23,41 @@ final class SlotCommands {
         int dot = name.lastIndexOf('.');
         long slot = Long.parseLong(name.substring(dot + 1));
         String service = context.get("/services/", name.substring(0, dot)).str("ID");
-        String node = context.get("/nodes/", context.node(context.args.positional.get(1)))
-                .str("ID");
+        String node = context.node(context.args.positional.get(1));
         List<String> before = tasks(context, service, slot).stream().map(task -> task.str("ID"))
                 .toList();
-        context.post("/services/" + service + "/move?slot=" + slot + "&node=" + node, Json.obj());
+        String route = "/services/" + service + "/move?slot=" + slot + "&node=";
+        Json.Obj moved = context.post(route + Request.escaped(node), Json.obj()).asObj();
+        // A leader of version 0.6 answers nothing.
+        String to = moved.isEmpty() ? context.get("/nodes/", node).str("ID") : moved.str("To");
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
-        while (!context.args.isSet("detach")
-                && !hasArrived(tasks(context, service, slot), before, node)) {
+        while (!context.args.isSet("detach")) {
+            List<Json.Obj> tasks = tasks(context, service, slot);
+            Optional<String> error = newError(tasks, before);
+            if (error.isPresent()) {
+                throw CommandException.of(name + " does not run on " + node + ": " + error.get()
+                        + "; " + undo(context, route, moved.str("From")));
+            }
+            if (tasks.stream().allMatch(task -> hasArrived(task, to))) {
+                return;
+            }
             context.environment.pause(POLL_MS);
+        }
+    }
+
+    /// Gives the slot its former home again, so that the move does not happen at some later time.
+    /// Returns what has become of the slot.
+    private static String undo(CommandContext context, String route, String former) {
+        if (former.isEmpty()) {
+            return "that node is its home now; fix the cause, or move it again";
+        }
+        try {
+            context.post(route + former + "&undo=1", Json.obj());
+            return "it keeps its former home";
+        } catch (CommandException refused) {
+            return "that node stays its home (" + refused.error + "); fix the cause, or move it "
+                    + "again";
         }
     }
 
@@ -40,23 +67,21 @@ final class SlotCommands {
                 .stream().filter(task -> task.num("Slot") == slot).toList();
     }
 
-    /// Returns whether the slot runs on the node, or is not to run at all. Fails with the error of
-    /// a task that is not among those `before` the move.
-    private static boolean hasArrived(List<Json.Obj> tasks, List<String> before, String node)
-            throws CommandException {
-        boolean arrived = true;
-        for (Json.Obj task : tasks) {
-            Json.Obj status = task.obj("Status");
-            if (!before.contains(task.str("ID")) && !status.str("Err").isEmpty()
-                    && status.str("State").matches("pending|failed|rejected")) {
-                throw CommandException.of("the slot has its new home, but does not run there: "
-                        + status.str("Err"));
-            }
-            arrived &= task.str("DesiredState").matches("shutdown|remove")
-                    || status.str("State").equals("complete")
-                    || status.str("State").equals("running") && task.str("NodeID").equals(node);
+    /// Returns the error of a task that is not among those `before` the move.
+    private static Optional<String> newError(List<Json.Obj> tasks, List<String> before) {
+        return tasks.stream().filter(task -> !before.contains(task.str("ID")))
+                .map(task -> task.obj("Status"))
+                .filter(status -> status.str("State").matches("pending|failed|rejected"))
+                .map(status -> status.str("Err")).filter(error -> !error.isEmpty()).findFirst();
+    }
+
+    /// Returns whether a task runs on the node, or is not to run at all.
+    private static boolean hasArrived(Json.Obj task, String node) {
+        String state = task.obj("Status").str("State");
+        if (task.str("DesiredState").matches("shutdown|remove") || state.equals("complete")) {
+            return true;
         }
-        return arrived;
+        return state.equals("running") && task.str("NodeID").equals(node);
     }
 
     /// Returns a line for each slot that a drain of the node takes from its data. An unknown

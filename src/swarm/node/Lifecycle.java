@@ -26,6 +26,7 @@ import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
 import swarm.node.membership.SwarmJoin;
 import swarm.node.recovery.ForceNewCluster;
+import swarm.node.recovery.FormerTasks;
 import swarm.node.recovery.SwarmRestore;
 import swarm.runtime.IoAction;
 import swarm.runtime.Time;
@@ -281,7 +282,7 @@ public final class Lifecycle implements AutoCloseable {
                 + "a leader, at " + leader.get() + "; run `leave --force` on its managers first")
                 : create(wanted.init(), (addr, listen) -> new SwarmRestore(host.random(),
                         Time.wall(), host.dir().log(), host.seal(), host.files())
-                        .restore(wanted, addr, listen));
+                        .restore(wanted, addr, listen, FormerTasks.clear(host, wanted.backup())));
     }
 
     /// Creates a new swarm from this manager alone, at another address if `wanted` has one. The

@@ -16,6 +16,7 @@ import swarm.core.api.Route;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
+import swarm.core.orchestrator.JobLoop;
 import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
 import swarm.core.orchestrator.Restarter;
@@ -26,14 +27,18 @@ import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
+import swarm.core.volumes.HomeLoop;
+import swarm.core.volumes.VolumeLoop;
 import swarm.http.Headers;
 import swarm.json.Json;
 
 /// A swarm in memory behind the API, with the leader's real loops. Its tasks start at once.
 final class MemorySwarm implements Api {
+    final VolumeLoop volumes = new VolumeLoop();
     final LeaderFixture leader = new LeaderFixture(() -> {
         Restarter restarter = new Restarter();
-        return List.of(new ReplicatedLoop(restarter), new Updater(restarter), new Rebalancer(),
+        return List.of(volumes, new HomeLoop(), new ReplicatedLoop(restarter),
+                new JobLoop(restarter), new Updater(restarter), new Rebalancer(),
                 new Scheduler(), new TaskReaper());
     });
     /// Answers that replace the swarm's, by `METHOD path`.

@@ -49,6 +49,7 @@ public final class Agent {
     private AgentConfig self;
     private final ManagerSession session;
     private final StatusReporter reporter = new StatusReporter();
+    private final VolumeReporter volumes = new VolumeReporter();
     private final PendingCalls calls = new PendingCalls();
     private final EngineMonitor watch;
     private final UnassignedContainers unassigned = new UnassignedContainers();
@@ -112,6 +113,7 @@ public final class Agent {
         watch.description(now, routes.tables().dataPath(), ofParts()).ifPresent(session::describe);
         session.tick(now, wallClock, out);
         if (session.live()) {
+            volumes.takeReport(session.id()).map(AgentOutput.ToManager::new).ifPresent(out::add);
             reporter.tick(session.id(), now, out);
         }
         checkAnnounced(out);
@@ -144,6 +146,7 @@ public final class Agent {
     private List<Problem> ofParts() {
         List<Problem> all = new ArrayList<>();
         reported.forEach((kind, cause) -> all.addAll(kind.ifAny(cause)));
+        all.addAll(volumes.problems());
         all.addAll(Problem.Kind.TUNNEL.ifAny(routes.tables().problem()));
         return all;
     }
@@ -191,6 +194,7 @@ public final class Agent {
     private void onLink(long now, List<AgentOutput> out) {
         session.linkUp(now);
         reporter.resendAll();
+        volumes.resend();
         if (session.live()) {
             askForAll(out);
         }
@@ -207,6 +211,7 @@ public final class Agent {
             case AgentMessage.Session granted -> {
                 session.granted(granted, now);
                 reporter.resendAll();
+                volumes.resend();
                 routes.onSession();
                 settled = false;
                 assigned = 0;
@@ -343,6 +348,7 @@ public final class Agent {
         watch.onAnswer(answer, now);
         switch (ended.caller()) {
             case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
+            case PendingCalls.Caller.OfVolumes _ -> volumes.onAnswer(answer, now);
             case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(machine -> {
                 machine.onAnswer(callFinished.callId(), answer, now, wallClock);
                 if (routes.onAnswer(machine.task(), ended.call(), answer)) {
@@ -396,7 +402,9 @@ public final class Agent {
             }
             case EngineEvent.AttachedRemoved(String id) -> attached.onRemoved(id, now);
             case EngineEvent.AttachedChanged _ -> attached.onChanged(now);
+            case EngineEvent.VolumesChanged _ -> volumes.onChanged();
             case EngineEvent.Resync _ -> {
+                volumes.onChanged();
                 machines.wakeAll().forEach(TaskMachine::engineBack);
                 watch.onGap();
                 watch.lookNow(now);
@@ -437,6 +445,8 @@ public final class Agent {
         }
         attached.startCall(now).ifPresent(call ->
                 calls.start(new PendingCalls.Caller.OfAttached(), call, made));
+        volumes.startCall(now).ifPresent(call ->
+                calls.start(new PendingCalls.Caller.OfVolumes(), call, made));
         unassigned.startCalls(now, calls, made);
         machines.active().forEach(writers::observe);
         machines.active().forEach(machine -> advance(machine, now, wallClock, made));
@@ -501,6 +511,7 @@ public final class Agent {
         next = Math.min(next, alone ? NEVER : session.aloneAt());
         next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
+        next = Math.min(next, volumes.deadline());
         return Math.min(next, machines.deadline(now, alone));
     }
 }

@@ -25,6 +25,9 @@ final class PendingCalls {
         /// The check of the users' containers on networks.
         record OfAttached() implements Caller { }
 
+        /// The reporter of the volumes.
+        record OfVolumes() implements Caller { }
+
         /// The monitor of the engine.
         record OfWatch() implements Caller { }
     }
@@ -84,8 +87,8 @@ final class PendingCalls {
         return switch (call) {
             case EngineCall.Stop _ -> Lane.STOPPING;
             case EngineCall.EnsureImage _ -> Lane.PULLING;
-            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _ ->
-                Lane.MONITORING;
+            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _,
+                    EngineCall.ListVolumes _ -> Lane.MONITORING;
             case EngineCall.Inspect _, EngineCall.Create _, EngineCall.Start _,
                     EngineCall.Remove _ -> Lane.WORKING;
         };

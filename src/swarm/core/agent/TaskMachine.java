@@ -388,7 +388,8 @@ final class TaskMachine {
             case EngineAnswer.Created created -> observed.onCreated(created.containerId());
             case EngineAnswer.Done _ -> onDone(made);
             case EngineAnswer.InProgress waits -> explain(waits.message());
-            case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _ -> { }
+            case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
+                    EngineAnswer.Volumes _ -> { }
         }
         if (!(answer instanceof EngineAnswer.Failed)) {
             backoff.succeeded();
@@ -479,7 +480,8 @@ final class TaskMachine {
             case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
             case EngineCall.Remove _ -> observed.onRemoved();
             case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
-                    EngineCall.ListContainers _, EngineCall.FindEnded _ -> { }
+                    EngineCall.ListContainers _, EngineCall.FindEnded _,
+                    EngineCall.ListVolumes _ -> { }
         }
     }
 
@@ -515,7 +517,8 @@ final class TaskMachine {
                     observed.markStale();
                 }
             }
-            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _ -> { }
+            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _,
+                    EngineCall.ListVolumes _ -> { }
         }
     }
 

@@ -21,6 +21,14 @@ public final class Lookup {
         return among(view.nodeTable(), text, node -> node.description().hostname());
     }
 
+    /// Finds a node that is to get a task. Of several with one name, the only live one is meant.
+    static Node liveNode(View view, String text) throws ApiException {
+        List<Node> live = view.nodeTable().named(text).stream()
+                .filter(node -> !node.down() && node.description().hostname().equals(text))
+                .toList();
+        return live.size() == 1 ? among(view.nodeTable(), text, live) : node(view, text);
+    }
+
     /// Finds a service. Two names cannot differ in case alone, but the lookup is case-sensitive.
     public static Service service(View view, String text) throws ApiException {
         return among(view.serviceTable(), text, service -> service.spec().name());

@@ -22,7 +22,6 @@ import swarm.json.Json;
 import swarm.json.JsonName;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
-import swarm.json.Since;
 import swarm.json.Unsigned;
 
 /// Serves `/swarm/rebalance`. A client reads a plan, sends its moves back, and watches them become
@@ -82,7 +81,7 @@ final class RebalanceApi {
             SlotState.of(service, Slot.of(task.get()), latestView)
                     .after(new SlotEvent.Rebalanced(Optional.of(new SlotRecord.Transfer(move.order,
                             latestView.index(), move.node, service.specVersion()))))
-                    .save(Since.RELEASE).ifPresent(change -> changes.put(move.task, change));
+                    .save().ifPresent(change -> changes.put(move.task, change));
         }
         return new WriteResult.Propose(List.copyOf(changes.values()), ApiResponse.empty(200));
     }

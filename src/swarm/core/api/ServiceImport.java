@@ -67,7 +67,7 @@ final class ServiceImport {
         wanted.dataSlots().forEach(data -> SlotState
                 .of(service, Slot.numbered(service.id(), data.slot()), latestView)
                 .after(new SlotEvent.Moved(node(data, latestView).orElseThrow()))
-                .save(moment.release()).ifPresent(changes::add));
+                .save().ifPresent(changes::add));
         List<DataSlot> running = running(wanted, service);
         if (running.stream().anyMatch(data -> data.slot() > running.size())) {
             running.forEach(data ->

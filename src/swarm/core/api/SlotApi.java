@@ -2,19 +2,25 @@ package swarm.core.api;
 
 import static swarm.core.api.ApiException.refuseIf;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceSpec;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
+import swarm.core.model.VolumeUse;
+import swarm.core.scheduler.MoveCheck;
 import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
 import swarm.core.store.View;
+import swarm.core.volumes.Copy;
+import swarm.core.volumes.VolumeChoice;
 import swarm.json.Json;
-import swarm.json.Since;
 
 /// Serves the routes by which the operator decides about local data. Docker has neither.
 final class SlotApi {
@@ -26,54 +32,115 @@ final class SlotApi {
             Node node = Lookup.node(view, id);
             return ApiResponse.list(() -> view.tasksOn(node.id()).stream()
                     .filter(task -> task.wanted() && task.jobIteration().isEmpty())
-                    .flatMap(task -> json(task, view).stream()).distinct());
+                    .flatMap(task -> json(task, node, view).stream()).distinct());
         });
     }
 
-    private static Optional<Json> json(Task task, View view) {
-        return view.service(task.serviceId())
-                .map(service -> SlotState.of(service, Slot.of(task), view))
-                .filter(slot -> slot.home(task).equals(task.nodeId()))
-                .map(slot -> Json.obj().with("Name", SlotRecord.name(task))
-                        .with("Data", SlotRecord.describe(slot.record().hostname(),
-                                slot.record().sources()))
-                        .with("Pinned", Storage.isPinned(task, slot.service(), view.settings())));
+    private static Optional<Json> json(Task task, Node node, View view) {
+        Optional<Service> service = view.service(task.serviceId());
+        if (service.isEmpty()) {
+            return Optional.empty();
+        }
+        SlotState slot = SlotState.of(service.get(), Slot.of(task), view);
+        if (slot.home(task).equals(task.nodeId())) {
+            return Optional.of(json(task, node, slot.record().sources(),
+                    Storage.isPinned(task, service.get(), view.settings())));
+        }
+        VolumeChoice choice = VolumeChoice.of(task, service.get(), task.spec()::allows, view);
+        if (choice.pinned() && choice.best().equals(List.of(node))) {
+            return Optional.of(json(task, node,
+                    VolumeUse.of(task).stream().map(VolumeUse::name).toList(), true));
+        }
+        return Optional.empty();
     }
 
-    /// `POST /services/ID/move?slot=N&node=NODE`: sets the home. The orchestrator does the rest.
+    private static Json json(Task task, Node node, List<String> sources, boolean pinned) {
+        return Json.obj().with("Name", SlotRecord.name(task))
+                .with("Data", SlotRecord.describe(node.description().hostname(), sources))
+                .with("Pinned", pinned);
+    }
+
+    /// `POST /services/ID/move?slot=N&node=NODE`: sets the home, and accepts the node's volumes as
+    /// the slot's data. The orchestrator does the rest. The answer has the ids of the node, `To`,
+    /// and of the former home, `From`. With `undo=1` the node need not be able to take a task.
     static Route move(String id, ApiRequest request) throws ApiException {
         refuseIf(!request.value("slot").matches("[0-9]{1,9}") || request.value("node").isEmpty(),
                 400, "cannot move a slot: give its number as \"slot\", and a node as \"node\"");
         long number = Long.parseLong(request.value("slot"));
         return Route.write((latestView, _) -> {
             Service service = Lookup.service(latestView, id);
-            Node node = Lookup.node(latestView, request.value("node"));
+            Node node = Lookup.liveNode(latestView, request.value("node"));
             // The slots of jobs count from 0 for clients.
             SlotState slot = SlotState.of(service, Slot.numbered(service.id(),
                     number + (service.jobStatus().isPresent() ? 1 : 0)), latestView);
-            checkMove(slot, number, node);
-            return new WriteResult.Propose(
-                    slot.after(new SlotEvent.Moved(node)).save(Since.RELEASE).stream().toList(),
-                    ApiResponse.empty(200));
+            Optional<String> refusal = whyNotMovable(slot, node);
+            if (refusal.isEmpty() && !request.value("undo").equals("1")) {
+                refusal = whyNotOn(node, slot);
+            }
+            refuseIf(refusal.isPresent(), 409, "cannot move " + service.spec().name() + "." + number
+                    + " to " + node.description().hostname() + ": " + refusal.orElse(""));
+            return moved(slot, node);
         });
     }
 
-    private static void checkMove(SlotState slot, long number, Node node) throws ApiException {
-        ServiceSpec spec = slot.service().spec();
-        String cannot = "cannot move " + spec.name() + "." + number + " to "
-                + node.description().hostname() + ": ";
-        refuseIf(slot.tasks().isEmpty() && (slot.record().home().isEmpty()
-                || !slot.record().service().equals(slot.service().id())), 409,
-                cannot + "the service has no such slot; see `swarm service ps`");
-        refuseIf(Storage.of(spec.taskTemplate(), spec.labels()) != Storage.LOCAL, 409, cannot
-                + "the service has no local data; use a constraint, or the label " + Storage.LABEL);
-        refuseIf(!spec.taskTemplate().allows(node), 409,
-                cannot + "the constraints of the service exclude the node; change them");
-        boolean there = slot.wanted().stream()
-                .anyMatch(task -> task.serves() && task.nodeId().equals(Optional.of(node.id())));
-        refuseIf(!there && !(node.schedulableAsHome() && node.reports()), 409,
-                cannot + "the node takes no tasks; it must be ready and active");
-        refuseIf(!there && slot.service().updatePaused(), 409,
-                cannot + "its update is paused; roll it back or mend it first");
+    private static WriteResult.Propose moved(SlotState slot, Node node) {
+        Task next = slot.nextTask();
+        List<Change> changes = new ArrayList<>();
+        if (slot.storage(next) == Storage.LOCAL) {
+            slot.after(new SlotEvent.Moved(node)).save().ifPresent(changes::add);
+        }
+        for (VolumeUse use : VolumeUse.of(next)) {
+            if (use.writes() || wasLastOn(node, slot)) {
+                new Copy(use.name(), node, slot.view()).mark(false).ifPresent(changes::add);
+            }
+        }
+        return new WriteResult.Propose(changes, ApiResponse.json(200, Json.obj()
+                .with("From", slot.home(next).map(NodeId::text).orElse(""))
+                .with("To", node.key())));
+    }
+
+    /// A slot that only reads volumes has no home to set. It can only accept those of its node.
+    private static Optional<String> whyNotMovable(SlotState slot, Node node) {
+        Task next = slot.nextTask();
+        if (slot.tasks().isEmpty() && slot.home(next).isEmpty()) {
+            return Optional.of("the service has no such slot; see `swarm service ps`");
+        }
+        if (slot.storage(next) == Storage.LOCAL) {
+            return Optional.empty();
+        }
+        if (Storage.followedVolumes(next, slot.service()).isEmpty()) {
+            return Optional.of("the service has no local data; use a constraint, or the label "
+                    + Storage.LABEL);
+        }
+        if (!wasLastOn(node, slot)) {
+            return Optional.of("the service only reads its volumes; move the slot that writes "
+                    + "them, or use a constraint");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> whyNotOn(Node node, SlotState slot) {
+        if (!slot.service().spec().taskTemplate().allows(node)) {
+            return Optional.of("the constraints of the service exclude the node; change them");
+        }
+        if (slot.wanted().stream().anyMatch(task -> task.serves() && isOn(node, task))) {
+            return Optional.empty();
+        }
+        if (!node.schedulableAsHome() || !node.reports()) {
+            return Optional.of("the node takes no tasks; it must be ready and active");
+        }
+        if (slot.service().updatePaused()) {
+            return Optional.of("its update is paused; roll it back or mend it first");
+        }
+        return MoveCheck.obstacle(slot, node)
+                .map(obstacle -> obstacle + "; change that, or choose another node");
+    }
+
+    private static boolean wasLastOn(Node node, SlotState slot) {
+        return slot.lastPlaced().filter(task -> isOn(node, task)).isPresent();
+    }
+
+    private static boolean isOn(Node node, Task task) {
+        return task.nodeId().equals(Optional.of(node.id()));
     }
 }

@@ -14,6 +14,7 @@ import swarm.core.model.ServiceMode;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
+import swarm.core.model.Volume;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.json.Json;
@@ -95,7 +96,7 @@ public record SwarmEvent(long index, Instant at, String action, StoredObject.Kin
             }
             case Dependency file -> facts.put(NAME, file.spec().name());
             case Network network -> facts.put(NAME, network.name());
-            case Task _, Cluster _, SlotRecord _ -> { }
+            case Task _, Cluster _, SlotRecord _, Volume _ -> { }
         }
         return facts;
     }

@@ -23,6 +23,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
+import swarm.core.volumes.VolumeProblems;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -60,7 +61,7 @@ final class TaskSummary {
         service.jobStatus().ifPresent(job -> members.put("JobStatus", json(job)));
         members.put("ServiceStatus", ProblemsJson.added(
                 ServiceApi.status(view, service, tasks).asObj(),
-                advice(service, tasks, view)));
+                problems(service, tasks, view)));
         members.put("TasksByNode", byNode(tasks, view));
         members.put("DoneSlots", Json.Num.of(doneSlots(service, tasks, view)));
         members.put("Tasks", new Json.Arr(withErrors(tasks, view).stream()
@@ -68,14 +69,15 @@ final class TaskSummary {
         return new Json.Obj(members);
     }
 
-    private static List<Problem> advice(Service service, List<Task> tasks, View view) {
-        List<Problem> advice = new ArrayList<>(SecretConfigApi.oldContent(service, view));
+    private static List<Problem> problems(Service service, List<Task> tasks, View view) {
+        List<Problem> problems = new ArrayList<>(SecretConfigApi.oldContent(service, view));
         for (Task task : tasks) {
             if (task.serves() && Storage.of(task, service) == Storage.LOCAL) {
-                strayData(task, view).forEach(advice::add);
+                strayData(task, view).forEach(problems::add);
             }
         }
-        return advice;
+        problems.addAll(VolumeProblems.of(service, tasks, view));
+        return problems;
     }
 
     private static Stream<Problem> strayData(Task task, View view) {

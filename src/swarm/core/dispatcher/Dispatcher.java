@@ -18,6 +18,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.Volume;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.Peers;
 import swarm.core.routes.RoutePublisher;
@@ -27,6 +28,7 @@ import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.core.volumes.VolumeLoop;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -69,6 +71,7 @@ public final class Dispatcher implements ControlLoop {
 
     private final RoutePublisher routes = new RoutePublisher();
     private final RouteBatches batches = new RouteBatches(routes);
+    private final VolumeLoop volumes = new VolumeLoop();
     private final FullSets fullSets = new FullSets();
 
     /// The current heartbeat period in ms; see [HeartbeatPeriod].
@@ -102,6 +105,11 @@ public final class Dispatcher implements ControlLoop {
         }
     }
 
+    /// Returns the loop that stores the volumes which the agents report.
+    public VolumeLoop volumes() {
+        return volumes;
+    }
+
     public void setSlack(long ms) {
         slackMs = ms;
     }
@@ -124,7 +132,8 @@ public final class Dispatcher implements ControlLoop {
                     case StoreEvent.Updated updated -> follow(node, updated.before());
                 }
             }
-            case Cluster _, Service _, Task _, Dependency _, Network _, SlotRecord _ -> { }
+            case Cluster _, Service _, Task _, Dependency _, Network _, SlotRecord _,
+                    Volume _ -> { }
         }
     }
 
@@ -201,7 +210,7 @@ public final class Dispatcher implements ControlLoop {
                 certified = true;
                 wakeAll(_ -> { });
             }
-            case Service _, Dependency _, Network _, SlotRecord _ -> { }
+            case Service _, Dependency _, Network _, SlotRecord _, Volume _ -> { }
         }
     }
 
@@ -349,6 +358,8 @@ public final class Dispatcher implements ControlLoop {
                 }
                 session.describes(description);
             }
+            case AgentMessage.UpdateVolumes update ->
+                volumes.onReport(from.node(), update.volumes());
             case AgentMessage.UpdateTaskStatus updateTaskStatus ->
                 session.reports(updateTaskStatus);
             case AgentMessage.AssignmentsAck assignmentsAck -> {

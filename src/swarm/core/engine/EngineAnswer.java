@@ -1,9 +1,11 @@
 package swarm.core.engine;
 
 import java.util.List;
+import java.util.SortedMap;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Resources;
+import swarm.core.model.Volume;
 
 /// The result of a call to an engine.
 public sealed interface EngineAnswer {
@@ -17,6 +19,9 @@ public sealed interface EngineAnswer {
 
     /// The swarm's containers.
     record Listed(List<Container> containers) implements EngineAnswer { }
+
+    /// The named volumes, each with its driver.
+    record Volumes(SortedMap<String, Volume.Driver> byName) implements EngineAnswer { }
 
     /// The containers that are known not to run. With `liveRestore` the engine has not ended them,
     /// and will know their exit codes when it is back.

@@ -24,6 +24,9 @@ public sealed interface EngineCall {
         }
     }
 
+    /// Lists the named volumes. Returns `Volumes`, or `Done` from an engine that cannot have any.
+    record ListVolumes() implements EngineCall { }
+
     /// Finds out which of these containers do not run, without asking the engine. Returns `Ended`.
     record FindEnded(List<String> containerIds) implements EngineCall { }
 

@@ -12,6 +12,9 @@ public sealed interface EngineEvent {
     /// A user's container was started, stopped or renamed.
     record AttachedChanged() implements EngineEvent { }
 
+    /// A named volume was created or removed.
+    record VolumesChanged() implements EngineEvent { }
+
     /// The engine is connected again. Events may have been missed.
     record Resync() implements EngineEvent { }
 

@@ -16,6 +16,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.Volume;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
@@ -68,6 +69,7 @@ final class ChangeText {
             case Service service -> facts(service);
             case Task task -> facts(task.state(), task.desiredState(), task.nodeId());
             case SlotRecord slot -> slot.home().map(_ -> "on " + slot.hostname()).stream().toList();
+            case Volume volume -> volume.stale() ? List.of("stale") : List.<String>of();
             case Dependency _, Network _ -> List.<String>of();
         });
     }
@@ -75,7 +77,7 @@ final class ChangeText {
     private String title(StoredObject.Kind kind, String id) {
         return switch (kind) {
             case CLUSTER -> "swarm";
-            case SLOT -> word(kind) + " " + id;
+            case SLOT, VOLUME -> word(kind) + " " + id;
             case NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK -> word(kind) + " " + name(kind, id);
         };
     }
@@ -95,7 +97,7 @@ final class ChangeText {
                     + task.key().substring(0, TASK_ID_LENGTH);
             case Dependency file -> file.spec().name();
             case Network network -> network.name();
-            case Cluster _, SlotRecord _ -> "";
+            case Cluster _, SlotRecord _, Volume _ -> "";
         };
     }
 

@@ -33,6 +33,7 @@ import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.core.volumes.HomeLoop;
 
 /// The work of a manager that leads: it decides the clients' writes, runs the control loops and
 /// proposes what they want, changes raft's members and serves the agents. It is created after each
@@ -86,7 +87,8 @@ final class Leadership {
         this.releases = releases;
         this.outputs = outputs;
         Restarter restarter = new Restarter();
-        this.loops = new ControlLoops(List.of(new ConstraintEnforcer(),
+        this.loops = new ControlLoops(List.of(dispatcher.volumes(), new HomeLoop(),
+                new ConstraintEnforcer(),
                 new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
                 new Updater(restarter), new Rebalancer(), new Scheduler(), new TaskReaper(),
                 new SlotReaper(), new DependencyReaper(), new RootRotation()),

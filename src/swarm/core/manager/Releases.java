@@ -109,9 +109,10 @@ final class Releases {
 
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
-        // Heartbeats are many, and nothing of them is stored.
-        return message instanceof AgentMessage.Heartbeat || latestView.release() == Since.RELEASE
-                ? Optional.of(message)
+        // Heartbeats are many, and nothing of them is stored. Volumes wait until they can be.
+        boolean passes = message instanceof AgentMessage.Heartbeat
+                || message instanceof AgentMessage.UpdateVolumes;
+        return passes || latestView.release() == Since.RELEASE ? Optional.of(message)
                 : readable(latestView, AgentMessage.ToManager.class, message);
     }
 

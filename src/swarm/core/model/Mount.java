@@ -17,8 +17,6 @@ public record Mount(Optional<Type> type, String source, String target, boolean r
             + "dev|proc|sys|run|var/run|var/lock|tmp/\\.X11-unix|(usr/)?(s?bin|lib/modules)"
             + "|usr/share/zoneinfo|etc/(localtime|timezone|hosts|hostname|resolv\\.conf|machine-id"
             + "|os-release|passwd|group|ssl/certs))(/.*)?");
-    /// The types of network file systems, as the option `type` of the local driver names them.
-    private static final Pattern NETWORK_TYPE = Pattern.compile("nfs4?|cifs|smb3|ceph|glusterfs");
 
     /// The kind of source.
     public enum Type { BIND, VOLUME, TMPFS }
@@ -48,9 +46,7 @@ public record Mount(Optional<Type> type, String source, String target, boolean r
         return readOnly ? Storage.NONE : switch (type.orElse(Type.BIND)) {
             case BIND -> source.endsWith(".sock") || target.endsWith("/docker.sock")
                     || SYSTEM_PATH.matcher(source).matches() ? Storage.NONE : Storage.LOCAL;
-            case VOLUME -> volumeOptions.flatMap(VolumeOptions::driverConfig)
-                    .filter(this::isShared).map(_ -> Storage.SHARED)
-                    .orElse(source.isEmpty() ? Storage.NONE : Storage.LOCAL);
+            case VOLUME -> volumeStorage();
             case TMPFS -> Storage.NONE;
         };
     }
@@ -61,9 +57,24 @@ public record Mount(Optional<Type> type, String source, String target, boolean r
                 .filter(name -> !name.isEmpty() && storage().hasData());
     }
 
+    /// Returns whether this is a volume with content of its own on each node.
+    public boolean isLocalVolume() {
+        return type.equals(Optional.of(Type.VOLUME)) && volumeStorage() != Storage.SHARED;
+    }
+
+    boolean isNamedLocalVolume() {
+        return isLocalVolume() && !source.isEmpty();
+    }
+
+    private Storage volumeStorage() {
+        if (volumeOptions.flatMap(VolumeOptions::driverConfig).filter(this::isShared).isPresent()) {
+            return Storage.SHARED;
+        }
+        return source.isEmpty() ? Storage.NONE : Storage.LOCAL;
+    }
+
     private boolean isShared(DriverConfig driver) {
-        return driver.name().isEmpty() || driver.name().equals("local")
-                ? NETWORK_TYPE.matcher(driver.options().getOrDefault("type", "")).matches()
+        return Volume.Driver.isLocal(driver.name()) ? Volume.Driver.isNetwork(driver.options())
                 : !source.isEmpty();
     }
 

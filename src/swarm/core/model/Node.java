@@ -20,9 +20,13 @@ import swarm.json.WriteEmpty;
 /// machine made before that time are void, however late they arrive.
 ///
 /// `number` names the node in the data path, see [Peer]. It is 0 until the node reports one.
+///
+/// `listsVolumes` is set once the store has all its [Volume]s. A node of version 0.6 or without a
+/// Docker engine reports none.
 public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt, Instant updatedAt,
         Spec spec, Description description, Status status, @Internal Optional<Manager> manager,
-        @Internal long joinedMs, @Since(3) @Internal long number) implements StoredObject {
+        @Internal long joinedMs, @Since(3) @Internal long number,
+        @Since(6) @Internal boolean listsVolumes) implements StoredObject {
     /// The settings of a node that an operator can change.
     public record Spec(String name, @WriteEmpty SortedMap<String, String> labels, Role role,
             Availability availability) { }
@@ -109,7 +113,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// A new node, whose `joinedMs` and `number` are 0.
     public Node(NodeId id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
             Description description, Status status, Optional<Manager> manager) {
-        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0);
+        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0, false);
     }
 
     @Override public String key() {
@@ -122,43 +126,48 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
 
     @Override public Node withMeta(Version version, Instant createdAt, Instant updatedAt) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with other settings.
     public Node withSpec(Spec spec) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another description.
     public Node withDescription(Description description) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another status.
     public Node withStatus(Status status) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another raft membership, or without one.
     public Node withManager(Optional<Manager> manager) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another time of the request to join.
     public Node withJoinedMs(long joinedMs) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another number.
     public Node withNumber(long number) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number);
+                joinedMs, number, listsVolumes);
+    }
+
+    public Node withVolumesListed() {
+        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
+                joinedMs, number, true);
     }
 
     /// Returns the address at which other nodes reach this node's containers, unless it is relayed.

@@ -56,6 +56,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         RELAY,
         /// Tasks cannot have their secrets and configs.
         FILES,
+        /// The managers do not learn which volumes the node has.
+        VOLUMES("Check `docker volume ls` there; until then tasks may miss its volumes."),
         /// Tasks have lost the daemon's socket.
         SOCKET("Run `swarm service update --force` for their services."),
         /// The tunnel does not reach other nodes.
@@ -87,6 +89,12 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task is back with its data after a short run elsewhere. `%2$s` is its slot.
         DATA_STRAY("Copy what you need, then run `swarm service move %2$s %1$s` to end this "
                 + "notice."),
+        /// The task's volume lacks the data that a volume of that name has on another node.
+        VOLUME_ELSEWHERE,
+        /// The volume `%2$s` has another driver or other options than the spec.
+        VOLUME_DRIVER("Give the volume a new name in the service. Or remove the service, run "
+                + "`docker volume rm %2$s` on %1$s, which deletes the files of a local volume, and "
+                + "deploy it again."),
         /// The service has a secret or config that was rotated since.
         OLD_CONTENT,
 

@@ -59,6 +59,11 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         return node.equals(NO_HOME) ? Optional.empty() : Optional.of(node);
     }
 
+    /// Returns the sources that are volumes.
+    public List<String> volumes() {
+        return sources.stream().filter(source -> !source.startsWith("/")).distinct().toList();
+    }
+
     public List<NodeId> away() {
         return holder.map(Holder::away).orElse(List.of());
     }
@@ -108,13 +113,6 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
                 holder, restarts, transfer);
     }
 
-    /// Returns the part that managers of a release can read.
-    public SlotRecord readableBy(int release) {
-        return release >= 5 ? this : with(Optional.empty(), Optional.empty())
-                .withMove(move.map(left -> new Move(left.hostname, left.sources, left.specVersion,
-                        left.node, Optional.empty())));
-    }
-
     /// Returns the key of the record of a task's slot.
     public static String key(Task task) {
         return key(task.serviceName(), Slot.of(task));
@@ -144,14 +142,29 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     /// Returns whether the home has the data of a task in the slot. A later service with the same
-    /// name inherits it if it mounts one of the sources.
+    /// name inherits it if it mounts one of the sources. A task with other volumes has the home
+    /// only until it is placed elsewhere.
     public boolean belongsTo(Task task) {
-        return home().isPresent() && (service.equals(task.serviceId()) || isMountedBy(task));
+        if (home().isEmpty()) {
+            return false;
+        }
+        if (!service.equals(task.serviceId())) {
+            return isMountedBy(task);
+        }
+        boolean elsewhere = task.nodeId().isPresent() && !task.nodeId().equals(home());
+        return !(elsewhere && lacksVolumesOf(task));
     }
 
-    /// Returns whether one of the sources is among those that decide the task's [Storage].
+    /// Returns whether a task writes to named volumes, and mounts nothing that the home is for.
+    public boolean lacksVolumesOf(Task task) {
+        return VolumeUse.of(task).stream().anyMatch(VolumeUse::writes) && !isMountedBy(task);
+    }
+
+    /// Returns whether one of the sources is among those that decide the task's [Storage]. Version
+    /// 0.6 has stored templates unexpanded for a slot without a task.
     public boolean isMountedBy(Task task) {
-        return sources(task, node, hostname).stream().anyMatch(sources::contains);
+        return task.spec().dataSources().stream().anyMatch(sources::contains)
+                || sources(task, node, hostname).stream().anyMatch(sources::contains);
     }
 
     /// Returns the note for a task that is away from its home, or whose slot has left its data.

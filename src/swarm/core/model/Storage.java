@@ -2,6 +2,7 @@ package swarm.core.model;
 
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public enum Storage {
     /// Parses a value of the label; empty if it is invalid.
     public static Optional<Storage> parse(String text) {
         return text.equals(PINNED) ? Optional.of(LOCAL) : Arrays.stream(values())
-                .filter(storage -> storage.name().toLowerCase(Locale.ROOT).equals(text))
+                .filter(storage -> storage.word().equals(text))
                 .findFirst();
     }
 
@@ -51,6 +52,24 @@ public enum Storage {
                                 && mount.type().equals(Optional.of(Mount.Type.VOLUME))));
     }
 
+    /// Returns whether a service leaves it to the swarm to keep its tasks with their volumes.
+    public static boolean followsVolumes(ServiceSpec spec) {
+        return parse(spec.labels().getOrDefault(LABEL, "")).orElse(LOCAL) == LOCAL;
+    }
+
+    /// Returns the volumes that draw a task to a node. A global service's task has its node.
+    public static List<VolumeUse> followedVolumes(Task task, Service service) {
+        return concerns(task) && followsVolumes(service.spec()) ? VolumeUse.of(task) : List.of();
+    }
+
+    /// Returns whether a task waits for a node with its volumes, even if it only reads them.
+    public static boolean isPinnedToVolumes(Task task, Service service, ClusterSpec swarm) {
+        Map<String, String> labels = service.spec().labels();
+        boolean pins =
+                labels.containsKey(LABEL) ? labels.get(LABEL).equals(PINNED) : swarm.pinsVolumes();
+        return pins && !followedVolumes(task, service).isEmpty();
+    }
+
     /// Returns whether the task has mounts or was created with the label. The slots of a
     /// global service need no care, because they never change their node.
     public static boolean concerns(Task task) {
@@ -58,12 +77,17 @@ public enum Storage {
                 && (!task.spec().mounts().isEmpty() || task.serviceLabels().containsKey(LABEL));
     }
 
-    static Storage ofMounts(TaskSpec spec) {
+    public static Storage ofMounts(TaskSpec spec) {
         return spec.mounts().stream().map(Mount::storage).max(Comparator.naturalOrder())
                 .orElse(NONE);
     }
 
     public boolean hasData() {
         return this != NONE;
+    }
+
+    /// Returns the value of the label.
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

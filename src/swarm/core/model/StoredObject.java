@@ -7,7 +7,7 @@ import swarm.json.Since;
 /// An object in the replicated store, with an id, a version and two times. Only the store sets the
 /// version and the times. It takes them from the log entry that contains the change.
 public sealed interface StoredObject permits Cluster, Node, Service, Task,
-        Dependency, Network, SlotRecord {
+        Dependency, Network, SlotRecord, Volume {
     /// The id as text, unique within the object's kind.
     String key();
 
@@ -26,6 +26,6 @@ public sealed interface StoredObject permits Cluster, Node, Service, Task,
     /// The kinds of objects, in their order in a snapshot.
     enum Kind {
         CLUSTER, NODE, SERVICE, TASK, SECRET, CONFIG, @Since(2) NETWORK,
-        @Since(3) @JsonName("data_location") SLOT
+        @Since(3) @JsonName("data_location") SLOT, @Since(6) VOLUME
     }
 }

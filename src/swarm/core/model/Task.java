@@ -141,6 +141,11 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return !state().terminal() || !desiredState.after(TaskState.RUNNING);
     }
 
+    /// Returns whether the scheduler has given the task its node, and the task has not ended.
+    public boolean occupiesNode() {
+        return nodeId.isPresent() && state().after(TaskState.PENDING) && !state().terminal();
+    }
+
     /// Returns whether the task should no longer run or complete.
     public boolean shouldStop() {
         return desiredState.after(TaskState.COMPLETE);

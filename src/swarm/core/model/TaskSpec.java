@@ -40,6 +40,20 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
                 .map(Mount::source).toList();
     }
 
+    /// Returns whether both run one program: the same command of any version of the same image.
+    public boolean runsSameAs(TaskSpec other) {
+        return container().command().equals(other.container().command())
+                && container().args().equals(other.container().args())
+                && imageName().equals(other.imageName());
+    }
+
+    /// Returns the image without its tag and digest.
+    private String imageName() {
+        String tagged = container().image().split("@")[0];
+        int tag = tagged.indexOf(':', tagged.lastIndexOf('/') + 1);
+        return tag < 0 ? tagged : tagged.substring(0, tag);
+    }
+
     /// Returns the restart policy, with Docker's defaults if none is set.
     public RestartPolicy restart() {
         return restartPolicy.orElse(RestartPolicy.DEFAULTS);

@@ -158,7 +158,7 @@ public final class ConstraintEnforcer implements ControlLoop {
         view.service(task.serviceId()).filter(_ -> task.state() == TaskState.STARTING)
                 .map(service -> SlotState.of(service, Slot.of(task), view))
                 .filter(slot -> slot.holder().equals(Optional.of(task)))
-                .flatMap(slot -> slot.save(moment.release())).ifPresent(changes::add);
+                .flatMap(SlotState::save).ifPresent(changes::add);
         return Optional.of(Transaction.of(changes));
     }
 

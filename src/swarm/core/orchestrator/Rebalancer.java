@@ -102,7 +102,7 @@ public final class Rebalancer implements ControlLoop {
 
     private static Optional<Change> end(SlotRecord step, View view, Moment moment) {
         return slot(step, view).map(slot -> slot.after(new SlotEvent.Rebalanced(Optional.empty())))
-                .flatMap(slot -> slot.save(moment.release()))
+                .flatMap(SlotState::save)
                 .or(() -> Optional.of(new Change.Update(step.withTransfer(Optional.empty()))));
     }
 

@@ -244,7 +244,7 @@ abstract class ServiceLoop implements ControlLoop {
         SlotState slot = restarter.observe(new Handover(seen, timers, moment.nowMs()).proved()
                 .map(task -> seen.after(new SlotEvent.Proved(task))).orElse(seen), timers, moment);
         List<Change> changes = new ArrayList<>(reconcile(slot, slots, moment));
-        slot.save(moment.release()).ifPresent(changes::add);
+        slot.save().ifPresent(changes::add);
         return changes;
     }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import swarm.Program;
 import swarm.core.model.Backend;
 import swarm.core.model.Dependency;
@@ -17,6 +18,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskStatus;
+import swarm.core.model.Volume;
 import swarm.json.JsonException;
 import swarm.json.JsonName;
 import swarm.json.JsonView;
@@ -83,6 +85,10 @@ public sealed interface AgentMessage {
 
     /// Reports a change of the node's engine or machine.
     @JsonName("Described") record UpdateDescription(String session, Node.Description description)
+            implements ToManager { }
+
+    /// Reports all named volumes of the node's engine: in each session, and when they change.
+    @Since(6) record UpdateVolumes(String session, SortedMap<String, Volume.Driver> volumes)
             implements ToManager { }
 
     /// Reports the observed states of the node's tasks. Repeated until `number` is acknowledged.

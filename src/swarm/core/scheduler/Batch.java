@@ -2,13 +2,17 @@ package swarm.core.scheduler;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
+import swarm.core.model.Node;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskStatus;
+import swarm.core.model.VolumeUse;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
+import swarm.core.volumes.Copy;
 
 /// One decision of the scheduler: its input, its changes, and the work done so far.
 final class Batch {
@@ -20,6 +24,8 @@ final class Batch {
     final Moment moment;
     final AddressAllocator addresses;
     final List<Change> changes = new ArrayList<>();
+    /// The names of the volumes of the tasks that were placed.
+    private final TreeSet<String> volumes = new TreeSet<>();
     /// The number of tasks read.
     int tasks;
     /// The number of nodes compared.
@@ -32,7 +38,7 @@ final class Batch {
     }
 
     boolean takesTask() {
-        return tasks < ControlLoop.BATCH_CHANGES;
+        return Math.max(tasks, changes.size()) < ControlLoop.BATCH_CHANGES;
     }
 
     boolean takesGroup() {
@@ -43,6 +49,20 @@ final class Batch {
     Task read(TaskId task) {
         tasks++;
         return view.task(task).orElseThrow();
+    }
+
+    /// Adds what follows for the volumes of a task from its node.
+    void claimVolumes(Task task, Node node) {
+        for (VolumeUse use : VolumeUse.of(task)) {
+            volumes.add(use.name());
+            new Copy(use.name(), node, view).markFor(task, use).ifPresent(changes::add);
+        }
+    }
+
+    /// Returns whether a task with one of this task's volumes was placed. The view lacks that, so
+    /// this task must wait for the next decision.
+    boolean hasClaimedVolumeOf(Task task) {
+        return VolumeUse.of(task).stream().anyMatch(use -> volumes.contains(use.name()));
     }
 
     /// Stores why a task waits, unless its status already says so.

@@ -20,6 +20,7 @@ import swarm.core.model.TaskState;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
+import swarm.core.volumes.VolumeChoice;
 
 /// Decides where and when a pending task with data is placed.
 ///
@@ -35,7 +36,7 @@ import swarm.core.store.View;
 final class DataAffinity {
     /// What to do with a pending task.
     sealed interface Verdict {
-        /// Place it like a task without data.
+        /// Leave the choice of its node to the [VolumePlacer].
         record Free() implements Verdict { }
 
         /// Assign it to this node.
@@ -105,6 +106,10 @@ final class DataAffinity {
         SlotState slot = context.slot;
         Optional<NodeInfo> home = slot.home(task).map(nodes::get);
         boolean pinned = Storage.isPinned(task, slot.service(), context.view.settings());
+        if (hasVolumesElsewhere(task, slot)) {
+            waits.end(task);
+            return afterOldTasks(Optional.empty(), context);
+        }
         if (slot.home(task).isEmpty()
                 || !pinned && home.filter(host -> eligible(host, task)).isEmpty()) {
             return afterLostWriter(slot.wanted().stream().filter(old -> slot.storage(old).hasData()
@@ -112,8 +117,7 @@ final class DataAffinity {
                     && !old.nodeId().equals(slot.home(task))).toList(), pinned, context);
         }
         Optional<String> obstacle = home.isEmpty() ? Optional.of("the node was removed")
-                : obstacle(home.get(), task, context)
-                        .map(filter -> explain(filter, home.get().node()));
+                : obstacle(home.get(), task, context);
         boolean holderLives = slot.wanted().stream().anyMatch(old -> !old.state().terminal()
                 && !(slot.isAway(old) && slot.record().isOnProbation(old))
                 && context.view.nodeOf(old).filter(node -> !node.down()).isPresent());
@@ -139,6 +143,17 @@ final class DataAffinity {
                         + "service rollback " + task.serviceName() + "`, or make the update fit."))
                 .<Verdict>map(Verdict.WaitForData::new)
                 .orElseGet(() -> afterOldTasks(home, context));
+    }
+
+    /// Returns whether the slot's home is for other volumes, and another node has the task's.
+    private static boolean hasVolumesElsewhere(Task task, SlotState slot) {
+        if (slot.home(task).isEmpty() || !slot.record().lacksVolumesOf(task)) {
+            return false;
+        }
+        VolumeChoice choice = VolumePlacer.choice(task, slot.service(), slot.view());
+        NodeId home = slot.home(task).get();
+        return choice.taken().contains(home) || !choice.best().isEmpty()
+                && choice.best().stream().noneMatch(node -> node.id().equals(home));
     }
 
     /// Decides for a task that cannot return to its data. It follows a task that was replaced
@@ -205,32 +220,16 @@ final class DataAffinity {
         boolean erased = !node.engineError().isEmpty()
                 && node.description().engine().engineVersion().isEmpty();
         return !node.drained() && (erased
-                || task.spec().allows(node) && Filter.platforms(task).admits(info, task));
+                || task.spec().allows(node) && Filter.supportsPlatform(task, node));
     }
 
-    /// Returns the first filter that would reject the node even without the slot's old tasks.
-    private static Optional<Filter> obstacle(NodeInfo node, Task task, Context context) {
+    /// Returns why the node would not take the task even without the slot's old tasks.
+    private static Optional<String> obstacle(NodeInfo node, Task task, Context context) {
         List<Task> old = context.occupants(node);
         old.forEach(node::remove);
-        Optional<Filter> failing = Filter.of(task, context.view).stream()
-                .filter(filter -> filter == Filter.READY ? !node.node().schedulableAsHome()
-                        : !filter.admits(node, task)).findFirst();
+        Optional<String> failing = Filter.obstacleAtHome(Filter.of(task, context.view), node, task);
         old.forEach(node::add);
         return failing;
-    }
-
-    private static String explain(Filter obstacle, Node node) {
-        if (node.schedulableAsHome()) {
-            return obstacle.explain("the node");
-        }
-        if (node.down()) {
-            return "the node is down";
-        }
-        return switch (node.spec().availability()) {
-            case ACTIVE -> "the node is not ready";
-            case PAUSE -> "the node is paused";
-            case DRAIN -> "the node is drained";
-        };
     }
 
     private static boolean isOn(Task task, NodeInfo node) {

@@ -34,6 +34,8 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     private static final Filter RESOURCES =
             new Filter("insufficient resources on NODES", Filter::hasResources);
 
+    private static final Filter PLATFORM = new Filter("unsupported platform on NODES",
+            (node, task) -> supportsPlatform(task, node.node()));
     private static final Filter HOST_PORTS = new Filter("host-mode port already in use on NODES",
             (node, task) -> !node.portTaken(task));
 
@@ -44,7 +46,7 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     /// one that fails is reported for a node.
     static List<Filter> of(Task task, View view) {
         return List.of(READY, ENGINE, encryption(task, view), MAX_TASKS, RESOURCES, plugins(task),
-                constraints(task), platforms(task), HOST_PORTS,
+                constraints(task), PLATFORM, HOST_PORTS,
                 maxReplicas(task.spec().placementOrAnywhere().maxReplicas()));
     }
 
@@ -64,6 +66,23 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
             index++;
         }
         return index;
+    }
+
+    /// Returns why the node with a task's data cannot take the task; empty if it can.
+    static Optional<String> obstacleAtHome(List<Filter> filters, NodeInfo home, Task task) {
+        Node node = home.node();
+        if (node.schedulableAsHome()) {
+            return filters.stream().filter(filter -> filter != READY && !filter.admits(home, task))
+                    .findFirst().map(filter -> filter.explain("the node"));
+        }
+        if (node.down()) {
+            return Optional.of("the node is down");
+        }
+        return Optional.of(switch (node.spec().availability()) {
+            case ACTIVE -> "the node is not ready";
+            case PAUSE -> "the node is paused";
+            case DRAIN -> "the node is drained";
+        });
     }
 
     /// Returns why nodes were rejected. `nodes` names them: "3 nodes".
@@ -130,10 +149,10 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
     }
 
     /// The image supports the node's platform. x86_64 equals amd64, and aarch64 equals arm64.
-    static Filter platforms(Task task) {
+    static boolean supportsPlatform(Task task, Node node) {
         List<Placement.Platform> platforms = task.spec().placementOrAnywhere().platforms();
-        return new Filter("unsupported platform on NODES", (node, _) -> platforms.isEmpty()
-                || platforms.stream().anyMatch(p -> fits(p, node.node().description().platform())));
+        return platforms.isEmpty()
+                || platforms.stream().anyMatch(p -> fits(p, node.description().platform()));
     }
 
     private static boolean fits(Placement.Platform wanted, Placement.Platform own) {

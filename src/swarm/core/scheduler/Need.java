@@ -7,6 +7,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.VolumeUse;
 import swarm.core.store.View;
 
 /// A change after which a waiting task may fit, or has another reason to wait.
@@ -16,7 +17,7 @@ record Need(Kind kind, String of) implements Comparable<Need> {
     /// A wait for data is over.
     static final Need TIME = new Need(Kind.TIME, "");
 
-    enum Kind { NODES, TIME, NODE, ROOM, SERVICE, SLOT, ADDRESS }
+    enum Kind { NODES, TIME, NODE, ROOM, SERVICE, SLOT, ADDRESS, VOLUME }
 
     /// This node changes, or one of its tasks stops.
     static Need node(NodeId node) {
@@ -36,6 +37,16 @@ record Need(Kind kind, String of) implements Comparable<Need> {
     /// Another task of the same slot with data runs or stops.
     static Need slot(Task task) {
         return new Need(Kind.SLOT, SlotRecord.key(task));
+    }
+
+    /// A node gains or loses the volume, a home with it, or a task with it.
+    static Need volume(String name) {
+        return new Need(Kind.VOLUME, name);
+    }
+
+    /// The same for each volume of a task.
+    static List<Need> volumes(Task task) {
+        return VolumeUse.of(task).stream().map(use -> volume(use.name())).toList();
     }
 
     /// An address of the network's subnet is released.

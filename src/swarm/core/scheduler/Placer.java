@@ -48,6 +48,14 @@ final class Placer {
                 : Optional.of(Refusal.noNode(task, filters, candidates));
     }
 
+    /// Returns the best of the nodes that meet a condition of this one task.
+    Optional<NodeInfo> pick(Task task, Predicate<NodeInfo> fits, Batch batch) {
+        dropRanking();
+        Optional<NodeInfo> best = ranking(task, fits, batch).pick(fits);
+        dropRanking();
+        return best;
+    }
+
     /// Gives the task its node and its addresses. The node counts it at once, for the next choice.
     Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
         Optional<List<TaskNetwork>> networks = batch.addresses.attach(task.spec());
@@ -63,6 +71,7 @@ final class Placer {
         node.add(assigned);
         placed.add(task.id());
         batch.changes.add(Change.TaskUpdate.assigned(assigned));
+        batch.claimVolumes(task, node.node());
         return Optional.empty();
     }
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import swarm.core.model.Constraint;
+import swarm.core.model.Mount;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
@@ -84,6 +85,11 @@ public final class RebalancePlan {
         }
         if (Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL) {
             return Optional.of("it has local data; see `swarm service move`");
+        }
+        if (Storage.followsVolumes(spec)
+                && spec.taskTemplate().mounts().stream().anyMatch(Mount::isLocalVolume)) {
+            return Optional.of("its tasks would leave their volumes; the label " + Storage.LABEL
+                    + "=none allows that");
         }
         if (spec.taskTemplate().restart().conditionOrAny() == RestartPolicy.Condition.NONE) {
             return Optional.of("its tasks must not be restarted");

@@ -4,12 +4,33 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
+import swarm.core.model.TaskStatus;
 import swarm.core.store.View;
 
 /// Why a task cannot be placed: the message for its status, and the changes that could help.
-record Refusal(String err, List<Need> needs) {
+record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
+    /// The only node that a task can have, and why it waits for that node.
+    record Pin(NodeId node, Problem problem) { }
+
+    private Refusal(String err, List<Need> needs) {
+        this(err, needs, Optional.empty());
+    }
+
+    static Refusal awaits(NodeId node, Problem problem, List<Need> needs) {
+        return new Refusal(problem.cause(), needs, Optional.of(new Pin(node, problem)));
+    }
+
+    /// Returns the task's status with this reason.
+    TaskStatus statusOf(Task task) {
+        return pin.isPresent() ? task.status().withProblem(pin.get().problem())
+                : task.status().withErr(err);
+    }
+
     static Refusal noAddress(Task task, View view) {
         List<Need> needs = new ArrayList<>(Need.addresses(task.spec(), view));
         needs.add(Need.NODES);

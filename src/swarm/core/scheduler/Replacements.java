@@ -19,12 +19,14 @@ import swarm.core.store.View;
 /// only the new one counts for the spread of the service.
 final class Replacements {
     private final Placer placer;
+    private final VolumePlacer byVolumes;
     private final SortedMap<NodeId, NodeInfo> nodes;
     /// For each slot whose replacement is being prepared, the node of the old task.
     private final TreeMap<Slot, NodeInfo> leaving = new TreeMap<>();
 
     Replacements(Placer placer, SortedMap<NodeId, NodeInfo> nodes) {
         this.placer = placer;
+        this.byVolumes = new VolumePlacer(placer, nodes);
         this.nodes = nodes;
     }
 
@@ -62,7 +64,7 @@ final class Replacements {
                 "NODES not chosen to rebalance", (node, _) -> node.node().id().equals(target))));
         old.forEach(other -> nodeOf(other).remove(other));
         Optional<Refusal> refusal = home.isPresent() ? placer.assign(task, home.get(), batch)
-                : placer.place(task, filters, batch);
+                : byVolumes.place(task, filters, batch);
         placer.dropRanking();
         for (Task other : old) {
             nodeOf(other).add(other);

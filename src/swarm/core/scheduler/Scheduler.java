@@ -13,10 +13,12 @@ import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
+import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
+import swarm.core.model.Volume;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -33,6 +35,7 @@ import swarm.core.store.View;
 public final class Scheduler implements ControlLoop {
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
     private final Placer placer = new Placer(nodes);
+    private final VolumePlacer byVolumes = new VolumePlacer(placer, nodes);
     private final Replacements replacements = new Replacements(placer, nodes);
     private final Deadlocks deadlocks = new Deadlocks(nodes);
     private final DataWaits waits = new DataWaits();
@@ -87,8 +90,13 @@ public final class Scheduler implements ControlLoop {
             case StoreEvent.Updated(Cluster _, Cluster _) -> wake(Need.TIME);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
-        if (event.object() instanceof SlotRecord record) {
-            wake(new Need(Need.Kind.SLOT, record.key()));
+        switch (event.object()) {
+            case SlotRecord record -> {
+                wake(new Need(Need.Kind.SLOT, record.key()));
+                record.volumes().forEach(name -> wake(Need.volume(name)));
+            }
+            case Volume volume -> wake(Need.volume(volume.name()));
+            case StoredObject _ -> { }
         }
     }
 
@@ -264,7 +272,7 @@ public final class Scheduler implements ControlLoop {
                 continue;
             }
             Task task = batch.read(singles.first());
-            if (!slots.add(SlotRecord.key(task))) {
+            if (!slots.add(SlotRecord.key(task)) || batch.hasClaimedVolumeOf(task)) {
                 return;
             }
             dequeue(task);
@@ -293,9 +301,10 @@ public final class Scheduler implements ControlLoop {
 
     private void replace(Task task, Optional<NodeInfo> node, Batch batch) {
         replacements.place(task, node, batch).ifPresent(refusal -> {
-            awaitSingle(task, task.status().withErr(refusal.err()), refusal.needs(), batch);
+            awaitSingle(task, refusal.statusOf(task), refusal.needs(), batch);
             if (!refusal.lacksAddress()) {
-                deadlocks.add(task, Replacements.target(task, batch.view), batch.view);
+                deadlocks.add(task, refusal.pin().map(Refusal.Pin::node)
+                        .or(() -> Replacements.target(task, batch.view)), batch.view);
             }
         });
     }
@@ -320,33 +329,39 @@ public final class Scheduler implements ControlLoop {
     /// groups in each decision, so that new tasks cannot keep them waiting for ever.
     private void placeGroups(Batch batch) {
         groups.retryNext((need, task) -> met(need, task, batch));
+        List<TaskGroup> unfinished = new ArrayList<>();
         while (batch.takesGroup() && groups.anyDue()) {
             if (groups.anyReady()) {
-                place(groups.take(), batch);
+                place(groups.take(), batch).ifPresent(unfinished::add);
             } else {
                 groups.retryNext((need, task) -> met(need, task, batch));
             }
         }
+        unfinished.forEach(groups::putBack);
     }
 
-    /// Places tasks of a group until one is refused or the batch is full. The tasks of a removed
-    /// service are left to the orchestrator, which removes them.
-    private void place(TaskGroup group, Batch batch) {
+    /// Places tasks of a group until one is refused. Returns the group if the next decision must
+    /// continue with it. The tasks of a removed service are left to the orchestrator.
+    private Optional<TaskGroup> place(TaskGroup group, Batch batch) {
         if (batch.view.service(group.first().serviceId()).isEmpty()) {
             batch.tasks++;
-            return;
+            return Optional.empty();
         }
         List<Filter> filters = Filter.of(group.first(), batch.view);
         while (!group.isEmpty() && batch.takesTask()) {
             Task task = batch.read(group.first().id());
-            Optional<Refusal> refusal = placer.place(task, filters, batch);
-            if (refusal.isPresent()) {
+            if (batch.hasClaimedVolumeOf(task)) {
+                break;
+            }
+            Optional<Refusal> refusal = byVolumes.place(task, filters, batch);
+            if (refusal.isPresent() && refusal.get().pin().isEmpty()) {
                 refuse(group, refusal.get(), batch);
-                return;
+                return Optional.empty();
             }
             dequeue(task);
+            refusal.ifPresent(own -> awaitSingle(task, own.statusOf(task), own.needs(), batch));
         }
-        groups.putBack(group);
+        return Optional.of(group);
     }
 
     /// Stores the reason in the group's tasks, as far as the batch allows, and lets them wait.
@@ -355,7 +370,7 @@ public final class Scheduler implements ControlLoop {
         group.refuse(refusal.err());
         while (group.anyUnexplained() && batch.takesTask()) {
             Task task = batch.read(group.explainNext().id());
-            TaskStatus status = task.status().withErr(refusal.err());
+            TaskStatus status = refusal.statusOf(task);
             if (Storage.concerns(task)) {
                 dequeue(task);
                 awaitSingle(task, status, refusal.needs(), batch);

@@ -1,5 +1,6 @@
 package swarm.core.slots;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Ids;
@@ -33,13 +34,22 @@ public final class NewTask {
     public static Change.Create create(Slot slot, Service service, TaskState desired, View view,
             Moment moment) {
         TaskId id = new TaskId(Ids.random(moment.random()));
-        TaskStatus status = TaskStatus.of(moment.wallClock(), TaskState.PENDING, MESSAGE);
-        return new Change.Create(new Task(id, Version.NONE, moment.wallClock(), moment.wallClock(),
-                new TreeMap<>(), template(service, view), service.id(), slot.slot(),
-                slot.node(), status, desired,
+        return new Change.Create(
+                task(id, slot, service, view, moment.wallClock()).withDesired(desired));
+    }
+
+    /// Returns a task that is not to be stored, for questions about the slot's next one.
+    static Task sample(Slot slot, Service service, View view) {
+        return task(new TaskId(service.key()), slot, service, view, Instant.EPOCH);
+    }
+
+    private static Task task(TaskId id, Slot slot, Service service, View view, Instant now) {
+        return new Task(id, Version.NONE, now, now, new TreeMap<>(), template(service, view),
+                service.id(), slot.slot(), slot.node(),
+                TaskStatus.of(now, TaskState.PENDING, MESSAGE), TaskState.RUNNING,
                 service.jobStatus().map(Service.JobStatus::jobIteration), service.spec().name(),
                 service.spec().labels(), Optional.of(service.spec().endpoint()),
-                service.specVersion(), Version.NONE));
+                service.specVersion(), Version.NONE);
     }
 
     /// Returns whether the service would now create a different task. Tasks of the current spec

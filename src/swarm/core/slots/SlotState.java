@@ -46,15 +46,25 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return new SlotState(service, slot, tasks, SlotTransition.next(this, event), view);
     }
 
-    /// Returns the change that stores the record, as far as managers of this release can read it.
-    public Optional<Change> save(int release) {
-        SlotRecord readable = record.readableBy(release);
+    /// Returns the change that stores the record; empty if it is stored already.
+    public Optional<Change> save() {
         Optional<SlotRecord> stored = view.slotRecord(record.key());
-        if (readable.isEmpty()) {
+        if (record.isEmpty()) {
             return stored.map(Change.Delete::of);
         }
-        return stored.isEmpty() ? Optional.of(new Change.Create(readable))
-                : stored.filter(old -> !old.equals(readable)).map(_ -> new Change.Update(readable));
+        return stored.isEmpty() ? Optional.of(new Change.Create(record))
+                : stored.filter(old -> !old.equals(record)).map(_ -> new Change.Update(record));
+    }
+
+    /// Returns a task like the one that the service would create next.
+    public Task nextTask() {
+        return NewTask.sample(slot, service, view);
+    }
+
+    /// Returns the task that serves, or else the newest one that has a node.
+    public Optional<Task> lastPlaced() {
+        Predicate<Task> placed = task -> view.nodeOf(task).isPresent();
+        return newest(placed.and(Task::serves)).or(() -> newest(placed));
     }
 
     /// Returns the tasks that should still run or complete.
@@ -107,9 +117,14 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     /// on the same node for that.
     public boolean startsFirst() {
         return service.startsFirst() && tasks.stream().noneMatch(old -> old.serves()
-                && storage(old) == Storage.LOCAL && !old.specVersion().equals(service.specVersion())
+                && keepsItsNode(old) && !old.specVersion().equals(service.specVersion())
                 && view.nodeOf(old).filter(service.spec().taskTemplate()::allows)
                         .filter(node -> !hasRoomBeside(old, node)).isPresent());
+    }
+
+    private boolean keepsItsNode(Task task) {
+        return storage(task) == Storage.LOCAL
+                || Storage.isPinnedToVolumes(task, service, view.settings());
     }
 
     private boolean hasRoomBeside(Task old, Node node) {

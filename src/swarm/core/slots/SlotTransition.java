@@ -59,8 +59,7 @@ final class SlotTransition {
                 && slot.storage(task).hasData() && slot.tasks().stream()
                         .noneMatch(old -> slot.mayHaveRunBefore(old, task))).toList();
         Optional<Task> first = Stream.concat(ran.reversed().stream().filter(Task::serves),
-                ran.stream()).findFirst().filter(task -> slot.storage(task) == Storage.LOCAL
-                        ? slot.home(task).isEmpty() : record.holder().isEmpty());
+                ran.stream()).findFirst().filter(task -> isFirstHolder(task, slot));
         SlotRecord passed = first.or(() -> ran.stream().filter(task -> record.isOnProbation(task)
                         && needsNoProof(task, slot)).findFirst())
                 .map(task -> passedTo(task, slot)).orElse(record);
@@ -70,6 +69,21 @@ final class SlotTransition {
                         Stream.concat(task.nodeId().stream(), passed.away().stream()).distinct()
                                 .toList())),
                         passed.restarts())).orElse(passed);
+    }
+
+    /// Returns whether no task has had the data of this one. After a change of the volumes, a task
+    /// from before the holder does not take the home back.
+    private static boolean isFirstHolder(Task task, SlotState slot) {
+        SlotRecord record = slot.record();
+        if (slot.storage(task) != Storage.LOCAL) {
+            return record.holder().isEmpty();
+        }
+        return slot.home(task).isEmpty() && (!hasOwnHome(slot) || record.isOnProbation(task));
+    }
+
+    private static boolean hasOwnHome(SlotState slot) {
+        return slot.record().home().isPresent()
+                && slot.record().service().equals(slot.service().id());
     }
 
     /// A lost or removed node cannot report how a start has ended. A pinned slot must assume that
@@ -89,6 +103,9 @@ final class SlotTransition {
     private static boolean needsNoProof(Task task, SlotState slot) {
         if (slot.storage(task) == Storage.SHARED) {
             return task.serves() && slot.wanted().getFirst() == task;
+        }
+        if (slot.home(task).isEmpty()) {
+            return false;
         }
         return !slot.isAway(task)
                 || task.state() == TaskState.COMPLETE && task.jobIteration().isPresent();
@@ -137,9 +154,7 @@ final class SlotTransition {
         Optional<Task> last = slot.tasks().reversed().stream()
                 .filter(task -> task.nodeId().isPresent() && isPresent(task, slot)).findFirst()
                 .or(slot::holder);
-        return record.withHome(slot.service().id(), home,
-                        last.map(task -> SlotRecord.sources(task, home))
-                                .orElseGet(slot.service().spec().taskTemplate()::dataSources))
+        return record.withHome(slot.service().id(), home, SlotRecord.sources(slot.nextTask(), home))
                 .withMove(Optional.empty())
                 .with(last.flatMap(task -> holder(task, List.of())), record.restarts());
     }
@@ -148,7 +163,7 @@ final class SlotTransition {
     /// update caused, if the former node may have the task. Any other change makes that move final.
     private static SlotRecord underSpec(SlotState slot, SlotRecord record) {
         Service service = slot.service();
-        if (record.home().isEmpty() || isObsolete(slot, record)) {
+        if (record.home().isEmpty()) {
             return record.withoutHome(service.id());
         }
         if (!record.service().equals(service.id()) || record.move().flatMap(Move::node).isEmpty()
@@ -163,15 +178,6 @@ final class SlotTransition {
                 .orElseGet(() -> record.withMove(Optional.of(new Move(left.hostname(),
                         left.sources(), left.specVersion(), Optional.empty(),
                         left.forceUpdate()))));
-    }
-
-    /// Returns whether the slot has a home for mounts that are not local. Version 0.4 stored one
-    /// for every writable mount. It is kept if a rollback would need it.
-    private static boolean isObsolete(SlotState slot, SlotRecord record) {
-        return !slot.tasks().isEmpty() && slot.storage(slot.tasks().getLast()) != Storage.LOCAL
-                && record.isMountedBy(slot.tasks().getLast())
-                && slot.service().previousSpec().filter(spec ->
-                        Storage.of(spec.taskTemplate(), spec.labels()) == Storage.LOCAL).isEmpty();
     }
 
     /// Counts the tasks that have ended by themselves since the last count, if the policy has a

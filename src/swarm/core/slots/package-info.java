@@ -4,5 +4,5 @@
 /// Tasks are created and stopped by `orchestrator`, and placed by `scheduler`. Both read the facts.
 ///
 /// Start with [swarm.core.slots.SlotState].
-/// Next: `core.orchestrator`.
+/// Next: `core.volumes`.
 package swarm.core.slots;

@@ -21,6 +21,8 @@ import swarm.core.model.Subnet;
 import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.Volume;
+import swarm.core.model.VolumeUse;
 import swarm.core.store.IndexTree.Key;
 
 /// The secondary indexes of the store. Each is defined by a function from an object to its keys;
@@ -65,6 +67,8 @@ enum Index {
             slot.home().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
     SLOTS_BY_TRANSFER(of(SlotRecord.class, slot ->
             slot.transfer().map(step -> List.of(Key.of(step.order()))).orElse(List.of()))),
+    /// Volumes, the homes with them, and their tasks that have not ended: by name, node and kind.
+    VOLUME_USERS(Index::volumes),
     /// The services and tasks that refer to a secret or config.
     FILE_USERS(object -> each(FileReference.in(object), file -> Key.of(file.id()))),
     NETWORKS_BY_SUBNET(of(Network.class, network ->
@@ -97,6 +101,7 @@ enum Index {
     /// It compares all that the indexes read of a task; the large parts only by identity.
     static boolean keepsKeys(Task before, Task after) {
         return before.state().terminal() == after.state().terminal()
+                && before.occupiesNode() == after.occupiesNode()
                 && before.desiredState() == after.desiredState()
                 && before.containerId().equals(after.containerId())
                 && before.nodeId().equals(after.nodeId()) && before.slot() == after.slot()
@@ -125,6 +130,15 @@ enum Index {
         return Key.of(network + "/" + node);
     }
 
+    static Key volume(String name, NodeId node, StoredObject.Kind kind) {
+        return new Key(volumePrefix(name) + node.text(), kind.ordinal());
+    }
+
+    /// The beginning of the keys of a volume on all nodes.
+    static String volumePrefix(String name) {
+        return name + " ";
+    }
+
     /// The key of a subnet. Neighbours of the same size have consecutive numbers.
     static Key subnet(Subnet subnet) {
         return Key.of((long) subnet.bits() << Integer.SIZE | subnet.first() / subnet.size());
@@ -143,7 +157,7 @@ enum Index {
             case Dependency some -> List.of(name(some.kind(),
                     some.superseded() ? SUPERSEDED + some.spec().name() : some.spec().name()));
             case Network network -> List.of(name(network.kind(), network.name()));
-            case Cluster _, SlotRecord _ -> List.of();
+            case Cluster _, SlotRecord _, Volume _ -> List.of();
         };
     }
 
@@ -153,13 +167,24 @@ enum Index {
             case Task task -> stack(object, task.serviceLabels());
             case Dependency some -> stack(object, some.spec().labels());
             case Network network -> stack(object, network.spec().labels());
-            case Cluster _, Node _, SlotRecord _ -> List.of();
+            case Cluster _, Node _, SlotRecord _, Volume _ -> List.of();
         };
     }
 
     private static List<Key> stack(StoredObject object, SortedMap<String, String> labels) {
         String stack = labels.getOrDefault(Table.STACK_LABEL, "");
         return stack.isEmpty() ? List.of() : List.of(stack(object.kind(), stack));
+    }
+
+    private static List<Key> volumes(StoredObject object) {
+        return switch (object) {
+            case Volume volume -> List.of(volume(volume.name(), volume.node(), volume.kind()));
+            case SlotRecord slot ->
+                    each(slot.volumes(), name -> volume(name, slot.node(), slot.kind()));
+            case Task task when task.occupiesNode() -> each(VolumeUse.of(task),
+                    use -> volume(use.name(), task.nodeId().orElseThrow(), task.kind()));
+            case Cluster _, Node _, Service _, Task _, Dependency _, Network _ -> List.of();
+        };
     }
 
     private static List<Key> needs(TaskSpec spec) {
@@ -174,7 +199,8 @@ enum Index {
             case Network network -> network.isOverlay() ? List.of(network) : List.of();
             case Task task when task.holdsAddresses() ->
                     each(task.networks(), TaskNetwork::network);
-            case Cluster _, Node _, Service _, Task _, Dependency _, SlotRecord _ -> List.of();
+            case Cluster _, Node _, Service _, Task _, Dependency _, SlotRecord _, Volume _ ->
+                    List.of();
         };
     }
 
@@ -184,7 +210,7 @@ enum Index {
                     address(Subnet.parse(ip.addr()).orElseThrow(), ip.addr()));
             case Task task -> each(task.networks(), attached ->
                     address(attached.network().subnet(), attached.addresses().getFirst()));
-            case Cluster _, Node _, Network _, Dependency _, SlotRecord _ -> List.of();
+            case Cluster _, Node _, Network _, Dependency _, SlotRecord _, Volume _ -> List.of();
         };
     }
 

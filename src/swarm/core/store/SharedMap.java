@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -75,6 +76,22 @@ public sealed interface SharedMap<K extends Comparable<K>, V> {
     /// Returns the values whose keys are at least `from` and below `to`, in order.
     default List<V> between(K from, K to) {
         return new Slice<>(this, rank(from), rank(to), Function.identity());
+    }
+
+    /// Visits the keys that are at least `from` and below `to`, in order.
+    default void forEachKey(K from, K to, Consumer<K> action) {
+        if (!(this instanceof Branch<K, V> branch)) {
+            return;
+        }
+        if (branch.key.compareTo(from) < 0) {
+            branch.right.forEachKey(from, to, action);
+        } else if (branch.key.compareTo(to) >= 0) {
+            branch.left.forEachKey(from, to, action);
+        } else {
+            branch.left.forEachKey(from, to, action);
+            action.accept(branch.key);
+            branch.right.forEachKey(from, to, action);
+        }
     }
 
     default boolean isEmpty() {

@@ -54,6 +54,7 @@ public final class Snapshot {
                 view.dependencies(kind).forEach(some -> parts.add(new Part.Stored(some))));
         view.networks().forEach(network -> parts.add(new Part.Stored(network)));
         view.slotRecords().forEach(location -> parts.add(new Part.Stored(location)));
+        view.volumeTable().all().forEach(volume -> parts.add(new Part.Stored(volume)));
         view.services().forEach(service -> parts.add(new Part.Stored(service)));
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));

@@ -3,6 +3,7 @@ package swarm.core.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
@@ -17,6 +18,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.Volume;
 import swarm.core.store.IndexTree.Key;
 
 /// The whole replicated state after a log entry. It is immutable and can be read from any
@@ -270,6 +272,35 @@ public final class View {
                 Key.of(Long.MAX_VALUE));
     }
 
+    public Table<Volume> volumeTable() {
+        return new Table<>(tables, StoredObject.Kind.VOLUME, Volume.class);
+    }
+
+    public Optional<Volume> volume(NodeId node, String name) {
+        return volumeTable().find(Volume.key(node, name));
+    }
+
+    /// Returns the nodes that have a volume, a home with it, or a task that mounts it.
+    public List<Node> nodesWithVolume(String name) {
+        Key prefix = Key.of(Index.volumePrefix(name));
+        TreeSet<String> ids = new TreeSet<>();
+        tables.of(Index.VOLUME_USERS).byKey().forEachKey(prefix, prefix.endOfPrefix(),
+                key -> ids.add(key.text().substring(prefix.text().length())));
+        return ids.stream().flatMap(id -> nodeTable().find(id).stream()).toList();
+    }
+
+    /// Returns the tasks that mount a local volume of a node, and have not ended.
+    public List<Task> tasksWithVolume(String name, NodeId node) {
+        return taskTable().find(Index.VOLUME_USERS,
+                Index.volume(name, node, StoredObject.Kind.TASK));
+    }
+
+    /// Returns the records of the slots whose home is for a volume of a node.
+    public List<SlotRecord> slotRecordsWithVolume(String name, NodeId node) {
+        return slotRecordTable().find(Index.VOLUME_USERS,
+                Index.volume(name, node, StoredObject.Kind.SLOT));
+    }
+
     /// Returns the outcome of a client's write; empty if it is unknown or too old.
     public Optional<Outcome> answer(String requestId) {
         return results.find(requestId);
@@ -297,7 +328,7 @@ public final class View {
             case Dependency some when some.superseded() -> List.of();
             case Dependency some -> dependencyTable(some.kind()).named(some.spec().name());
             case Network network -> networkTable().named(network.name());
-            case Cluster _, Node _, Task _, SlotRecord _ -> List.of();
+            case Cluster _, Node _, Task _, SlotRecord _, Volume _ -> List.of();
         };
         return !named.isEmpty()
                 && named.stream().anyMatch(other -> !other.key().equals(object.key()));

@@ -24,6 +24,7 @@ public final class NoEngine implements Engine {
                     new Placement.Platform("", ""), Resources.NONE,
                     new Node.Engine("none", new TreeMap<>(), List.of()), "");
             case EngineCall.ListContainers _ -> new EngineAnswer.Listed(List.of());
+            case EngineCall.ListVolumes _ -> new EngineAnswer.Done();
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds(), false);
             case EngineCall.Inspect _, EngineCall.EnsureImage _, EngineCall.Create _,
                     EngineCall.Start _, EngineCall.Stop _, EngineCall.Remove _ ->

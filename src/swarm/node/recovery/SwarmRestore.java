@@ -26,6 +26,7 @@ import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Disk;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
@@ -59,8 +60,8 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     }
 
     /// Creates the state of this machine as the only manager, at address `addr`.
-    public NodeState restore(Route.Restore wanted, HostPort addr, String listen)
-            throws IOException {
+    public NodeState restore(Route.Restore wanted, HostPort addr, String listen,
+            RestoredHost host) throws IOException {
         Cluster cluster = wanted.backup().cluster().orElseThrow();
         SigningKey key = NodeState.key(files, random);
         SigningRequest request = SigningRequest.make(key, random);
@@ -69,8 +70,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         NodeState.trust(files, cluster.tlsInfo().trustRoot());
         NodeState.certify(files,
                 ClusterCa.sign(cluster, request, NodeSubject.Role.MANAGER, now, random), key);
-        View view = Store.apply(wanted.backup(), wanted.backup().index() + 1, new Command(now,
-                List.of(Transaction.of(List.of(record(wanted.backup(), self)))))).view();
+        View view = withNode(wanted.backup(), self, host, now);
         Wal.create(log, seal, Wal.SEGMENT_BYTES).close();
         new Snapshots(log, seal).write(new SnapshotMeta(view.index(), 1,
                 new Configuration(List.of(), List.of()).encode()), Snapshot.write(view));
@@ -80,14 +80,23 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         return self;
     }
 
-    /// Returns the change that makes this machine a node. If it was one, it keeps its settings and
-    /// its description.
-    private Change record(View backup, NodeState self) {
+    /// Returns the state of the backup, with this machine as a node.
+    public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
+        Transaction admission = Transaction.of(admit(backup, self, host, now));
+        return Store.apply(backup, backup.index() + 1, new Command(now, List.of(admission))).view();
+    }
+
+    /// A machine that still has its key keeps its settings and its description.
+    private static List<Change> admit(View backup, NodeState self, RestoredHost host, Instant now) {
         Node node = self.toNode(Node.Availability.ACTIVE, now);
-        return backup.node(self.node()).<Change>map(old -> new Change.Update(node
-                .withMeta(old.version(), old.createdAt(), now).withSpec(old.spec())
-                .withDescription(old.description())))
-                .orElseGet(() -> new Change.Create(node));
+        if (backup.node(self.node()).isPresent()) {
+            Node old = backup.node(self.node()).get();
+            return List.of(new Change.Update(node.withMeta(old.version(), old.createdAt(), now)
+                    .withSpec(old.spec()).withDescription(old.description())));
+        }
+        Optional<Node> former = host.formerNode(backup);
+        return former.isPresent() ? host.succeed(former.get(), node, backup)
+                : List.of(new Change.Create(node));
     }
 
     /// The swarm may have been restored from an older backup before, and its nodes follow only a

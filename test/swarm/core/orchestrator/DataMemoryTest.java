@@ -10,13 +10,11 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
-import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
@@ -65,22 +63,6 @@ final class DataMemoryTest {
         db.leader.elect();
         assertEquals(List.of(db.home),
                 db.homes());
-    }
-
-    @Test void alsoWhileAManagerRunsTheLastRelease() {
-        LeaderFixture leader = LeaderFixtures.all();
-        leader.release = 4;
-        leader.node("n9");
-        leader.service("db", spec(1, "i", "", ""));
-        leader.runAgents();
-        NodeId spare = leader.node("n1");
-        leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, ""));
-        leader.runAgents();
-        leader.pass(600_000);
-        assertEquals(Optional.of(spare), leader.view.slotRecord("db/1").orElseThrow().home());
-        assertEquals(2, leader.events.stream()
-                .filter(event -> event.object() instanceof SlotRecord).count());
-        assertEquals(4, leader.view.release());
     }
 
     /// The oldest location has the last key, so the order of reading must not decide.

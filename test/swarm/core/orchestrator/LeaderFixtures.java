@@ -12,6 +12,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
+import swarm.core.volumes.HomeLoop;
 
 /// Leaders with all control loops, in the order in which a leader runs them.
 final class LeaderFixtures {
@@ -20,7 +21,7 @@ final class LeaderFixtures {
     static LeaderFixture all() {
         return new LeaderFixture(() -> {
             Restarter restarter = new Restarter();
-            return List.of(new ConstraintEnforcer(), new ReplicatedLoop(restarter),
+            return List.of(new HomeLoop(), new ConstraintEnforcer(), new ReplicatedLoop(restarter),
                     new GlobalLoop(restarter),
                     new JobLoop(restarter), new Updater(restarter), new Rebalancer(),
                     new Scheduler(), new TaskReaper(), new SlotReaper(), new DependencyReaper());

@@ -285,22 +285,6 @@ final class MaintenanceTest {
         assertEquals(List.of(), leader.desired(WEB));
     }
 
-    @Test void attemptsThatCannotBeStoredYetAreNotDeletedAsHistory() {
-        leader.release = 4;
-        running("'MaxAttempts':1");
-        crash();
-        for (int i = 0; i < 4; i++) {
-            leader.setStatus(n1, Node.Availability.DRAIN);
-            leader.setStatus(n1, Node.Availability.ACTIVE);
-            leader.runAgents();
-            leader.pass(1_000);
-        }
-        leader.elect();
-        crash();
-        assertEquals(List.of(), leader.desired(WEB));
-        assertEquals(List.of(), leader.view.slotRecords());
-    }
-
     @Test void finishedSlotStaysFinishedWithoutHistory() throws JsonException {
         leader.configure(0, false);
         leader.report(running("'Condition':'none'"), TaskState.COMPLETE);

@@ -160,16 +160,15 @@ final class PinnedSlotTest {
         }
     }
 
-    @Test void moveToAFullNodeKeepsTheTaskUntilThereIsRoom() {
+    @Test void moveToAFullNodeIsRefusedAndDoesNotHappenLater() {
         String memory = "'Resources':{'Reservations':{'MemoryBytes':" + (3L << 30) + "}}";
         DataFixture db = new DataFixture(memory, "");
         ServiceId other = db.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + memory);
-        move(db, 1, db.spare);
-        db.run(300_000);
-        assertEquals(List.of(db.first), db.running());
+        assertEquals("cannot move db.1 to n1: insufficient resources on the node; change that, or "
+                + "choose another node", move(db, 1, db.spare));
         db.leader.remove(other);
-        db.run(1_000);
-        db.assertRunsOn(db.spare);
+        db.run(300_000);
+        assertEquals(db.first, db.assertRunsOn(db.home));
     }
 
     @Test void moveThatCannotWorkIsRefused() {

@@ -147,7 +147,7 @@ final class SharedDataTest {
         assertTrue(db.leader.current(db.first).shouldStop());
     }
 
-    @Test void locationThatAnEarlierReleaseStoredIsDropped() {
+    @Test void locationThatAnEarlierReleaseStoredHasNoEffect() {
         for (List<String> mount : List.of(List.of(NFS, "share"),
                 List.of(LOCALTIME, "/etc/localtime"))) {
             DataFixture db = new DataFixture(mounting(mount.getFirst(), 1, "i", "", ""));
@@ -155,7 +155,12 @@ final class SharedDataTest {
             db.leader.apply(new Change.Create(SlotRecord.empty("db/1", DB).withHome(DB,
                     db.leader.view.node(db.spare).orElseThrow(), List.of(mount.getLast()))));
             db.leader.elect();
-            assertEquals(List.of(), db.homes());
+            db.run(1_000);
+            assertEquals(db.first, db.assertRunsOn(db.home));
+            db.leader.setStatus(db.spare, Node.State.DOWN);
+            db.leader.report(db.first, TaskState.FAILED);
+            db.run(6_000);
+            db.assertRunsOn(db.home);
         }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TlsInfo;
+import swarm.core.model.Volume;
 import swarm.json.JsonException;
 import swarm.json.Since;
 
@@ -60,6 +62,8 @@ class AgentMessageTest {
                         new AgentMessage.StatusReport(new TaskId("t2"), failed.withAppliedAt(AT)))),
                 new AgentMessage.AssignmentsAck("s", 0),
                 new AgentMessage.RoutesApplied("s", 4),
+                new AgentMessage.UpdateVolumes("s",
+                        new TreeMap<>(Map.of("rows", new Volume.Driver("local", 7, true)))),
                 new AgentMessage.NoImage("stream"));
         for (AgentMessage.ToManager message : all) {
             assertEquals(message, AgentMessage.ToManager.fromBytes(message.toBytes(Since.RELEASE)));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
@@ -60,6 +61,8 @@ public final class LeaderFixture {
     public long clockBehindMs;
     /// The release that every manager can read.
     public int release = Since.RELEASE;
+    /// The nodes whose agents reject every new task.
+    public final TreeSet<NodeId> rejecting = new TreeSet<>();
     /// All events so far, for checks.
     public final List<StoreEvent> events = new ArrayList<>();
 
@@ -299,7 +302,10 @@ public final class LeaderFixture {
             for (Task task : view.tasks()) {
                 Optional<TaskState> next = view.task(task.id()).filter(this::isReachable)
                         .flatMap(LeaderFixture::nextState);
-                if (next.isPresent()) {
+                if (next.isPresent() && rejecting.contains(current(task).nodeId().orElseThrow())) {
+                    write(new Change.Update(current(task).withStatus(TaskStatus
+                            .of(wallClock(), TaskState.REJECTED, "").withErr("no bind source"))));
+                } else if (next.isPresent()) {
                     boolean fails = next.get() == TaskState.RUNNING
                             && task.spec().container().image().equals(failingImage);
                     report(task, fails ? TaskState.FAILED : next.get());

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.SimDisk;
 import swarm.ca.SeededRandom;
@@ -24,6 +25,7 @@ import swarm.core.store.Command;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.StateFiles;
@@ -55,7 +57,7 @@ class SwarmRestoreTest {
             throws IOException {
         return new SwarmRestore(new SeededRandom(4), now, log, SEAL, new StateFiles(files))
                 .restore(new Route.Restore(INIT, backup), new HostPort("10.0.0.9", 2377),
-                        "10.0.0.9:2377");
+                        "10.0.0.9:2377", new RestoredHost("other", new TreeMap<>()));
     }
 
     private static View restored(SimDisk log) throws IOException {

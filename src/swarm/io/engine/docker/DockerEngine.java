@@ -70,6 +70,7 @@ public final class DockerEngine implements Engine {
         try {
             return switch (call) {
                 case EngineCall.Describe _ -> describe();
+                case EngineCall.ListVolumes _ -> DockerVolumes.list(api, CALL);
                 case EngineCall.ListContainers list -> {
                     sweep();
                     networks.sweep();

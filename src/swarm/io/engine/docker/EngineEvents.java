@@ -17,10 +17,10 @@ import swarm.runtime.Backoff;
 /// Reads an engine's event stream. Each time the stream starts, it first reports a `Resync`.
 /// Earlier events are not replayed.
 final class EngineEvents implements Engine.Watch {
-    /// The events that change the result of an inspect. Others, such as the commands of health
-    /// checks, are not requested.
+    /// The events that change the result of an inspect, or the list of volumes. Others, such as
+    /// the commands of health checks, are not requested.
     private static final List<String> WANTED = List.of("create", "start", "die", "destroy",
-            "pause", "unpause", "restart", "rename", "oom", "health_status");
+            "pause", "unpause", "restart", "rename", "oom", "health_status", "prune");
     private static final long RETRY_MIN_MS = 100;
     private static final long RETRY_MAX_MS = 2_000;
 
@@ -118,7 +118,7 @@ final class EngineEvents implements Engine.Watch {
 
     /// Has no filter for labels, because the engine would demand all of them at once.
     private String target() {
-        Json.Obj filters = Json.obj().with("type", Json.arr(List.of("container")))
+        Json.Obj filters = Json.obj().with("type", Json.arr(List.of("container", "volume")))
                 .with("event", Json.arr(WANTED));
         return "/events?filters=" + Request.escaped(filters.text());
     }
@@ -126,21 +126,28 @@ final class EngineEvents implements Engine.Watch {
     private void report(JsonLines lines) throws IOException {
         for (Optional<Json.Obj> line = lines.next(); line.isPresent(); line = lines.next()) {
             retry.succeeded();
-            Json.Obj actor = line.get().obj("Actor");
-            Json.Obj labels = actor.obj("Attributes");
-            if (labels.find(label).isPresent()) {
-                listener.accept(
-                        new EngineEvent.ContainerChanged(actor.str("ID"), labels.str("name")));
+            Json.Obj event = line.get();
+            if (!event.str("Type").equals("volume")) {
+                reportContainer(event.str("Action"), event.obj("Actor"));
+            } else if (DockerVolumes.isNamed(event.obj("Actor").str("ID"))) {
+                listener.accept(new EngineEvent.VolumesChanged());
             }
-            if (labels.find(label).isPresent() && labels.find(Container.ATTACHMENT).isEmpty()) {
-                continue;
-            }
-            if (line.get().str("Action").equals("destroy")) {
-                listener.accept(new EngineEvent.AttachedRemoved(labels.find(Container.ATTACHMENT)
-                        .map(Json::asStr).orElse(actor.str("ID"))));
-            } else {
-                listener.accept(new EngineEvent.AttachedChanged());
-            }
+        }
+    }
+
+    private void reportContainer(String action, Json.Obj actor) {
+        Json.Obj labels = actor.obj("Attributes");
+        if (labels.find(label).isPresent()) {
+            listener.accept(new EngineEvent.ContainerChanged(actor.str("ID"), labels.str("name")));
+        }
+        if (labels.find(label).isPresent() && labels.find(Container.ATTACHMENT).isEmpty()) {
+            return;
+        }
+        if (action.equals("destroy")) {
+            listener.accept(new EngineEvent.AttachedRemoved(labels.find(Container.ATTACHMENT)
+                    .map(Json::asStr).orElse(actor.str("ID"))));
+        } else {
+            listener.accept(new EngineEvent.AttachedChanged());
         }
     }
 

@@ -124,6 +124,7 @@ public final class ProcessEngine implements Engine {
         try {
             return switch (call) {
                 case EngineCall.Describe _ -> describe();
+                case EngineCall.ListVolumes _ -> new EngineAnswer.Done();
                 case EngineCall.ListContainers list -> list(list);
                 case EngineCall.FindEnded _ -> new EngineAnswer.Ended(List.of(), false);
                 case EngineCall.EnsureImage _ -> new EngineAnswer.Done();

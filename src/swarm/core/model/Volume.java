@@ -1,0 +1,80 @@
+package swarm.core.model;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import swarm.json.Since;
+
+/// A named volume of one node's engine. Volumes of one name on different nodes are its *copies*;
+/// unless the driver shares them, each has content of its own.
+///
+/// `driver` is what the node has reported. It is empty while the engine has yet to create the
+/// volume for a task. A `stale` copy lacks data that another copy has: it was created while the
+/// other existed, or a slot has moved from it to the other.
+@Since(6)
+public record Volume(NodeId node, String name, Version version, Instant createdAt,
+        Optional<Driver> driver, boolean stale) implements StoredObject {
+    /// How a volume was created. The options may have a password, so only their `checksum` is
+    /// kept. All nodes reach the same content of a `shared` volume.
+    public record Driver(String name, long checksum, boolean shared) {
+        /// The driver of a volume that was created without naming one.
+        public static final String LOCAL = "local";
+
+        /// The types of network file systems, as the option `type` of the local driver names them.
+        private static final Pattern NETWORK_TYPE =
+                Pattern.compile("nfs4?|cifs|smb3|ceph|glusterfs");
+
+        /// Returns the driver as a mount or an engine names it. An engine adds a plugin's tag.
+        public static Driver of(String name, SortedMap<String, String> options) {
+            CRC32 checksum = new CRC32();
+            options.forEach((key, value) ->
+                    checksum.update((key + "=" + value + "\n").getBytes(StandardCharsets.UTF_8)));
+            return new Driver(name.isEmpty() ? LOCAL : name.replace(":latest", ""),
+                    checksum.getValue(), !isLocal(name) || isNetwork(options));
+        }
+
+        static boolean isLocal(String name) {
+            return name.isEmpty() || name.equals(LOCAL);
+        }
+
+        static boolean isNetwork(SortedMap<String, String> options) {
+            return NETWORK_TYPE.matcher(options.getOrDefault("type", "")).matches();
+        }
+    }
+
+    /// Returns a volume that its node has not reported.
+    public static Volume expected(NodeId node, String name) {
+        return new Volume(node, name, Version.NONE, Instant.EPOCH, Optional.empty(), false);
+    }
+
+    public static String key(NodeId node, String name) {
+        return node.text() + "/" + name;
+    }
+
+    @Override public String key() {
+        return key(node, name);
+    }
+
+    @Override public Kind kind() {
+        return Kind.VOLUME;
+    }
+
+    @Override public Volume withMeta(Version version, Instant createdAt, Instant updatedAt) {
+        return new Volume(node, name, version, createdAt, driver, stale);
+    }
+
+    public Volume withDriver(Driver reported) {
+        return new Volume(node, name, version, createdAt, Optional.of(reported), stale);
+    }
+
+    public Volume withStale(boolean stale) {
+        return new Volume(node, name, version, createdAt, driver, stale);
+    }
+
+    public boolean isReported() {
+        return driver.isPresent();
+    }
+}

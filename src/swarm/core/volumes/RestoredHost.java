@@ -1,0 +1,58 @@
+package swarm.core.volumes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.core.model.Node;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.TlsInfo;
+import swarm.core.model.Volume;
+import swarm.core.store.Change;
+import swarm.core.store.View;
+
+/// The host on which a backup is restored, with the volumes that its engine has.
+///
+/// A host that has lost its state directory becomes a new node. It is recognised by its name, and
+/// gets those homes of its former node whose volumes it has.
+public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> volumes) {
+    /// Returns the node that this host was; empty unless exactly one live node had its name.
+    public Optional<Node> formerNode(View backup) {
+        List<Node> named =
+                backup.nodeTable().named(hostname).stream().filter(node -> !node.down()).toList();
+        return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
+    }
+
+    /// Returns the changes that create `self` as the successor of the former node.
+    public List<Change> succeed(Node former, Node self, View backup) {
+        Node node = successor(former, self);
+        List<Change> changes = new ArrayList<>();
+        changes.add(new Change.Create(node));
+        changes.add(new Change.Update(former.withStatus(new Node.Status(Node.State.DOWN,
+                "its host was restored as a new node", former.status().addr()))));
+        volumes.forEach((name, driver) -> {
+            Copy old = new Copy(name, former, backup);
+            old.stored().map(Change.Delete::of).ifPresent(changes::add);
+            changes.add(new Change.Create(
+                    Volume.expected(node.id(), name).withDriver(driver).withStale(old.isStale())));
+        });
+        for (SlotRecord home : backup.slotRecordsOn(former.id())) {
+            if (volumes.keySet().containsAll(home.volumes())) {
+                changes.add(new Change.Update(home.withHome(home.service(), node, home.sources())));
+            }
+        }
+        return changes;
+    }
+
+    /// The labels pass on, because constraints would otherwise keep the slots from their homes. A
+    /// host with volumes is ready at once, or the tasks that only prefer them would go elsewhere.
+    private Node successor(Node former, Node self) {
+        Node.Description known = former.description();
+        Node.State state = volumes.isEmpty() ? self.status().state() : Node.State.READY;
+        return self.withStatus(new Node.Status(state, "", self.status().addr()))
+                .withDescription(new Node.Description(hostname, known.platform(),
+                        known.resources(), known.engine(), TlsInfo.NONE))
+                .withSpec(new Node.Spec("", former.spec().labels(), self.spec().role(),
+                        self.spec().availability()));
+    }
+}

@@ -1,0 +1,42 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.model.Volume;
+import swarm.http.Timeouts;
+import swarm.json.Json;
+
+/// Lists the named volumes of a Docker engine (GET /volumes).
+final class DockerVolumes {
+    /// The name that an engine gives an anonymous volume.
+    private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+
+    private DockerVolumes() { }
+
+    static boolean isNamed(String volume) {
+        return !ANONYMOUS.matcher(volume).matches();
+    }
+
+    static EngineAnswer list(DockerApi api, Timeouts timeouts) throws IOException {
+        EngineResponse answer = api.call(timeouts, "GET", "/volumes");
+        if (answer.status() != 200) {
+            return answer.asRefusal();
+        }
+        TreeMap<String, Volume.Driver> volumes = new TreeMap<>();
+        for (Json item : answer.json().asObj().arr("Volumes")) {
+            Json.Obj volume = item.asObj();
+            if (isNamed(volume.str("Name"))) {
+                volumes.put(volume.str("Name"), driver(volume));
+            }
+        }
+        return new EngineAnswer.Volumes(volumes);
+    }
+
+    private static Volume.Driver driver(Json.Obj volume) {
+        TreeMap<String, String> options = new TreeMap<>();
+        volume.obj("Options").members().forEach((key, value) -> options.put(key, value.asStr()));
+        return Volume.Driver.of(volume.str("Driver"), options);
+    }
+}

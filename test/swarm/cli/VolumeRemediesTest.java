@@ -1,0 +1,160 @@
+package swarm.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static swarm.cli.VolumePlacementTest.READ;
+import static swarm.cli.VolumePlacementTest.WRITE;
+import static swarm.cli.VolumePlacementTest.withDatabase;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.store.Change;
+
+/// `swarm status` names each task that is apart from its data, and each remedy ends its problem.
+final class VolumeRemediesTest {
+    @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
+    void taskWithANewVolumeGoesToTheOldOneOrStays(String remedy, String host) {
+        for (String mount : List.of(WRITE, READ)) {
+            VolumeSite site = withDatabase(false);
+            site.createOn("a", "app", mount);
+            assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, which "
+                    + "lacks the data of the volume of that name on c."));
+            site.follow(remedy);
+            assertEquals(host, site.hosts("app"));
+        }
+    }
+
+    @Test void oldNameIsRemovedBeforeTheNewOneGetsItsVolume() {
+        VolumeSite site = withDatabase(true);
+        site.create("db2", WRITE);
+        site.follow("To go there");
+        assertEquals("c", site.hosts("db2"));
+        assertEquals(Optional.empty(), site.leader.view.serviceNamed("db1"));
+    }
+
+    @Test void taskThatAMoveLeavesBehindIsNamed() {
+        for (String mount : List.of(WRITE, READ)) {
+            VolumeSite site = withDatabase(true);
+            site.create("app", mount);
+            site.type("service move db1.1 b");
+            assertEquals("c", site.hosts("app"));
+            site.follow("To go there");
+            assertEquals("b", site.hosts("app"));
+        }
+    }
+
+    @Test void pinnedTaskWaitsForTheVolumeUntilItIsSentAway() {
+        for (String mount : List.of(WRITE, READ)) {
+            VolumeSite site = new VolumeSite(true);
+            site.createVolume("c", "rows", Map.of());
+            site.type("node update --availability drain c");
+            site.create("app", mount);
+            site.pass(200);
+            assertEquals("", site.hosts("app"));
+            site.follow("To ");
+            assertEquals(mount.equals(WRITE) ? "b" : "a", site.hosts("app"));
+        }
+    }
+
+    @Test void pinnedTasksReturnWhenTheirNodeIsAvailable() {
+        VolumeSite site = withDatabase(true);
+        site.create("web", READ);
+        assertTrue(site.type("node update --availability drain c")
+                .contains("web.1 is pinned to c (volume rows)"));
+        assertEquals(2, site.problems().size());
+        site.type("node update --availability active c");
+        assertEquals("cc", site.hosts("db1") + site.hosts("web"));
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void pinnedSlotIsMovedWithoutItsData() {
+        VolumeSite site = withDatabase(true);
+        site.type("node update --availability drain c");
+        site.follow("To move now");
+        assertEquals("b", site.hosts("db1"));
+    }
+
+    @Test void slotThatHasLeftItsDataReturnsOrStays() {
+        for (String stay : List.of("", "service move db1.1 a", "service update -d --force db1")) {
+            VolumeSite site = withDatabase(false);
+            site.type("node update --availability drain c");
+            site.type("node update --availability active c");
+            if (stay.isEmpty()) {
+                site.follow("To return");
+            } else {
+                site.type(stay);
+            }
+            assertEquals(List.of(), site.problems());
+            site.create("dump", READ);
+            assertEquals(stay.isEmpty() ? "cc" : "aa", site.hosts("db1") + site.hosts("dump"));
+        }
+    }
+
+    @Test void noticeOfAShortStayEnds() {
+        VolumeSite site = withDatabase(false);
+        site.leader.setStatus(site.swarm.id("c"), Node.Availability.DRAIN);
+        site.pass(10);
+        site.type("node update --availability active c");
+        site.follow("Copy what you need");
+    }
+
+    @Test void drainEndsTheWaitForALostWriter() {
+        VolumeSite site = new VolumeSite(true);
+        site.createOn("c", "app", "-l swarm.data=shared -l swarm.data-wait=forever " + WRITE);
+        site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
+        site.type(site.problems().getLast().split("`(swarm )?")[1]);
+        assertEquals("a", site.hosts("app"));
+        assertEquals(List.of(), site.problems().stream().filter(each -> each.contains("app"))
+                .toList());
+    }
+
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void volumeWithOldOptionsIsRenamedOrRemoved(boolean rename) {
+        String share = "dst=/d,volume-opt=type=nfs,volume-opt=device=:/";
+        VolumeSite site = new VolumeSite(true);
+        site.create("app", "--mount src=v," + share + "old");
+        assertEquals(List.of(), site.problems());
+        site.type("service update -d --replicas 3 --mount-add src=v," + share + "new app");
+        assertEquals(1, site.problems().size());
+        assertTrue(site.problems().getFirst().startsWith("app: volume v on a has other driver "));
+        if (rename) {
+            site.type("service update -d --mount-add src=w," + share + "new app");
+        } else {
+            site.type("service rm app");
+            site.removeVolume("a", "v");
+            site.create("app", "--replicas 3 --mount src=v," + share + "new");
+        }
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void moveWhoseTaskIsRejectedDoesNotHappenLater() {
+        VolumeSite site = withDatabase(true);
+        site.leader.rejecting.add(site.swarm.id("b"));
+        assertEquals("1 db1.1 does not run on b: no bind source; it keeps its former home\ndb1.1\n",
+                site.attempt("service move db1.1 b"));
+        site.leader.rejecting.clear();
+        site.pass(400);
+        assertEquals("c", site.hosts("db1"));
+        site.create("dump", READ);
+        assertEquals("c", site.hosts("dump"));
+    }
+
+    @Test void nameOfALiveAndADeadNodeMeansTheLiveOne() {
+        VolumeSite site = withDatabase(true);
+        NodeId dead = site.leader.node("dead");
+        Node.Description named =
+                site.leader.view.node(site.swarm.id("b")).orElseThrow().description();
+        site.leader.write(new Change.Update(
+                site.leader.view.node(dead).orElseThrow().withDescription(named)));
+        site.leader.setStatus(dead, Node.State.DOWN);
+        site.type("service move db1.1 b");
+        assertEquals("b", site.hosts("db1"));
+    }
+}

@@ -1,0 +1,129 @@
+package swarm.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import swarm.core.model.Mount;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.Volume;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.json.Json;
+
+/// A swarm in memory with the hosts a, b and c, on which a test types commands. The engines create
+/// the volumes of their tasks, and report them.
+final class VolumeSite {
+    final MemorySwarm swarm = new MemorySwarm("id", "a", "b", "c");
+    final LeaderFixture leader = swarm.leader;
+    private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+    /// The volumes of each engine.
+    private final TreeMap<NodeId, TreeMap<String, Volume.Driver>> engines = new TreeMap<>();
+
+    VolumeSite(boolean pinned) {
+        world.daemon = Optional.of(swarm);
+        swarm.fix("GET /v1.41/info", "{'Swarm':{'LocalNodeState':'active','NodeID':'ida',"
+                + "'ControlAvailable':true}}");
+        swarm.before = _ -> pass(1);
+        leader.configure(1, pinned);
+        leader.view.nodes().forEach(node -> engines.put(node.id(), new TreeMap<>()));
+        pass(1);
+    }
+
+    /// Creates a service. Its image is its name without digits.
+    void create(String name, String flags) {
+        type("service create -d --no-resolve-image --name " + name + " " + flags + " "
+                + name.replaceAll("\\d", ""));
+    }
+
+    /// The same while only one host takes new tasks.
+    void createOn(String host, String name, String flags) {
+        List<NodeId> others =
+                engines.keySet().stream().filter(node -> !node.equals(swarm.id(host))).toList();
+        others.forEach(node -> leader.setStatus(node, Node.Availability.PAUSE));
+        create(name, flags);
+        others.forEach(node -> leader.setStatus(node, Node.Availability.ACTIVE));
+    }
+
+    /// Runs a command that must succeed, lets the swarm come to rest, and returns the output.
+    String type(String line) {
+        String result = attempt(line);
+        assertTrue(result.startsWith("0 "), result);
+        return result.substring(2);
+    }
+
+    /// Returns the exit status, the errors and the output.
+    String attempt(String line) {
+        world.out.setLength(0);
+        world.err.setLength(0);
+        int status = world.run(line.split(" "));
+        pass(40);
+        return status + " " + world.err + world.out;
+    }
+
+    /// Returns the problems that `swarm status` shows, each as its cause and its remedy.
+    List<String> problems() {
+        attempt("status --format json");
+        return Json.parseOrNull(world.out.toString().getBytes(StandardCharsets.UTF_8)).asObj()
+                .arr("Problems").stream().map(Json::asObj)
+                .map(problem -> problem.str("Cause") + " " + problem.str("Remedy")).toList();
+    }
+
+    /// Types the commands in the sentence of the only problem that begins with these words. They
+    /// must end the problem. NODE stands for host b.
+    void follow(String words) {
+        assertEquals(1, problems().size(), problems().toString());
+        String problem = problems().getFirst();
+        String sentence = problem.substring(problem.indexOf(words)).split("\\. ")[0];
+        Pattern.compile("`swarm ([^`]+)`").matcher(sentence).results()
+                .forEach(command -> type(command.group(1).replace("NODE", "b")));
+        assertEquals(List.of(), problems());
+    }
+
+    /// Returns the hosts of a service's running tasks in the order of their slots, as one word.
+    String hosts(String service) {
+        return leader.view.tasksOf(leader.view.serviceNamed(service).orElseThrow().id()).stream()
+                .filter(Task::serves).sorted(Comparator.comparingLong(Task::slot))
+                .map(task -> leader.view.nodeOf(task).orElseThrow().description().hostname())
+                .collect(Collectors.joining());
+    }
+
+    void createVolume(String host, String name, Map<String, String> options) {
+        engines.get(swarm.id(host)).put(name, Volume.Driver.of("local", new TreeMap<>(options)));
+    }
+
+    void removeVolume(String host, String name) {
+        engines.get(swarm.id(host)).remove(name);
+    }
+
+    void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            leader.runAgents();
+            leader.view.tasks().stream().filter(Task::occupiesNode).forEach(this::createVolumes);
+            engines.forEach(swarm.volumes::onReport);
+            leader.pass(1_000);
+        }
+    }
+
+    private void createVolumes(Task task) {
+        for (Mount mount : task.spec().mounts()) {
+            SortedMap<String, String> options = mount.volumeOptions()
+                    .flatMap(Mount.VolumeOptions::driverConfig).map(Mount.DriverConfig::options)
+                    .orElse(new TreeMap<>());
+            String name = mount.source().replace("{{.Task.Slot}}", "" + task.slot());
+            if (!name.isEmpty()) {
+                engines.get(task.nodeId().orElseThrow())
+                        .putIfAbsent(name, Volume.Driver.of("local", options));
+            }
+        }
+    }
+}
