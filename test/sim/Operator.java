@@ -49,7 +49,8 @@ final class Operator {
         update("/nodes/" + host.node.text(), "", spec -> spec.with(field, value));
     }
 
-    private ApiResponse send(String method, String path, Json.Obj body) {
+    /// Returns the answer, even if it is a refusal.
+    ApiResponse send(String method, String path, Json.Obj body) {
         List<ApiResponse> answers = new ArrayList<>();
         world.users.ask(world.leader().map(leader -> List.of(leader.host)).orElse(world.hosts()),
                 method, path, method.equals("POST") ? body.text() : "", answers::add);

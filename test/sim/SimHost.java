@@ -12,12 +12,16 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.ManagerAddress;
+import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
+import swarm.core.raft.SnapshotMeta;
 import swarm.core.roles.RoleInput;
 import swarm.core.roles.SavedEpoch;
 import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
+import swarm.core.store.Snapshot;
 import swarm.core.store.View;
+import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
@@ -25,8 +29,10 @@ import swarm.io.wire.AccessRules;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.GreetingExchange;
 import swarm.io.wire.Protocol;
+import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.node.recovery.ForceNewCluster;
+import swarm.node.recovery.SwarmRestore;
 
 /// One machine of the cluster: its clock, its disk, its container engine, and the daemon's process
 /// while it runs. The process is an agent and, if the host is a raft member, a manager. The
@@ -314,6 +320,24 @@ final class SimHost extends SimProcess {
             managerAddresses = RpcDecision.managers(state);
         });
         start();
+    }
+
+    /// Loses the state directory with the key, and continues the swarm as `swarm restore` does.
+    void restore(View backup) {
+        kill("to be restored", false);
+        engine.containers().forEach(container -> engine.removeByHand(container.name()));
+        String hostname = backup.node(node).orElseThrow().description().hostname();
+        RestoredHost host = new RestoredHost(hostname, engine.volumes().listed());
+        node = new NodeId("node" + number + "r" + backup.index());
+        savedTasks = new byte[0];
+        savedRoutes = Optional.empty();
+        saveMembership(backup.index(), List.of());
+        NodeState self = new NodeState(node, CLUSTER, 0, backup.index(), ip(), 2377, addr());
+        Io.run(() -> snapshots().write(
+                new SnapshotMeta(backup.index() + 1, 1,
+                        new Configuration(List.of(), List.of()).encode()),
+                Snapshot.write(SwarmRestore.withNode(backup, self, host, wallClock()))));
+        forceNewCluster();
     }
 
     /// Stops the daemon's parts in order and starts them from the state directory.

@@ -1,6 +1,7 @@
 package sim;
 
 import java.util.List;
+import java.util.function.LongFunction;
 import run.Argument;
 
 /// `make sim WORLD=cluster SEED=1 N=100`: runs seeds of one world, or of each, one after the other.
@@ -12,8 +13,9 @@ public final class Simulate {
     private static final long COUNT_MAX = 1_000_000_000;
 
     /// The worlds: raft alone, the whole swarm, a swarm whose managers are forced to begin new
-    /// clusters, or one under ordinary maintenance.
-    private static final List<String> WORLDS = List.of("raft", "cluster", "split", "maintenance");
+    /// clusters, one under ordinary maintenance, or one whose services share a volume.
+    private static final List<String> WORLDS =
+            List.of("raft", "cluster", "split", "maintenance", "volumes");
 
     /// The virtual seconds of one seed in each world.
     private static final long RAFT_S = 600;
@@ -44,7 +46,12 @@ public final class Simulate {
         int failed = 0;
         for (long i = 0; i < count && failed < FAILURES_MAX; i++) {
             long seed = first + i;
-            if (!(name.equals("maintenance") ? maintain(seed) : run(name, seed))) {
+            boolean holds = switch (name) {
+                case "maintenance" -> play(seed, MaintenanceWorld::run);
+                case "volumes" -> play(seed, VolumeWorld::run);
+                default -> run(name, seed);
+            };
+            if (!holds) {
                 System.out.println("repeat it: make sim WORLD=" + name + " SEED=" + seed + " N=1");
                 failed++;
             }
@@ -52,9 +59,9 @@ public final class Simulate {
         return failed;
     }
 
-    private static boolean maintain(long seed) {
+    private static boolean play(long seed, LongFunction<String> script) {
         try {
-            System.out.println("seed " + seed + ": " + MaintenanceWorld.run(seed));
+            System.out.println("seed " + seed + ": " + script.apply(seed));
             return true;
         } catch (Violation e) {
             System.out.print("seed " + seed + " FAILED: ");
