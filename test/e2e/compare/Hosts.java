@@ -4,8 +4,11 @@ import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.DockerSwarm;
 import e2e.Lab;
+import e2e.TempDirectory;
 import e2e.compare.Observation.Container;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +82,31 @@ final class Hosts implements AutoCloseable {
             daemon(host).stop();
             startDaemon(host);
         }
+    }
+
+    /// Restores the manager from a backup of this moment. Docker's backup is the state directory of
+    /// its stopped engine, so that engine only restarts.
+    void restore() throws IOException {
+        String former = docker("node inspect -f {{.ID}} self");
+        if (daemons.isEmpty()) {
+            restartEngine(0);
+            docker("swarm init --force-new-cluster --advertise-addr " + address(0));
+            return;
+        }
+        restoreDaemon();
+        docker("node rm " + former);
+    }
+
+    /// Backs up our manager, deletes its state directory while its containers run, and restores it.
+    void restoreDaemon() throws IOException {
+        Path backup = daemon(0).dir().resolve("saved");
+        daemon(0).shell("echo word | swarm backup '" + backup + "'").ok();
+        daemon(0).kill();
+        TempDirectory.remove(daemon(0).state());
+        startDaemon(0);
+        daemon(0).shell("echo word | swarm restore --advertise-addr %s '%s'"
+                .formatted(address(0), backup)).ok();
+        Files.delete(backup);
     }
 
     void restartEngine(int host) throws IOException {

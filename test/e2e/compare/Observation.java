@@ -47,15 +47,16 @@ record Observation(List<Container> running, List<String> journal) {
                 harms.add(new Harm(step, Kind.TWO_WRITERS, writer));
             }
         }
-        if (!of("db").isEmpty() && !rows().containsAll(before.rows())) {
+        if (!of("db").isEmpty() && !rows("db").containsAll(before.rows("db"))) {
             harms.add(new Harm(step, Kind.LOST_ROWS, "db"));
         }
         return harms;
     }
 
-    /// Returns the rows that the running database had at its start.
-    private List<String> rows() {
-        return of("db").stream().flatMap(db -> notes("start", "db " + db.id()).stream())
+    /// Returns the rows that the running container of a service had at its start.
+    List<String> rows(String service) {
+        return of(service).stream()
+                .flatMap(one -> notes("start", service + " " + one.id()).stream())
                 .flatMap(line -> List.of(line.split(" ")).stream().skip(3)).toList();
     }
 }

@@ -16,6 +16,8 @@ import java.util.List;
 final class Player {
     /// Longer than three of our heartbeats, and shorter than three of Docker's.
     private static final Duration FAULT = Duration.ofSeconds(6);
+    /// Longer than a short `swarm.data-wait` and the probation of the moved task together.
+    private static final Duration LONG_FAULT = Duration.ofSeconds(45);
     private static final String UPDATES = "--update-monitor 2s --rollback-monitor 1s "
             + "--update-parallelism 2 --rollback-parallelism 2 --update-failure-action rollback ";
 
@@ -87,6 +89,23 @@ final class Player {
                 scale(target, target.equals("db") ? 1 : 2);
             }
             case RECREATE -> recreate(target);
+            case SHARE_VOLUME -> visit("backup" + step, "");
+            case RENAME -> replaceDatabase("");
+            case CHANGE_MODE -> replaceDatabase("--mode global --constraint node.hostname=="
+                    + Hosts.name(host("db-host")));
+            case CHANGE_VOLUME -> {
+                update("db", "--mount-add src=other,dst=/data");
+                workload.settle();
+                recreate("db");
+            }
+            case READ_ONLY -> mountReadOnly();
+            case REMOVE_VOLUMES -> removeVolumes();
+            case RESTORE -> hosts.restore();
+            case LONG_GAP -> {
+                update("db", "--label-add swarm.data-wait=2s");
+                hosts.disconnect(host(target), LONG_FAULT);
+                update("db", "--label-rm swarm.data-wait");
+            }
             case KILL -> onContainer("kill", target);
             case KILL_AND_PRUNE -> {
                 onContainer("kill", target);
@@ -146,6 +165,46 @@ final class Player {
             hosts.docker("service rm " + service);
         }
         create(service, service.equals("agent") ? Hosts.COUNT : 1);
+    }
+
+    /// Runs another service on the database's volume for a while. It must find the rows.
+    private void visit(String service, String flags) throws IOException {
+        workload.create(service, flags);
+        workload.expect(service, 1);
+        workload.settle();
+        if (!workload.observe().rows(service).containsAll(before.rows("db"))) {
+            harms.add(new Harm(step, Harm.Kind.LOST_ROWS, service));
+        }
+        hosts.docker("service rm " + service);
+        workload.expect(service, 0);
+    }
+
+    /// Gives the database another name for a while.
+    private void replaceDatabase(String flags) throws IOException {
+        hosts.docker("service rm db");
+        workload.expect("db", 0);
+        visit("db" + step, flags);
+        create("db", 1);
+    }
+
+    private void mountReadOnly() throws IOException {
+        for (String flags : List.of("--mount-add src=rows,dst=/data,ro", "--force")) {
+            update("db", flags);
+            workload.settle();
+            noteHarms();
+        }
+        update("db", "--mount-add src=rows,dst=/data");
+    }
+
+    private void removeVolumes() throws IOException {
+        hosts.docker("service rm agent");
+        for (int each = 0; each < Hosts.COUNT; each++) {
+            int host = each;
+            Lab.await("the volume is unused",
+                    () -> hosts.engine(host, "ps -aqf volume=positions").isEmpty());
+            hosts.engine(host, "volume rm positions");
+        }
+        create("agent", Hosts.COUNT);
     }
 
     /// Reserves more memory than the database's host has free, or than any host has for another

@@ -25,7 +25,8 @@ final class Verdict {
             Operation operation = script.steps().get(harm.step()).operation();
             boolean lostRows = harm.kind() == Harm.Kind.LOST_ROWS;
             return switch (this) {
-                case RETURNS_TO_DATA -> lostRows && operation != Operation.DRAIN;
+                case RETURNS_TO_DATA ->
+                    lostRows && operation != Operation.DRAIN && operation != Operation.LONG_GAP;
                 case PINNED -> lostRows && script.pinned();
                 case ONE_WRITER -> harm.kind() == Harm.Kind.TWO_WRITERS;
                 case KEEPS_HEALTHY_TASK -> operation == Operation.RESERVE_TOO_MUCH;

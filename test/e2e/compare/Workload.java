@@ -22,6 +22,7 @@ final class Workload implements AutoCloseable {
             "web", "--replicas 2 --update-order start-first %s server",
             "agent", "--mode global --mount src=positions,dst=/data %s writer",
             "queue", "--restart-max-attempts 2 --constraint node.role==worker %s server",
+            "backup", "--mount src=rows,dst=/data,ro %s writer",
             "ballast", "%s server",
             "job", "--mode replicated-job --restart-condition on-failure %s once",
             "migration", "--restart-condition none %s once"));

@@ -20,8 +20,8 @@ close() {
 trap 'note stop; exit 143' TERM
 case $1 in
 writer)
-    trap close TERM
-    echo "$self" >> /data/rows
+    # The volume may be read-only.
+    if echo "$self" >> /data/rows; then trap close TERM; fi
     note start "$(xargs < /data/rows)"
     ;;
 server)
