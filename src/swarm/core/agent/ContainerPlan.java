@@ -48,7 +48,7 @@ final class ContainerPlan {
         return new ContainerRequest(task.containerName(), spec, labels(task, run, self),
                 task.spec().resources(), task.spec().logDriver(),
                 task.endpoint().orElse(EndpointSpec.DEFAULTS).bound(), self.bindAddress(),
-                ownNetwork(task, endpoints), endpoints, held.of(task,
+                ownNetwork(task, endpoints), endpoints, held.of(task, spec.env(),
                         TemplateExpansion.data(task, self.node(), self.hostname(), platform)),
                 task.spec().host().orElse(HostSettings.NONE));
     }

@@ -50,11 +50,11 @@ final class DependencyStore {
                 .findFirst();
     }
 
-    /// Returns the files of a task. `data` has the fields that templates can refer to. A secret or
-    /// config without data was removed from the swarm.
+    /// Returns the files of a task. Templates can refer to the fields in `data`, and to the
+    /// expanded environment `env`. A secret or config without data was removed from the swarm.
     ///
     /// @throws UnusableException if a file was removed, or its template cannot be expanded
-    List<ContainerFile> of(Task task, Json.Obj data) throws UnusableException {
+    List<ContainerFile> of(Task task, List<String> env, Json.Obj data) throws UnusableException {
         List<ContainerFile> files = new ArrayList<>();
         for (FileReference file : task.files()) {
             Dependency.Spec spec = held.get(file.id()).spec();
@@ -63,7 +63,7 @@ final class DependencyStore {
             }
             FileReference.Target target = file.file().orElseThrow();
             files.add(new ContainerFile(file.path(), target.uid(), target.gid(), target.mode(),
-                    spec.templating().isEmpty() ? spec.data() : expanded(spec, task, data)));
+                    spec.templating().isEmpty() ? spec.data() : expanded(spec, task, env, data)));
         }
         return files;
     }
@@ -72,7 +72,7 @@ final class DependencyStore {
     /// of a service. It can also refer to the task's environment, and to the task's other files by
     /// the names of their targets. The content of those files is not expanded. (swarmkit
     /// template/context.go)
-    private byte[] expanded(Dependency.Spec spec, Task task, Json.Obj data)
+    private byte[] expanded(Dependency.Spec spec, Task task, List<String> env, Json.Obj data)
             throws UnusableException {
         String driver = spec.templating().map(Mount.DriverConfig::name).orElse("");
         if (!driver.equals("golang")) {
@@ -82,7 +82,7 @@ final class DependencyStore {
         TreeMap<String, UnaryOperator<Json>> functions = new TreeMap<>();
         functions.put("secret", name -> text(task.spec().container().secrets(), name, missing));
         functions.put("config", name -> text(task.spec().container().configs(), name, missing));
-        functions.put("env", name -> task.spec().container().env().stream()
+        functions.put("env", name -> env.stream()
                 .filter(entry -> entry.startsWith(name.asStr() + "=")).findFirst()
                 .<Json>map(entry -> new Json.Str(entry.substring(name.asStr().length() + 1)))
                 .orElse(Json.NULL));

@@ -230,6 +230,20 @@ class AgentStepTest extends SteppedAgent {
         assertEquals(1, calls(ends, EngineCall.Stop.class).size());
     }
 
+    @Test
+    void templateReadsTheExpandedEnvironment() {
+        grant("s");
+        Dependency key = TestObjects.secret("key", "{{env \"B\"}}", "golang");
+        Task task = TestObjects.task("t1", "n1", List.of(key));
+        List<AgentOutput> assigned = step(assignAll("s", 1, task.withSpec(task.spec()
+                .withContainer(task.spec().container().withEnv(List.of("B={{.Task.ID}}"))))));
+        step(new AgentInput.FromManager(new AgentMessage.AssignDependency("s", 2, key)));
+        var create = (EngineCall.Create) calls(answer(assigned, EngineCall.EnsureImage.class,
+                new EngineAnswer.Done()), EngineCall.Create.class).getFirst();
+        assertEquals("t1",
+                new String(create.request().files().getFirst().data(), StandardCharsets.UTF_8));
+    }
+
     /// (swarmkit agent/secrets tests)
     @Test
     void containerWaitsForItsSecretWhichIsNeverSaved() {
