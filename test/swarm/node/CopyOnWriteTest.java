@@ -3,6 +3,7 @@ package swarm.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -50,6 +51,7 @@ class CopyOnWriteTest {
     private final Wal wal = Wal.create(refusing(Disk.class, disk), seal, SEGMENT_BYTES);
     /// Whether the disk takes only the first half of each write.
     private boolean full;
+    private String error = "No space left on device";
 
     CopyOnWriteTest() throws IOException { }
 
@@ -60,7 +62,7 @@ class CopyOnWriteTest {
                         ByteBuffer bytes = (ByteBuffer) arguments[1];
                         method.invoke(to, arguments[0],
                                 bytes.slice(bytes.position(), bytes.remaining() / 2));
-                        throw new IOException("No space left on device");
+                        throw new IOException(error);
                     }
                     Object result = method.invoke(to, arguments);
                     return result instanceof Disk.DiskFile file
@@ -92,6 +94,24 @@ class CopyOnWriteTest {
         disk.crash();
         assertEquals(List.of(1L, 2L, 3L, 4L), Wal.open(disk, seal, SEGMENT_BYTES, SnapshotMeta.NONE)
                 .recovered().entries().stream().map(Entry::index).toList());
+    }
+
+    @Test
+    void brokenDiskIsNotTakenForAFullOne() throws IOException {
+        full = true;
+        error = "Input/output error";
+        append(1);
+        assertThrowsExactly(IOException.class, wal::sync);
+        full = false;
+        assertThrowsExactly(IOException.class, wal::sync);
+    }
+
+    @Test
+    void readOnlyDiskIsNotTakenForAFullOneWhenASegmentBegins() {
+        full = true;
+        error = "Read-only file system";
+        assertThrowsExactly(IOException.class,
+                () -> Wal.open(refusing(Disk.class, disk), seal, SEGMENT_BYTES, SnapshotMeta.NONE));
     }
 
     @Test

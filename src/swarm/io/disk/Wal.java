@@ -33,6 +33,9 @@ public final class Wal implements AutoCloseable {
     /// Size of a daemon's segments. Large enough that a new segment is rarely needed, and small
     /// enough that a start reads and copies one without a noticeable delay.
     public static final int SEGMENT_BYTES = 4 << 20;
+    /// The texts of EIO, EROFS, EUCLEAN and ESTALE, which free space does not end.
+    private static final List<String> BROKEN_DISK = List.of("Input/output error",
+            "Read-only file system", "Structure needs cleaning", "Stale file handle");
 
     private final Disk disk;
     /// Seals new segments. Replaced by `renew`.
@@ -180,7 +183,7 @@ public final class Wal implements AutoCloseable {
             refused = Optional.empty();
         } catch (IOException failure) {
             refused = Optional.of("cannot write to the log: " + failure.getMessage());
-            throw new OutOfSpaceException(refused.get());
+            throw writeFailure(refused.get());
         }
         try {
             current.orElseThrow().sync();
@@ -195,6 +198,17 @@ public final class Wal implements AutoCloseable {
         }
     }
 
+    /// Returns the exception for a failed write, and makes the log unusable if the disk is broken.
+    /// The JDK gives only the text of an error, which may be translated. An unknown text counts as
+    /// a lack of room, because a repeated write does no harm.
+    private IOException writeFailure(String reason) {
+        if (BROKEN_DISK.stream().noneMatch(reason::endsWith)) {
+            return new OutOfSpaceException(reason);
+        }
+        stopped = Optional.of(reason);
+        return new IOException(reason);
+    }
+
     private void roll() throws IOException {
         SegmentWriter full = current.orElseThrow();
         begin(new LogRecord.Head(full.number(), full.records(), 0, placed.hardState(),
@@ -205,7 +219,7 @@ public final class Wal implements AutoCloseable {
     private void begin(LogRecord.Head head) throws IOException {
         while (!next.ready()) {
             if (!next.step(next.fileBytes())) {
-                throw new OutOfSpaceException(next.shortage().orElseThrow());
+                throw writeFailure(next.shortage().orElseThrow());
             }
         }
         Seal.FileKey key = seal.begin(FileHeader.Kind.LOG, next.fileBytes(), next.number());
