@@ -20,6 +20,7 @@ import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
 import swarm.json.Json;
+import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -79,6 +80,11 @@ public final class Lifecycle implements AutoCloseable {
     public synchronized void resume(String advertise, String listen) throws IOException {
         Optional<NodeState> state = NodeState.read(host.files());
         leftovers.resume(state);
+        try {
+            SavedLogins.remove(host.dir());
+        } catch (IOException | JsonException e) {
+            host.log().warn("cannot remove registry logins from " + StateDir.AGENT, e);
+        }
         if (state.isPresent()) {
             NodeState self = moved(state.get(), advertise, listen);
             if (!self.equals(state.get())) {

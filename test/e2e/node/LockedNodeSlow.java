@@ -10,6 +10,7 @@ import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,8 +64,15 @@ public class LockedNodeSlow {
         try (Lab lab = Lab.ofProcesses().start()) {
             String first = init(lab);
             List<Long> tasks = lab.taskPids();
-            restart(lab);
+            lab.kill();
+            // Version 0.6.0 saves registry logins.
+            Path saved = lab.state().resolve("agent.json");
+            Files.writeString(saved, Files.readString(saved)
+                    .replace("\"Image\":", "\"RegistryAuth\":\"c2VjcmV0\",\"Image\":"));
+            assertTrue(Files.readString(saved).contains("c2VjcmV0"));
+            lab.start();
             assertEquals("locked", state(lab));
+            assertFalse(Files.readString(saved).contains("c2VjcmV0"));
             assertTrue(lab.docker("info").ok().out().contains("\n Swarm: locked\n"));
             for (String command : List.of("node ls", "service ls", "swarm unlock-key -q",
                     "swarm join-token worker", "swarm update --autolock=false",

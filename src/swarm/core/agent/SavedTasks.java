@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskStatus;
 import swarm.json.JsonException;
@@ -18,10 +19,13 @@ import swarm.json.RecordCodec;
 /// The tasks as the agent last saved them. The file has one line of JSON per task, with the
 /// assignment and the observed status. It is needed when a node starts while no manager can be
 /// reached. A status may be a second out of date, so every container is inspected before the status
-/// is used.
+/// is used. The file is not encrypted, so it has no registry logins.
 public record SavedTasks(List<SavedTask> tasks) {
     /// The value for a node that never had a task.
     public static final SavedTasks NONE = new SavedTasks(List.of());
+
+    /// Takes the place of a registry login. An engine reads it as no login: `{"withheld":true}`.
+    static final String WITHHELD = "eyJ3aXRoaGVsZCI6dHJ1ZX0=";
 
     /// Version 0.4 reads the file when a node returns to it, and refuses a field that it does not
     /// know. So a line has only the fields of that release, and the boot is a label of the task.
@@ -54,11 +58,30 @@ public record SavedTasks(List<SavedTask> tasks) {
     static byte[] line(SavedTask saved) {
         SortedMap<String, String> labels = new TreeMap<>(saved.task.labels());
         labels.put(BOOT_LABEL, saved.boot);
-        byte[] json =
-                RecordCodec.toBytes(new Line(saved.task.withLabels(labels), saved.status), FORMAT);
+        Task task = saved.task.withLabels(labels);
+        if (hasLogin(task)) {
+            task = task.withSpec(
+                    task.spec().withContainer(task.spec().container().withRegistryAuth(WITHHELD)));
+        }
+        byte[] json = RecordCodec.toBytes(new Line(task, saved.status), FORMAT);
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         return line;
+    }
+
+    /// Whether a task has a registry login, as in a file of version 0.6.0.
+    public boolean hasLogin() {
+        return tasks.stream().anyMatch(saved -> hasLogin(saved.task));
+    }
+
+    private static boolean hasLogin(Task task) {
+        String login = task.spec().containerSpec().map(ContainerSpec::registryAuth).orElse("");
+        return !login.isEmpty() && !login.equals(WITHHELD);
+    }
+
+    /// Returns the content of the file.
+    public byte[] toBytes() {
+        return toBytes(tasks.stream().map(SavedTasks::line).toList());
     }
 
     /// Joins the lines.

@@ -54,9 +54,14 @@ final class TaskRun {
     }
 
     /// Returns the call that ends this state: pull and create while PREPARING, then start.
-    Optional<EngineCall> nextCall(Task task, TaskState state) {
+    Optional<EngineCall> nextCall(Task task, TaskStatus status) {
+        TaskState state = status.state();
         if (state == TaskState.PREPARING && container.id().isEmpty()) {
             ContainerSpec spec = task.spec().container();
+            // A first pull waits until a manager sends the login again. A later run has its image.
+            if (status.run() == 0 && spec.registryAuth().equals(SavedTasks.WITHHELD)) {
+                return Optional.empty();
+            }
             return hasImage ? plan.map(EngineCall.Create::new)
                     : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
                             task.serviceId().text() + " " + task.specVersion().index()));

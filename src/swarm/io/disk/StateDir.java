@@ -223,6 +223,14 @@ public final class StateDir implements AutoCloseable {
         return files;
     }
 
+    /// Returns the node's own files, and those that `setAside` has moved if there are any.
+    public List<StateFiles> memberships() {
+        if (!Files.isDirectory(path(REMOVED))) {
+            return List.of(files);
+        }
+        return List.of(files, new StateFiles(new FileDisk(path(REMOVED))));
+    }
+
     /// Returns the directory of log segments and snapshots.
     public Disk log() throws IOException {
         return subdirectory(RAFT);

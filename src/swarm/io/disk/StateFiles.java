@@ -55,6 +55,11 @@ public final class StateFiles {
         }
     }
 
+    /// Deletes the rest of an interrupted replacement of a file.
+    public void removeUnfinished(String name) throws IOException {
+        remove(name + ASIDE);
+    }
+
     /// Deletes a file durably, if it exists, together with the rest of an interrupted replacement.
     public void remove(String name) throws IOException {
         List<String> there = new ArrayList<>(disk.list());

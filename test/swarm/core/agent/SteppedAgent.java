@@ -27,9 +27,13 @@ import swarm.core.protocol.AgentMessage;
 /// An agent with a described engine and a link, to which a test gives one input at a time.
 abstract class SteppedAgent {
     static final Instant WALL = Instant.parse("2026-01-01T00:00:00Z");
-    final Agent agent = new Agent(new AgentConfig(new NodeId("n1"), "cluster",
-            "host", "", "", true, TlsInfo.NONE), SavedTasks.NONE, new Random(1), 0);
+    Agent agent = restored(SavedTasks.NONE);
     long now;
+
+    static Agent restored(SavedTasks saved) {
+        return new Agent(new AgentConfig(new NodeId("n1"), "cluster", "host", "", "", true,
+                TlsInfo.NONE), saved, new Random(1), 0);
+    }
 
     @BeforeEach
     void engineIsDescribed() {
