@@ -201,6 +201,7 @@ public final class Lifecycle implements AutoCloseable {
         return switch (command) {
             case Route.Leave leave when leave.force() -> {
                 end(node.self(), List.of(), host.dir()::wipe);
+        host.dir().deleteRemoved();
                 yield ApiResponse.empty(200);
             }
             case Route.MembershipCommand _ when node.cause() != Suspended.Cause.LOCKED ->
@@ -328,7 +329,8 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /// Starts a new membership. If that fails, deletes everything of it.
+    /// Starts a new membership. If that fails, deletes everything of it, and keeps the state that
+    /// a removal has set aside.
     private void begin(IoAction start) throws IOException {
         host.dir().wipe();
         try {
@@ -337,6 +339,7 @@ public final class Lifecycle implements AutoCloseable {
             host.dir().wipe();
             throw e;
         }
+        host.dir().deleteRemoved();
     }
 
     /// Returns the id of the first node. Waits until the swarm answers, but also succeeds after the

@@ -39,6 +39,20 @@ class BadInputSlow {
     }
 
     @Test
+    void failedJoinKeepsTheStateOfARemovedNode() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start()) {
+            Path removed = Files.createDirectory(lab.state().resolve("removed"));
+            Path saved = Files.writeString(removed.resolve("node.json"), "{}");
+            String address = "127.0.0.1:" + Lab.freePort();
+            assertEquals(1, lab.swarm("join", "--token", "SWMTKN-1-mistyped", "--advertise-addr",
+                    address, "--listen-addr", address, "127.0.0.1:" + Lab.freePort()).status());
+            assertTrue(Files.exists(saved));
+            lab.init();
+            assertFalse(Files.exists(removed));
+        }
+    }
+
+    @Test
     void occupiedSocketPathIsNamed() throws IOException {
         try (Lab lab = Lab.ofProcesses().start()) {
             assertRefused(daemon(lab.dir().resolve("second"), lab.dir().resolve("s.sock")),

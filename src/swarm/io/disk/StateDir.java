@@ -276,13 +276,16 @@ public final class StateDir implements AutoCloseable {
         files.lock().open(NODE_KEY);
     }
 
-    /// Deletes the files of the membership, and those that `setAside` has moved. Keeps the node key
-    /// (unless it is locked) and every unknown file. If the wipe is interrupted, the next `open`
-    /// completes it.
+    /// Deletes the files that `setAside` has moved.
+    public void deleteRemoved() throws IOException {
+        Directories.delete(path(REMOVED));
+    }
+
+    /// Deletes the files of the membership. Keeps the node key (unless it is locked) and every
+    /// unknown file. If the wipe is interrupted, the next `open` completes it.
     public void wipe() throws IOException {
         files.replace(LEAVING, new byte[0]);
         files.lock().open(NODE_KEY);
-        Directories.delete(path(REMOVED));
         for (String name : MEMBERSHIP) {
             Directories.delete(path(name));
             Directories.delete(path(name + ".tmp"));
@@ -291,11 +294,11 @@ public final class StateDir implements AutoCloseable {
         files.remove(LEAVING);
     }
 
-    /// Ends the membership and moves its files to `removed`, where they stay until the next `wipe`:
+    /// Ends the membership and moves its files to `removed`, where they stay until `deleteRemoved`:
     /// managers restored from an old backup do not know newer nodes. A locked data key stays
     /// locked. If this is interrupted, the next `open` completes it.
     public void setAside() throws IOException {
-        Directories.delete(path(REMOVED));
+        deleteRemoved();
         directory(path(REMOVED));
         files.replace(LEAVING, REMOVED.getBytes(StandardCharsets.US_ASCII));
         moveAside();

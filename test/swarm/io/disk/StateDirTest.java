@@ -129,15 +129,16 @@ class StateDirTest {
         assertEquals(List.of("format", "lock", "swarm.log", "tasks"), names());
     }
 
-    @Test void stateOfARemovedNodeIsKeptUntilTheNextWipe() throws IOException {
+    @Test void stateOfARemovedNodeOutlastsAWipe() throws IOException {
         try (StateDir state = StateDir.open(root)) {
             writeFiles(state);
             byte[] key = state.dataKey(new Random(2));
             state.setAside();
+            state.wipe();
             assertEquals(List.of("format", "lock", "removed", "swarm.log", "tasks"), names());
             assertArrayEquals(key, Files.readAllBytes(state.path("removed/data.key")));
             assertTrue(Files.exists(state.path("removed/raft/log-0000000000000001")));
-            state.wipe();
+            state.deleteRemoved();
             assertEquals(List.of("format", "lock", "swarm.log", "tasks"), names());
         }
     }
