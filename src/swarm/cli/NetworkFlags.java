@@ -48,7 +48,7 @@ final class NetworkFlags {
             }
             networks.add(added.asObj().with("Target", id));
         }
-        return SpecPatch.put(spec, PATH, new Json.Arr(networks));
+        return SpecPatch.put(spec.without("Networks"), PATH, new Json.Arr(networks));
     }
 
     private static String target(Json network) {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -58,6 +59,15 @@ public record ApiRequest(String method, String path, SortedMap<String, List<Stri
     /// Returns a header by its lower-case name; empty if it is absent.
     public String header(String name) {
         return headers.getOrDefault(name, "");
+    }
+
+    /// Returns the release of Docker's command line client, such as 20; empty for other clients.
+    Optional<Integer> dockerRelease() {
+        String agent = header("user-agent");
+        if (!agent.matches("Docker-Client/[1-9][0-9]\\..*")) {
+            return Optional.empty();
+        }
+        return Optional.of(Integer.parseInt(agent.split("[/.]")[1]));
     }
 
     private static SortedMap<String, List<String>> values(String query) {

@@ -27,4 +27,12 @@ final class ImageReference {
         return end <= NAME_LENGTH_MAX && NAME.matcher(name).matches() && !ID.matcher(name).matches()
                 && VERSION.matcher(text.substring(end)).matches();
     }
+
+    /// Returns a reference as Docker's client writes it: without the default registry and its
+    /// `library`, and with the tag `latest` if it has neither tag nor digest.
+    static String familiar(String text) {
+        String name = text.replaceFirst("^(index\\.)?docker\\.io/(?![^/]*\\.[^/]*/|localhost/)", "")
+                .replaceFirst("^library/(?!.*/)", "");
+        return name.lastIndexOf(':') > name.lastIndexOf('/') ? name : name + ":latest";
+    }
 }

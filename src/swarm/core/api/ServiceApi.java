@@ -95,12 +95,12 @@ final class ServiceApi {
     }
 
     /// Returns a spec as the API shows it: with the runtime, which Docker shows here but not in
-    /// tasks, and with its networks only where the client named them.
+    /// tasks. The template always has the networks, because client 29 knows no other place.
     private static Json shown(Json.Obj spec) {
         Json.Obj template = spec.obj("TaskTemplate");
         Json.Obj shown = template.without("Networks").with("Runtime", "container");
         Optional<Json> networks = template.find("Networks");
-        if (networks.isPresent() && spec.arr("Networks").isEmpty()) {
+        if (networks.isPresent()) {
             shown = shown.with("Networks", networks.get());
         }
         return spec.with("TaskTemplate", shown);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceSpec;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -17,6 +18,25 @@ import swarm.json.Json;
 /// everywhere.
 final class ServiceNetworks {
     private ServiceNetworks() { }
+
+    /// The networks at the top of an update's spec. A service that was created with this field
+    /// shows its networks twice, and a client may change either list.
+    record OldField(List<NetworkAttachment> networks) {
+        /// Returns the spec on these networks if the client has changed only this list.
+        ServiceSpec apply(ServiceSpec spec, Service old, View latestView) throws ApiException {
+            List<NetworkAttachment> shown = old.spec().networks();
+            boolean templateIsUnchanged = spec.taskTemplate().networks().equals(shown);
+            boolean listIsChanged = !networks.isEmpty() && !networks.equals(shown);
+            if (!listIsChanged || !templateIsUnchanged) {
+                return spec;
+            }
+            ServiceSpec changed = new ServiceSpec(spec.name(), spec.labels(),
+                    spec.taskTemplate().withNetworks(List.of()), spec.mode(), spec.updateConfig(),
+                    spec.rollbackConfig(), spec.endpointSpec(), networks);
+            ServiceValidation.check(changed);
+            return identified(latestView, changed);
+        }
+    }
 
     /// The spec with the ids of the swarm's networks in place of their names.
     static ServiceSpec identified(View latestView, ServiceSpec spec) {

@@ -98,6 +98,8 @@ final class ServiceWrites {
 
     static Route update(String id, ApiRequest request) throws ApiException {
         SpecRequest asked = SpecRequest.of(request);
+        ServiceNetworks.OldField oldField =
+                RequestBody.read(request, ServiceNetworks.OldField.class);
         Version version = RequestBody.version(request, "service");
         String rollback = request.value("rollback");
         boolean back = rollback.equals("previous");
@@ -106,7 +108,8 @@ final class ServiceWrites {
             String auth = auth(old, request);
             refuseIf(!List.of("", "none", "previous").contains(rollback), 500,
                     "unrecognized rollback option " + rollback);
-            ServiceSpec spec = asked.checked(auth, latestView);
+            ServiceSpec sent = oldField.apply(asked.checked(auth, latestView), old, latestView);
+            ServiceSpec spec = new SpecMerge(request, sent).over(old.spec());
             refuseIf(spec.modeOrReplicated().getClass() != old.spec().modeOrReplicated().getClass(),
                     UNIMPLEMENTED, "service mode change is not allowed");
             refuseIf(!spec.name().equals(old.spec().name()), UNIMPLEMENTED,
