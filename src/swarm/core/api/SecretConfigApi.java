@@ -94,17 +94,19 @@ enum SecretConfigApi {
                 moment.wallClock(), spec, kind);
     }
 
-    /// Changes the labels, or rotates the data. Empty data means unchanged data, because a
-    /// client cannot read a secret's.
+    /// Changes the labels, or rotates the data. A client may omit unchanged data, because it
+    /// cannot read a secret's.
     Route update(String id, ApiRequest request) throws ApiException {
         Dependency.Spec spec = RequestBody.read(request, Dependency.Spec.class);
         Version version = RequestBody.version(request, Messages.lowerCase(kind));
         return Route.write((latestView, moment) -> {
             Dependency old = Lookup.dependency(latestView, kind, id);
             refuseIf(!spec.name().equals(old.spec().name()), INVALID_ARGUMENT, ONLY_LABELS);
-            boolean same = spec.data().length == 0 || Arrays.equals(spec.data(), old.spec().data());
+            boolean rotates = "true".equalsIgnoreCase(spec.labels().get(Dependency.ROTATE));
+            boolean omitted = spec.data().length == 0
+                    && !(rotates && meansEmptyFile(request, spec, old));
+            boolean same = omitted || Arrays.equals(spec.data(), old.spec().data());
             if (!same) {
-                boolean rotates = "true".equalsIgnoreCase(spec.labels().get(Dependency.ROTATE));
                 refuseIf(!rotates, INVALID_ARGUMENT, ONLY_LABELS + "; to change the content, add "
                         + "the label " + Dependency.ROTATE + "=true");
                 check(spec);
@@ -115,6 +117,13 @@ enum SecretConfigApi {
                     : List.of(new Change.Update(old.withSuperseded(true)),
                             successor(spec, latestView, moment)), ApiResponse.empty(200));
         });
+    }
+
+    /// Whether an update without data comes from an empty file. Docker's client omits empty data,
+    /// and sends updates only for `stack deploy`. A config that is written back has its data.
+    private boolean meansEmptyFile(ApiRequest request, Dependency.Spec spec, Dependency old) {
+        return request.dockerRelease().isPresent()
+                || this == CONFIG && spec.labels().equals(old.spec().labels());
     }
 
     /// Superseded data that is given again keeps its id, so the tasks that have it run on.
@@ -132,15 +141,18 @@ enum SecretConfigApi {
     static List<Problem> oldContent(Service service, View view) {
         List<Problem> problems = new ArrayList<>();
         for (FileReference file : service.spec().taskTemplate().container().files()) {
-            if (view.dependency(file.id()).filter(Dependency::superseded).isPresent()
-                    && !view.dependencyTable(file.kind()).named(file.name()).isEmpty()) {
+            if (view.dependency(file.id()).filter(Dependency::superseded).isPresent()) {
+                // Version 0.6.0 removes the new content while the old one is in use.
+                boolean removed = view.dependencyTable(file.kind()).named(file.name()).isEmpty();
+                String first = removed ? "The new one was removed. Create it again, and"
+                        : "For the new one,";
                 String kind = Messages.lowerCase(file.kind());
                 FileReference.Target target = file.file().orElseThrow();
                 problems.add(Problem.Kind.OLD_CONTENT.of(service.spec().name()
                         + " has the old content of " + kind + " " + file.name() + "."
                         + (service.isRolledBack() ? " It was rolled back, so check the new "
                                 + "content first." : ""))
-                        .withRemedy(String.format(Locale.ROOT, "For the new one, run `swarm "
+                        .withRemedy(String.format(Locale.ROOT, first + " run `swarm "
                                 + "service update --%1$s-rm %2$s --%1$s-add source=%2$s,"
                                 + "target=%3$s,uid=%4$s,gid=%5$s,mode=0%6$o %7$s`.", kind,
                                 file.name(), target.name(), target.uid(), target.gid(),
@@ -150,11 +162,23 @@ enum SecretConfigApi {
         return problems;
     }
 
+    /// Returns the services that use a secret or config, also with its old content. Lists show only
+    /// the newest content, which therefore has to stay for them.
+    private List<String> users(Dependency file, View latestView) {
+        String name = file.spec().name();
+        List<Dependency> contents = new ArrayList<>(List.of(file));
+        if (!file.superseded()) {
+            latestView.superseded(kind, name).filter(old -> old.spec().name().equals(name))
+                    .forEach(contents::add);
+        }
+        return contents.stream().flatMap(content -> latestView.servicesUsing(content).stream())
+                .map(service -> service.spec().name()).distinct().toList();
+    }
+
     Route remove(String id) {
         return Route.write((latestView, moment) -> {
             Dependency some = Lookup.dependency(latestView, kind, id);
-            List<String> names = latestView.servicesUsing(some).stream()
-                    .map(service -> service.spec().name()).toList();
+            List<String> names = users(some, latestView);
             String noun = names.size() == 1 ? "service" : "services";
             Optional<String> users = names.isEmpty()
                     ? Rollback.user(some, latestView, moment)

@@ -9,12 +9,14 @@ import static swarm.core.api.GrpcCode.UNIMPLEMENTED;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.Dependency;
+import swarm.core.model.FileReference;
 import swarm.core.model.Ids;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
-import swarm.core.model.TaskSpec;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.PortAllocator;
@@ -50,9 +52,7 @@ final class ServiceWrites {
             if (invalid.isPresent()) {
                 throw invalid.get();
             }
-            TaskSpec task = spec.taskTemplate();
-            return ServiceNetworks.identified(latestView,
-                    spec.withTemplate(task.withContainer(task.container().withRegistryAuth(auth))));
+            return ServiceNetworks.identified(latestView, spec.withRegistryAuth(auth));
         }
     }
 
@@ -120,12 +120,43 @@ final class ServiceWrites {
             ServiceValidation.check(latestView, Optional.of(old),
                     back ? old.previousSpec().get() : spec);
             Service next = back ? rolledBack(old, latestView, moment.wallClock())
-                    : old.withSpec(spec, Optional.empty());
+                    : updated(old, spec, latestView, moment.wallClock());
             next = withPorts(next.nextJobIteration(moment.wallClock()), latestView);
             Json.Obj answer = Json.obj().with("Warnings", Json.NULL);
             return new WriteResult.Propose(List.of(new Change.Update(next)),
                     ApiResponse.json(200, ServiceNetworks.warned(answer, latestView, spec)));
         });
+    }
+
+    /// Returns the service with a new spec. Content that a rotation has replaced lasts only as long
+    /// as the previous spec. So that spec stays if a deployment is repeated, or has paused.
+    ///
+    /// Departs: Docker always replaces the previous spec, but never deletes a secret by itself.
+    private static Service updated(Service old, ServiceSpec spec, View latestView, Instant now) {
+        Service next = old.withSpec(spec, Optional.empty());
+        if (old.isRolledBack() || !rollbackHasOldContent(old, latestView)) {
+            return next;
+        }
+        if (old.updatePaused()) {
+            // Even with no task left to replace, the update has to complete or pause.
+            return next.withPreviousSpec(old.previousSpec()).withUpdateStatus(
+                    new UpdateStatus(UpdateStatus.State.UPDATING, Optional.of(now),
+                            Optional.empty(), "update in progress"));
+        }
+        boolean repeated = spec.withRegistryAuth("").equals(old.spec().withRegistryAuth(""));
+        if (repeated) {
+            return old.withSpec(spec, old.updateStatus()).withPreviousSpec(old.previousSpec());
+        }
+        return next;
+    }
+
+    /// Whether the previous spec has superseded content that the present one does not have.
+    private static boolean rollbackHasOldContent(Service service, View latestView) {
+        TreeSet<String> ids = new TreeSet<>();
+        FileReference.in(service).forEach(file -> ids.add(file.id()));
+        service.spec().taskTemplate().container().files().forEach(file -> ids.remove(file.id()));
+        return ids.stream().flatMap(id -> latestView.dependency(id).stream())
+                .anyMatch(Dependency::superseded);
     }
 
     private static Service rolledBack(Service service, View latestView, Instant now)

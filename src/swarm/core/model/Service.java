@@ -160,6 +160,12 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 digestsBefore(spec));
     }
 
+    /// Returns a copy that a rollback takes to another spec.
+    public Service withPreviousSpec(Optional<ServiceSpec> previous) {
+        return new Service(id, version, createdAt, updatedAt, spec, previous, endpoint,
+                updateStatus, jobStatus, specVersion, formerDigests);
+    }
+
     /// Returns a copy with a former spec and no previous spec.
     public Service rolledBack(ServiceSpec former, UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),

@@ -57,6 +57,12 @@ public record ServiceSpec(String name, @WriteEmpty SortedMap<String, String> lab
                 endpointSpec, networks);
     }
 
+    /// Returns a copy with other registry credentials.
+    public ServiceSpec withRegistryAuth(String auth) {
+        return withTemplate(
+                taskTemplate.withContainer(taskTemplate.container().withRegistryAuth(auth)));
+    }
+
     /// Returns a copy with other networks, named in the same place.
     public ServiceSpec withNetworks(List<NetworkAttachment> others) {
         return new ServiceSpec(name, labels, taskTemplate.withNetworks(others), mode, updateConfig,
