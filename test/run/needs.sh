@@ -3,7 +3,7 @@
 #
 #     needs.sh build    install the missing packages of the build
 #     needs.sh gate     install those of the gate, and unpack Debian 13's engine and client
-#     needs.sh soak     unpack these, the newest engine, Compose, Traefik and a Debian 13, and name the
+#     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik and a Debian 13, and name the
 #                       missing packages. Some of them start servers, so the user decides. Always
 #                       succeeds: the items that lack something fail.
 set -u
@@ -46,12 +46,12 @@ fetch() {
         || sh test/e2e/engine.sh fetch "$@"
 }
 
-# Debian has no Traefik.
-fetch_traefik() {
-    to=${XDG_CACHE_HOME:-$HOME/.cache}/swarm/traefik
-    [ -x "$to/bin/traefik" ] \
-        || micromamba create -q -y -p "$to" --override-channels -c conda-forge 'traefik=3' \
-        || echo "GuideSoak will fail: install micromamba, or put Traefik 3 at $to/bin/traefik"
+# Fetches version $2 of the package $1 with the program $3, which Debian lacks.
+fetch_conda() {
+    to=${XDG_CACHE_HOME:-$HOME/.cache}/swarm/$1
+    [ -x "$to/bin/$3" ] \
+        || micromamba create -q -y -p "$to" --override-channels -c conda-forge "$1=$2" \
+        || echo "some items will fail: install micromamba, or put $3 $2 at $to/bin/$3"
 }
 
 case ${1:-} in
@@ -62,7 +62,8 @@ soak)
     fetch trixie docker-cli
     fetch sid
     fetch sid docker-compose
-    fetch_traefik
+    fetch_conda traefik 3 traefik
+    fetch_conda docker-cli 29 docker
     sh test/e2e/debian.sh fetch
     find_missing "$build $gate $soak"
     [ -z "$missing" ] \

@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import java.util.ArrayList;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.json.Json;
@@ -25,10 +26,14 @@ final class Ports {
     static Json read(String text, Environment environment) throws CommandException {
         Json.Obj port = Json.obj().with("Protocol", "tcp").with("PublishMode", "ingress");
         if (text.contains("=")) {
-            return ValueParser.fields(port, FIELDS, text, environment);
+            port = ValueParser.fields(port, FIELDS, text, environment);
+            if (port.num("TargetPort") == 0) {
+                throw CommandException.of("the port has no target (example: target=80)");
+            }
+            return port;
         }
-        Matcher parts = SHORT.matcher(
-                ValueParser.formed(text, SHORT.pattern(), "a port such as 8080:80/tcp"));
+        Matcher parts = SHORT.matcher(ValueParser.formed(text.toLowerCase(Locale.ROOT),
+                SHORT.pattern(), "a port such as 8080:80/tcp"));
         parts.matches();
         long published = number(parts, "published", 0);
         long target = number(parts, "target", 0);

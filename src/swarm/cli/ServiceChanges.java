@@ -11,7 +11,10 @@ import swarm.json.Json;
 /// Source: the requests of Docker's own client.
 final class ServiceChanges {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+    private static final String HEALTH_TEST = CONTAINER + "Healthcheck.Test";
+    private static final Json NO_TEST = Json.arr(List.of("NONE"));
     private static final String ALL = "ALL";
+    private static final String RESET = "RESET";
 
     private ServiceChanges() {
     }
@@ -24,7 +27,10 @@ final class ServiceChanges {
                 throw CommandException.of("--no-healthcheck conflicts with --health-* options");
             }
             spec = SpecPatch.put(spec, CONTAINER + "Healthcheck",
-                    Json.obj().with("Test", Json.arr(List.of("NONE"))));
+                    Json.obj().with("Test", NO_TEST));
+        }
+        if (args.hasAny("health-") && SpecPatch.at(spec, HEALTH_TEST).equals(NO_TEST)) {
+            spec = SpecPatch.put(spec, HEALTH_TEST, Json.arr(List.of()));
         }
         if (args.isSet("force")) {
             spec = SpecPatch.put(spec, "TaskTemplate.ForceUpdate", Json.Num.of(
@@ -35,7 +41,7 @@ final class ServiceChanges {
             spec = SpecPatch.put(spec, "Mode.ReplicatedJob.MaxConcurrent",
                     args.last("max-concurrent"));
         }
-        boolean newJob = args.text("mode", "").endsWith("job");
+        boolean newJob = args.text("mode", "").equals("replicated-job");
         return args.has("replicas") && !newJob ? scaled(spec, args.last("replicas")) : spec;
     }
 
@@ -47,12 +53,19 @@ final class ServiceChanges {
     }
 
     /// Applies the capability flags. Adding a dropped capability undoes the drop, and the reverse.
-    /// If a call does both, adding wins.
+    /// If a call does both, adding wins. `RESET` first empties the list of its flag.
     private static Json.Obj capabilities(Json.Obj spec, Args args) {
         TreeSet<String> added = texts(spec, "CapabilityAdd");
         TreeSet<String> dropped = texts(spec, "CapabilityDrop");
-        List<String> adds = args.texts("cap-add");
-        for (String name : args.texts("cap-drop")) {
+        TreeSet<String> adds = new TreeSet<>(args.texts("cap-add"));
+        TreeSet<String> drops = new TreeSet<>(args.texts("cap-drop"));
+        if (adds.remove(RESET)) {
+            added.clear();
+        }
+        if (drops.remove(RESET)) {
+            dropped.clear();
+        }
+        for (String name : drops) {
             if (!adds.contains(name) && !added.remove(name)) {
                 dropped.add(name);
             }

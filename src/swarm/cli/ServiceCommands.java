@@ -75,6 +75,8 @@ final class ServiceCommands {
     private static void create(CommandContext context) throws CommandException {
         Args args = context.args;
         Json.Obj spec = Json.obj().with("Mode", mode(args));
+        // Without a placement, Docker's client crashes in `update --replicas-max-per-node`.
+        spec = SpecPatch.put(spec, "TaskTemplate.Placement", Json.obj());
         spec = SpecPatch.put(spec, IMAGE,
                 ValueParser.read("image", args.first(), context.environment));
         spec = SpecPatch.put(spec, "TaskTemplate.ContainerSpec.Args",
@@ -94,7 +96,8 @@ final class ServiceCommands {
 
     private static Json.Obj mode(Args args) throws CommandException {
         Json.Obj none = Json.obj();
-        Json total = args.has("replicas") ? args.last("replicas") : Json.Num.of(1);
+        Json atOnce = args.has("max-concurrent") ? args.last("max-concurrent") : Json.Num.of(1);
+        Json total = args.has("replicas") ? args.last("replicas") : atOnce;
         String mode = args.text("mode", "replicated");
         if (args.has("max-concurrent") && !mode.equals("replicated-job")) {
             throw CommandException.of("max-concurrent can only be used with replicated-job mode");

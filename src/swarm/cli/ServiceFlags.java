@@ -90,7 +90,7 @@ final class ServiceFlags {
         u --placement-pref-add pref|Add a placement preference|+T.Placement.Preferences
         c -p, --publish port|Publish a port|+EndpointSpec.Ports
         u --publish-rm port|Remove a published port\
-        |-EndpointSpec.Ports/TargetPort&Protocol
+        |-EndpointSpec.Ports/TargetPort&Protocol&PublishMode
         u --publish-add port|Publish a further port|+EndpointSpec.Ports
         b -q, --quiet|Show no progress
         b --read-only|Mount the container's root read-only|=C.ReadOnly
@@ -109,7 +109,7 @@ final class ServiceFlags {
         b --stop-grace-period duration|Time between stop signal and SIGKILL|=C.StopGracePeriod
         b --stop-signal string|Signal that stops the container|=C.StopSignal
         c --sysctl list|Kernel parameter of the container|{C.Sysctls
-        u --sysctl-rm list|Remove a kernel parameter|}C.Sysctls
+        u --sysctl-rm key|Remove a kernel parameter|}C.Sysctls
         u --sysctl-add list|Add or change a kernel parameter|{C.Sysctls
         b -t, --tty|Give the container a terminal|=C.TTY
         c --ulimit ulimit|Limit of the container, name=soft[:hard]|+C.Ulimits/Name
@@ -125,7 +125,7 @@ final class ServiceFlags {
         b --update-failure-action string|"pause", "continue" or "rollback"\
         |=UpdateConfig.FailureAction
         b --update-max-failure-ratio float|Tolerated failures, 0 to 1|=UpdateConfig.MaxFailureRatio
-        b --update-monitor duration|Monitoring time after each updated task|=UpdateConfig.Monitor
+        b --update-monitor duration|Monitoring time after each new task|=UpdateConfig.Monitor
         b --update-order string|"start-first" or "stop-first"|=UpdateConfig.Order
         b --update-parallelism uint|Tasks at once, 0 for all|=UpdateConfig.Parallelism
         """;

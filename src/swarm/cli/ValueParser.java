@@ -16,7 +16,7 @@ import swarm.json.Json;
 /// defined like flags, with types and rules.
 final class ValueParser {
     private static final String MOUNT = """
-        --type string||=Type
+        --type lower||=Type
         --source path||=Source
         --src path||=Source
         --target string||=Target
@@ -24,9 +24,13 @@ final class ValueParser {
         --destination string||=Target
         --readonly||=ReadOnly
         --ro||=ReadOnly
-        --bind-propagation string||=BindOptions.Propagation
+        --consistency lower||=Consistency
+        --bind-create-src||=BindOptions.CreateMountpoint
+        --bind-recursive string||=Recursive
+        --bind-propagation lower||=BindOptions.Propagation
         --bind-nonrecursive||=BindOptions.NonRecursive
         --volume-nocopy||=VolumeOptions.NoCopy
+        --volume-subpath string||=VolumeOptions.Subpath
         --volume-label string||{VolumeOptions.Labels
         --volume-driver string||=VolumeOptions.DriverConfig.Name
         --volume-opt string||{VolumeOptions.DriverConfig.Options
@@ -78,10 +82,10 @@ final class ValueParser {
             case "network" -> NetworkFlags.read(text, environment);
             case "filter" -> new Json.Str(pair(text)[0].strip().toLowerCase(Locale.ROOT) + "="
                     + pair(text)[1].strip());
-            case "path" -> new Json.Str(text.matches("\\.(/.*)?")
-                    ? Text.intact(environment.env("PWD")) + text.substring(1) : text);
+            case "key" -> new Json.Str(text.split("=", 2)[0]);
+            case "path" -> new Json.Str(source(text, environment));
             case "image" -> new Json.Str(image(text));
-            case "mount" -> fields(Json.obj().with("Type", "volume"), MOUNT, text, environment);
+            case "mount" -> mount(text, environment);
             case "port" -> Ports.read(text, environment);
             case "pref" ->
                 fields(Json.obj(), "--spread string||=Spread.SpreadDescriptor\n", text,
@@ -91,12 +95,47 @@ final class ValueParser {
         };
     }
 
+    /// The value of `bind-recursive` chooses one of three fields.
+    private static Json mount(String text, Environment environment) throws CommandException {
+        Json.Obj given = fields(Json.obj().with("Type", "volume"), MOUNT, text, environment);
+        Json.Obj mount = given.without("Recursive");
+        Json set = new Json.Bool(true);
+        return switch (given.str("Recursive")) {
+            case "", "enabled" -> mount;
+            case "disabled" -> SpecPatch.put(mount, "BindOptions.NonRecursive", set);
+            case "writable" -> SpecPatch.put(mount, "BindOptions.ReadOnlyNonRecursive", set);
+            case "readonly" -> SpecPatch.put(mount, "BindOptions.ReadOnlyForceRecursive", set);
+            default -> throw CommandException.of("invalid value of bind-recursive; use enabled, "
+                    + "disabled, writable or readonly");
+        };
+    }
+
+    /// Returns a mount's source. One that begins with a dot is relative to the working directory.
+    private static String source(String text, Environment environment) throws CommandException {
+        if (!text.startsWith(".")) {
+            return text;
+        }
+        String directory = Text.intact(environment.env("PWD"));
+        if (directory.isEmpty()) {
+            throw CommandException.of("the variable PWD is not set; give an absolute path");
+        }
+        ArrayList<String> names = new ArrayList<>();
+        for (String name : (directory + "/" + text).split("/")) {
+            if (name.equals("..") && !names.isEmpty()) {
+                names.removeLast();
+            } else if (!name.matches("\\.{0,2}")) {
+                names.add(name);
+            }
+        }
+        return "/" + String.join("/", names);
+    }
+
     /// Parses `name=value,…` into an object. A switch needs no value.
     static Json.Obj fields(Json.Obj object, String table, String text, Environment environment)
             throws CommandException {
         Json.Obj filled = object;
         for (String field : text.split(UNQUOTED_COMMA)) {
-            String[] parts = field.replaceAll("^\"|\"$", "").split("=", 2);
+            String[] parts = field.replaceAll("^\"|\"$", "").replace("\"\"", "\"").split("=", 2);
             Flag flag = Flag.find(Flag.table(table), parts[0].toLowerCase(Locale.ROOT), false);
             boolean alone = parts.length < 2 && flag != Flag.NONE
                     && flag.kind().equals(Flag.SWITCH);
@@ -199,7 +238,7 @@ final class ValueParser {
     }
 
     private static Json capability(String name) {
-        return new Json.Str(name.equals("ALL") || name.startsWith("CAP_") ? name : "CAP_" + name);
+        return new Json.Str(name.matches("ALL|RESET|CAP_.*") ? name : "CAP_" + name);
     }
 
     /// Checks an IP address and returns it unchanged. The JDK alone would also accept `127.1`,

@@ -98,7 +98,10 @@ final class MemorySwarm implements Api {
     }
 
     ApiResponse answer(String method, String target, String text) {
-        Route route = MemoryApi.route(method, target, "", text);
+        return answer(MemoryApi.route(method, target, "", text));
+    }
+
+    ApiResponse answer(Route route) {
         if (route instanceof Route.Backup) {
             ByteArrayOutputStream lines = new ByteArrayOutputStream();
             Snapshot.write(leader.view).forEach(lines::writeBytes);

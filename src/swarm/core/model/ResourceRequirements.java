@@ -9,6 +9,11 @@ import swarm.json.Since;
 /// `ResourceRequirements`)
 public record ResourceRequirements(Optional<Limit> limits, Optional<Resources> reservations,
         @Since(2) Optional<Long> swapBytes, @Since(2) Optional<Long> memorySwappiness) {
+    /// A swappiness of -1 asks for the default.
+    public ResourceRequirements {
+        memorySwappiness = memorySwappiness.filter(given -> given != -1);
+    }
+
     /// The limits that the engine enforces: billionths of a core, bytes, number of processes.
     public record Limit(@JsonName("NanoCPUs") long nanoCpus, long memoryBytes, long pids) { }
 }
