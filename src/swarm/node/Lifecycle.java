@@ -20,6 +20,7 @@ import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
 import swarm.json.Json;
+import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -80,6 +81,11 @@ public final class Lifecycle implements AutoCloseable {
     public synchronized void resume(String advertise, String listen) throws IOException {
         Optional<NodeState> state = NodeState.read(host.files());
         leftovers.resume(state);
+        try {
+            SavedLogins.remove(host.dir());
+        } catch (IOException | JsonException e) {
+            host.log().warn("cannot remove registry logins from " + StateDir.AGENT, e);
+        }
         if (state.isPresent()) {
             NodeState self = moved(state.get(), advertise, listen);
             if (!self.equals(state.get())) {
@@ -196,6 +202,7 @@ public final class Lifecycle implements AutoCloseable {
         return switch (command) {
             case Route.Leave leave when leave.force() -> {
                 end(node.self(), List.of(), host.dir()::wipe);
+        host.dir().deleteRemoved();
                 yield ApiResponse.empty(200);
             }
             case Route.MembershipCommand _ when node.cause() != Suspended.Cause.LOCKED ->
@@ -323,7 +330,8 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /// Starts a new membership. If that fails, deletes everything of it.
+    /// Starts a new membership. If that fails, deletes everything of it, and keeps the state that
+    /// a removal has set aside.
     private void begin(IoAction start) throws IOException {
         host.dir().wipe();
         try {
@@ -332,6 +340,7 @@ public final class Lifecycle implements AutoCloseable {
             host.dir().wipe();
             throw e;
         }
+        host.dir().deleteRemoved();
     }
 
     /// Returns the id of the first node. Waits until the swarm answers, but also succeeds after the
