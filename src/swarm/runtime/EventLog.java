@@ -1,6 +1,8 @@
 package swarm.runtime;
 
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -66,11 +68,19 @@ public final class EventLog implements AutoCloseable {
         writer.execute(() -> write(line));
     }
 
-    /// Logs a sentence and its cause.
+    /// Logs a sentence and its cause. An unchecked exception is a bug, so its stack trace follows.
     public void warn(String sentence, Throwable reason) {
         onFailure.accept(reason);
-        info(sentence + ": " + (reason.getMessage() == null ? reason.toString()
-                : reason.getMessage()));
+        String cause = reason.getMessage() == null ? reason.toString() : reason.getMessage();
+        boolean bug = reason instanceof RuntimeException || reason instanceof Error;
+        info(sentence + ": " + cause + (bug ? stackTrace(reason) : ""));
+    }
+
+    /// Returns further lines for an event. Each begins with a tab.
+    private static String stackTrace(Throwable bug) {
+        StringWriter trace = new StringWriter();
+        bug.printStackTrace(new PrintWriter(trace));
+        return ("\n" + trace.toString().strip()).replace("\n", "\n\t");
     }
 
     /// Like `warn`, for events that outsiders can trigger. Logs a sentence, which must be one of a

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -51,13 +52,24 @@ final class EventLogTest {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
             for (int i = 0; i < 1_000; i++) {
-                log.warnRateLimited("a connection", new IllegalStateException("cause " + i));
+                log.warnRateLimited("a connection", new IOException("cause " + i));
             }
-            log.warnRateLimited("another port", new IllegalStateException("cause"));
+            log.warnRateLimited("another port", new IOException("cause"));
         }
         List<String> lines = output.toString().lines().toList();
         assertTrue(lines.getFirst().endsWith(" a connection: cause 0"), lines.getFirst());
         assertTrue(lines.getLast().endsWith(" another port: cause"), lines.getLast());
         assertTrue(lines.size() < 1_000, lines.size() + " lines");
+    }
+
+    @Test void bugIsLoggedWithItsStackTraceAndCauses() {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
+            log.warn("a step", new IllegalStateException("outer", new IOException("inner")));
+        }
+        String text = output.toString();
+        assertTrue(text.contains(" a step: outer\n\tjava.lang.IllegalStateException: outer\n"
+                + "\t\tat swarm.runtime.EventLogTest."), text);
+        assertTrue(text.contains("\n\tCaused by: java.io.IOException: inner\n"), text);
     }
 }

@@ -48,14 +48,18 @@ public final class Daemon {
 
     private int run(List<String> args) {
         Thread.setDefaultUncaughtExceptionHandler(this::uncaught);
-        try (log) {
+        try {
             serve(Settings.of(args));
         } catch (IOException e) {
+            log.close();
             System.err.println("swarm: " + (e.getMessage() == null ? e : e.getMessage()));
             return 1;
         } catch (InterruptedException e) {
             return 1;
+        } catch (RuntimeException | Error e) {
+            fail(e);
         } finally {
+            log.close();
             stopped.countDown();
         }
         return status;
