@@ -34,6 +34,9 @@ public final class Main {
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {
+        // By default the JDK starts programs through its lib/jspawnhelper, which refuses this JVM
+        // once the JDK is updated (JDK-8325621). The first `System.getenv` reads the property.
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         int found = feature(System.getProperty("java.specification.version"));
         boolean garbles = garbles();
         if (found >= NEEDED && !garbles) {
@@ -80,8 +83,7 @@ public final class Main {
         List<String> command = new ArrayList<>(Arrays.asList("/bin/sh", "-c", DECODE,
                 encoded(given.subList(all ? 1 : Math.max(1, end - count), end)), java));
         if (!all) {
-            command.addAll(Arrays.asList("-cp", System.getProperty("java.class.path"),
-                    "swarm.Main"));
+            command.addAll(Arrays.asList("-jar", System.getProperty("java.class.path")));
         }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         if (utf8) {

@@ -43,6 +43,7 @@ public final class Daemon {
         if (Runtime.getRuntime().availableProcessors() == 1) {
             System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "4");
         }
+        JdkFiles.loadAll();
         System.exit(new Daemon().run(List.of(args)));
     }
 
