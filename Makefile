@@ -35,6 +35,8 @@ JUNIT         := $(CACHE)/$(JUNIT_NAME)
 
 BUNDLE        := build/swarm-linux-$(shell uname -m).tar.gz
 COMPLETIONS   := bash-completion/completions/swarm zsh/site-functions/_swarm
+DAEMON_FLAGS   = $(shell sed -n 's/^ *-/-/p' src/swarm/cli/JvmFlags.java)
+LAUNCHER       = sed 's|@DAEMON_FLAGS@|$(DAEMON_FLAGS)|' src/install/swarm.sh
 
 # How a test class is run: against the classes and the jar, knowing where the tree is.
 ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
@@ -170,10 +172,11 @@ $(JUNIT):
 install: swarm.jar        ## install jar, launcher, systemd unit and manual under PREFIX
 	install -d $(DESTDIR)$(PREFIX)/lib/swarm $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(UNITDIR)
 	install -m 644 swarm.jar src/install/jdk.sh src/install/stop-tasks.sh \
-		src/install/docker-socket.sh $(DESTDIR)$(PREFIX)/lib/swarm
-	sed 's|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm.sh > $(DESTDIR)$(PREFIX)/bin/swarm
+		src/install/await-clients.sh src/install/docker-socket.sh $(DESTDIR)$(PREFIX)/lib/swarm
+	@$(LAUNCHER) | sed 's|@LIB@|$(PREFIX)/lib/swarm|' > $(DESTDIR)$(PREFIX)/bin/swarm
 	chmod 755 $(DESTDIR)$(PREFIX)/bin/swarm
-	sed 's|@BIN@|$(PREFIX)/bin|' src/install/swarm.service > $(DESTDIR)$(UNITDIR)/swarm.service
+	sed 's|@BIN@|$(PREFIX)/bin|; s|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm.service \
+		> $(DESTDIR)$(UNITDIR)/swarm.service
 	sed 's|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm-tasks.service \
 		> $(DESTDIR)$(UNITDIR)/swarm-tasks.service
 	[ -n "$(DESTDIR)" ] || sh src/install/cache.sh $(JAVA) $(PREFIX)/lib/swarm
@@ -206,8 +209,9 @@ $(BUNDLE): swarm.jar $(wildcard src/install/* man/*)
 	@$(JDK)/bin/jlink --add-modules $$($(JDK)/bin/jdeps --print-module-deps swarm.jar) \
 		--strip-debug --no-header-files --no-man-pages --output build/bundle/swarm/lib/swarm/java
 	@sh src/install/cache.sh build/bundle/swarm/lib/swarm/java/bin/java build/bundle/swarm/lib/swarm
-	@echo 'JDK=$$lib/java' > build/bundle/swarm/lib/swarm/jdk.sh
-	@sed 's|@LIB@|$$(dirname "$$(readlink -f "$$0")")/../lib/swarm|' src/install/swarm.sh \
+	@JDK_TOOL=javac; . src/install/jdk.sh; \
+		echo 'JDK=$$lib/java' feature=$$feature > build/bundle/swarm/lib/swarm/jdk.sh
+	@$(LAUNCHER) | sed 's|@LIB@|$$(dirname "$$(readlink -f "$$0")")/../lib/swarm|' \
 		> build/bundle/swarm/bin/swarm
 	@tar -C build/bundle --owner=0 --group=0 -czf $@ swarm
 	@echo "made $@: $$(wc -c < $@) bytes"

@@ -12,7 +12,7 @@ set -- -jar "$lib/swarm.jar" --data-dir "$work/state" --host "unix://$work/socke
 # The caches get no machine code: it would be for this processor, and they may be used on another.
 # They get no profiles either: each start would compile what this run has compiled.
 run() {
-    exec "$java" -XX:+UseSerialGC -XX:-UsePerfData \
+    exec "$java" -XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC -XX:-UsePerfData \
         -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining \
         "$@" >/dev/null 2>&1
 }

@@ -6,24 +6,18 @@ lib="@LIB@"
 [ "${1:-}" != docker-socket ] || exec sh "$lib/docker-socket.sh" "${2:-}"
 # shellcheck source=src/install/jdk.sh
 . "$lib/jdk.sh" || exit 1
-# A command ends before compiling pays. It also need not open the jar: with -cp Java reads no
-# manifest, and with Linux's provider of channels named it searches for no other.
-flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:CompileThresholdScaling=10
-    -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider'
+# A command ends before compiling pays. A later JDK silently ignores the flags that it has dropped.
+flags='-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:CompileThresholdScaling=10'
+# A command need not open the jar: with -cp Java reads no manifest, and with Linux's provider of
+# channels named it searches for no other. A later JDK may have renamed that class.
+[ "$feature" != 25 ] \
+    || flags="$flags -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
 cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
-    daemon) flags='-XX:-UseSerialGC -XX:+UseG1GC -XX:G1HeapRegionSize=1m
-            -XX:+ExplicitGCInvokesConcurrent -Dswarm.concurrentGc=true
-            -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=1
-            -Xms12m -XX:MaxRAMPercentage=50 -XX:GCTimeRatio=1
-            -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=15 -XX:-G1UseAdaptiveIHOP
-            -XX:InitiatingHeapOccupancyPercent=70 -XX:G1ConcRefinementThreads=0
-            -XX:TrimNativeHeapInterval=30000 -XX:-UsePerfData -Xss512k
-            -XX:Tier4InvocationThreshold=25000 -XX:Tier4MinInvocationThreshold=3000
-            -XX:Tier4CompileThreshold=75000 -XX:Tier4BackEdgeThreshold=200000
-            -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600'
-            cache=$lib/daemon.aot start=-jar main='' ;;
+    # The Makefile takes them from cli/JvmFlags.java.
+    daemon) flags='@DAEMON_FLAGS@' cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done
 # The class caches of `make install`. Java ignores them with another jar or JDK.

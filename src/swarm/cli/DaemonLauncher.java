@@ -39,31 +39,6 @@ final class DaemonLauncher {
     private static final long POLL_MS = 20;
     /// An orderly stop waits for a new leader and for requests in progress, which takes seconds.
     private static final long STOP_MS = 60_000;
-    /// Suitable for a process that is idle most of the time: a small heap that grows if
-    /// needed and shrinks again, and the compilers' memory is returned to the system. The slow
-    /// compiler waits five times as long as usual: it would work on code that only the start runs.
-    /// It also inlines less, because the daemon runs much code and has no hot loop.
-    ///
-    /// G1 collects old objects while the daemon runs, also for the `IdleCollector`. The serial
-    /// collector would stop a large swarm's leader for as long as an election timeout. It is turned
-    /// off by name, because the environment may turn it on. With its usual goal for the time
-    /// in pauses, G1 grows the heap of a busy leader to ten times what it needs. With its usual
-    /// steps, the heap grows faster than the garbage, which is then never collected.
-    ///
-    /// Marking begins only above the share of the heap that a collection leaves in use, or it would
-    /// never end. The thread for refinement would wake twenty times a second, and has little to do
-    /// for immutable objects.
-    static final List<String> JVM_FLAGS = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC",
-            "-XX:G1HeapRegionSize=1m", "-XX:+ExplicitGCInvokesConcurrent",
-            "-Dswarm.concurrentGc=true", "-XX:+UnlockExperimentalVMOptions",
-            "-XX:G1ExpandByPercentOfAvailable=1", "-Xms12m",
-            "-XX:MaxRAMPercentage=50", "-XX:GCTimeRatio=1", "-XX:MaxHeapFreeRatio=40",
-            "-XX:MinHeapFreeRatio=15", "-XX:-G1UseAdaptiveIHOP",
-            "-XX:InitiatingHeapOccupancyPercent=70", "-XX:G1ConcRefinementThreads=0",
-            "-XX:TrimNativeHeapInterval=30000", "-XX:-UsePerfData", "-Xss512k",
-            "-XX:Tier4InvocationThreshold=25000", "-XX:Tier4MinInvocationThreshold=3000",
-            "-XX:Tier4CompileThreshold=75000", "-XX:Tier4BackEdgeThreshold=200000",
-            "-XX:MaxInlineLevel=5", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600");
 
     private DaemonLauncher() {
     }
@@ -188,13 +163,18 @@ final class DaemonLauncher {
     private static Process launch(File log, GlobalFlags global) throws IOException {
         ArrayList<String> command = new ArrayList<>(List.of("setsid",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(JVM_FLAGS);
-        Path cache = Path.of(System.getProperty("java.class.path")).resolveSibling("daemon.aot");
+        command.addAll(JvmFlags.DAEMON);
+        Path program = Path.of(System.getProperty("java.class.path"));
+        Path cache = program.resolveSibling("daemon.aot");
         if (Files.isReadable(cache)) {
             command.addAll(List.of("-Xlog:disable", "-XX:AOTCache=" + cache));
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "swarm.Main",
-                "daemon"));
+        if (Files.isRegularFile(program)) {
+            // Only with -jar does the JVM read the manifest, which allows native calls.
+            command.addAll(List.of("-jar", program.toString(), "daemon"));
+        } else {
+            command.addAll(List.of("-cp", program.toString(), "swarm.Main", "daemon"));
+        }
         command.addAll(global.daemonFlags());
         ProcessBuilder daemon = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
@@ -218,11 +198,12 @@ final class DaemonLauncher {
         }
     }
 
+    /// Returns the last line that is not part of a stack trace.
     private static String lastLine(Path log, long from) throws IOException {
         byte[] all = Files.readAllBytes(log);
         int skipped = (int) Math.min(from, all.length);
         String text = new String(all, skipped, all.length - skipped, StandardCharsets.UTF_8)
-                .strip();
+                .replaceAll("\n\t.*", "").strip();
         return text.isEmpty() ? "the daemon did not start and wrote nothing to " + log
                 : text.substring(text.lastIndexOf('\n') + 1);
     }

@@ -52,6 +52,7 @@ class InstallSlow {
             systemctl start swarm
             swarm node ls
             [ "$(systemctl show --property=StartLimitIntervalUSec --value swarm)" = 0 ]
+            [ "$(systemctl show --property=OOMScoreAdjust --value swarm)" = -500 ]
             """);
     }
 
@@ -69,6 +70,17 @@ class InstallSlow {
             [ "$engine" = "$(systemctl show --property=MainPID --value docker)" ]
             systemctl restart docker
             docker ps
+            : 'a unit that needs Docker to stop, when all units stop as in a shutdown'
+            echo 'while systemctl --quiet is-active swarm; do sleep 0.1; done
+                for _ in $(seq 10); do timeout 60 docker node ls || exit; done
+                touch /served' > /stop
+            printf '%s\n' '[Unit]' After=docker.service '[Service]' Type=oneshot \
+                    RemainAfterExit=yes 'ExecStop=/bin/sh /stop' > client.service
+            printf '%s\n' '[Unit]' 'Conflicts=client.service swarm-tasks.service swarm.socket' \
+                    Conflicts=docker.socket After=docker.socket > end.target
+            systemctl start client
+            timeout 60 systemctl start end.target
+            [ -e /served ]
             """, """
             set -eux
             systemctl start sockets.target multi-user.target

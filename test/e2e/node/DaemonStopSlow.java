@@ -20,6 +20,8 @@ class DaemonStopSlow {
             Lab.await("the task runs", () -> lab.taskPids().size() == 1);
             List<Long> tasks = lab.taskPids();
             ProcessHandle daemon = ProcessHandle.of(lab.backgroundPid()).orElseThrow();
+            assertTrue(daemon.info().commandLine().orElseThrow().contains(" -jar "),
+                    "the JVM reads the manifest, which allows native calls");
             assertEquals("The daemon of " + lab.state() + " has stopped.",
                     lab.swarm("daemon", "--stop").ok().text());
             assertEquals(Optional.empty(), daemon.info().command());

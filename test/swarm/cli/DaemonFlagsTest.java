@@ -1,20 +1,66 @@
 package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.CommandResult;
+import e2e.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// A daemon has the same JVM, whether the installed script or `init` starts it.
+/// The flags with which the installed script and `init` start a JVM.
 class DaemonFlagsTest {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+
+    /// The later JDK is a script that prints its arguments, and passes them on with other names.
     @Test
-    void scriptHasTheFlagsOfTheLauncher() throws IOException {
-        String script = Files.readString(
-                Path.of(System.getProperty("test.dir"), "../src/install/swarm.sh"));
-        String flags = script.substring(script.indexOf("daemon) flags=")).split("'")[1];
-        assertEquals(DaemonLauncher.JVM_FLAGS, List.of(flags.split("\\s+")));
+    void installedScriptStartsAJdkThatHasDroppedItsFlags(@TempDir Path dir) throws IOException {
+        CommandResult.run("make", "-C", ROOT.toString(), "-o", "swarm.jar", "install", "DESTDIR=/",
+                "PREFIX=" + dir).ok();
+        Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"99\"\n");
+        Path java = Files.writeString(dir.resolve("bin/java"), """
+                #!/bin/sh
+                echo "$@"
+                exec '%s' $(echo "$@" | sed 's/Threshold/Gone/g; s/sun[.]nio/gone/')
+                """.formatted(Lab.java()));
+        assertTrue(java.toFile().setExecutable(true));
+        Map<String, String> later = Map.of("JAVA_HOME", dir.toString(),
+                "SWARM_HOST", "unix://" + dir + "/none");
+
+        CommandResult daemon =
+                CommandResult.run(later, List.of(dir + "/bin/swarm", "daemon", "--help")).ok();
+        assertTrue(daemon.out().startsWith(String.join(" ", JvmFlags.DAEMON)), daemon.out());
+        CommandResult command = CommandResult.run(later, List.of(dir + "/bin/swarm", "node", "ls"));
+        assertTrue(command.err().contains(dir + "/none"), command.err());
+    }
+
+    /// The JVM would ignore a mistyped flag.
+    @Test
+    void thisJdkKnowsTheFlags() throws IOException {
+        String known = settings();
+        List<String> unknown = JvmFlags.DAEMON.stream().filter(flag -> flag.startsWith("-XX:"))
+                .map(flag -> flag.replaceAll("^-XX:[+-]?|=.*", ""))
+                .filter(name -> !known.contains(" " + name + " ")).toList();
+        boolean renamed = Runtime.version().feature() >= 27;
+        assertEquals(List.of(renamed ? "InitiatingHeapOccupancyPercent" : "G1IHOP"), unknown);
+    }
+
+    @Test
+    void largeHostKeepsCompressedPointers() throws IOException {
+        assertTrue(settings().contains(" UseCompressedOops = true "));
+    }
+
+    /// Returns all settings of a daemon's JVM on a large host.
+    private static String settings() throws IOException {
+        List<String> command = new ArrayList<>(List.of(Lab.java()));
+        command.addAll(JvmFlags.DAEMON);
+        command.addAll(List.of("-XX:MaxRAM=128g", "-XX:+PrintFlagsFinal", "-version"));
+        return CommandResult.run(Map.of(), command).ok().out().replaceAll(" +", " ");
     }
 }
