@@ -13,7 +13,7 @@ final class GlobalFlags {
         --data-dir string|Where the daemon keeps its state (SWARM_DATA_DIR; default @data-dir)
         --engine string|What runs containers: "docker", "process" or "none" \
         (SWARM_ENGINE; default docker)
-        --group string|Group that may use the daemon's socket
+        --group string|Group that may use the daemon's socket (SWARM_GROUP; default the engine's)
         -H, --host string|The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)
         --hostname string|This node's name (SWARM_HOSTNAME)
         """;
@@ -45,7 +45,7 @@ final class GlobalFlags {
     /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local
     /// daemon, which cannot be reached by ssh. An ssh address there means a remote daemon.
     void complete(Environment environment) throws CommandException {
-        for (String name : List.of("host", "data-dir", "engine", "hostname", "api-addr",
+        for (String name : List.of("host", "data-dir", "engine", "group", "hostname", "api-addr",
                 "metrics-addr", "tlscacert", "tlscert", "tlskey")) {
             otherwise(name, environment.env("SWARM_" + name.toUpperCase(Locale.ROOT)
                     .replace('-', '_')));

@@ -1,6 +1,7 @@
 package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import swarm.http.Endpoint;
 
 /// The engine's socket in a task's container, as Traefik and Portainer mount it.
 class SocketSlow {
@@ -32,6 +34,42 @@ class SocketSlow {
             Lab.await("the same container sees the swarm", () ->
                     services(lab, container).equals("proxy"));
         }
+    }
+
+    @Test
+    void userWithTheGroupOfTheEnginesSocketMayUseTheMountedOne() throws IOException {
+        String engine = TestEngine.address();
+        Object gid = Files.getAttribute(Path.of(Endpoint.parse(engine).path()), "unix:gid");
+        assertNotEquals(0, gid, "the engine's socket has the group docker");
+        try (Lab lab = Lab.ofContainers(engine).start().init()) {
+            String member = runAs(lab, "member", "1000:" + gid);
+            assertEquals(gid + " writable", access(lab, member));
+            assertEquals(gid + " denied", access(lab, runAs(lab, "stranger", "1000:4321")));
+            lab.stop();
+            lab.start();
+            assertEquals(gid + " writable", access(lab, member));
+
+            lab.stop();
+            lab.start(List.of("env", "SWARM_GROUP=1234"));
+            assertEquals("1234 writable", access(lab, runAs(lab, "later", "1000:" + gid)));
+            assertEquals("1234 denied", access(lab, runAs(lab, "other", "1000:4321")));
+        }
+    }
+
+    /// Returns the container of a new service that mounts the socket.
+    private static String runAs(Lab lab, String name, String user) throws IOException {
+        lab.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--user", user,
+                "--mount", "type=bind,source=" + SOCKET + ",target=" + SOCKET, "--stop-signal",
+                "KILL", "busybox:lab", "sleep", "100000").ok();
+        Lab.await("it runs", () -> !container(lab, name).isEmpty());
+        return container(lab, name);
+    }
+
+    /// Returns the group as entrypoints read it, and whether the container's user may connect.
+    private static String access(Lab lab, String container) throws IOException {
+        return lab.docker("exec", container, "sh", "-c",
+                "echo $(stat -c %g $0; [ -w $0 ] && echo writable || echo denied)", SOCKET).ok()
+                .text();
     }
 
     /// The source is a link to the engine's socket.

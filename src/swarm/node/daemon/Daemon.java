@@ -72,6 +72,7 @@ public final class Daemon {
                 SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
                 EngineGateway gateway =
                         EngineGateway.open(settings.engine(), settings.socket(), dir)) {
+            socket.adoptGroup(gateway.engine());
             memory.beginLoading(new MemoryShortage(dir.files()));
             NodeContext host = new NodeContext(dir, random,
                     gateway.engine(), hostname(settings), log, this::fail);
@@ -99,6 +100,7 @@ public final class Daemon {
             IdleCollector collector = IdleCollector.ofThisProcess();
             while (!over.await(IdleCollector.CHECK_MS, TimeUnit.MILLISECONDS)) {
                 collector.check();
+                socket.adoptGroup(gateway.engine());
             }
             announceStop(lifecycle.member());
             lifecycle.transferLeadership();

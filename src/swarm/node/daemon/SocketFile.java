@@ -19,7 +19,10 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Optional;
 import java.util.Set;
 import swarm.io.disk.Directories;
+import swarm.io.engine.Engine;
+import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.SharedSocket;
+import swarm.io.engine.docker.SocketAccess;
 
 /// The daemon's listening socket. It is bound in a directory that only the daemon can
 /// enter, gets its mode and group there, and is renamed into place. No unauthorized process
@@ -42,11 +45,14 @@ final class SocketFile implements AutoCloseable {
     private final ServerSocketChannel channel;
     /// Whether the file belongs to this process, which then deletes it.
     private final boolean own;
+    /// False until the user, systemd or the engine's socket has determined the group.
+    private boolean hasGroup;
 
-    private SocketFile(Path path, ServerSocketChannel channel, boolean own) {
+    private SocketFile(Path path, ServerSocketChannel channel, boolean own, boolean hasGroup) {
         this.path = path;
         this.channel = channel;
         this.own = own;
+        this.hasGroup = hasGroup;
     }
 
     /// Binds a socket at `path` that its owner and `group` may connect to.
@@ -62,7 +68,7 @@ final class SocketFile implements AutoCloseable {
         if (System.inheritedChannel() instanceof ServerSocketChannel given
                 && given.getLocalAddress().equals(UnixDomainSocketAddress.of(path))) {
             SharedSocket.renew(path);
-            return new SocketFile(path, given, false);
+            return new SocketFile(path, given, false, true);
         }
         refuseTaken(path);
         try {
@@ -90,13 +96,37 @@ final class SocketFile implements AutoCloseable {
             }
             Files.move(made, path, StandardCopyOption.ATOMIC_MOVE);
             SharedSocket.renew(path);
-            return new SocketFile(path, channel, true);
+            return new SocketFile(path, channel, true, group.isPresent());
         } catch (IOException e) {
             channel.close();
             Files.deleteIfExists(made);
             throw e;
         } finally {
             Files.deleteIfExists(aside);
+        }
+    }
+
+    /// Gives the socket the group of the engine's, if it has none yet and both have one owner. That
+    /// group can already act as the owner through the engine, and tasks expect it on the socket
+    /// that they mount. Does nothing while the engine has no socket.
+    void adoptGroup(Engine engine) {
+        Optional<DockerEngine> docker = DockerEngine.of(engine);
+        if (hasGroup || docker.isEmpty()) {
+            return;
+        }
+        Optional<SocketAccess> engines =
+                SocketAccess.of(Path.of(docker.get().api().endpoint().path()));
+        if (engines.isEmpty() || !engines.get().admitsGroup()) {
+            return;
+        }
+        hasGroup = true;
+        try {
+            if (Files.getAttribute(path, "unix:uid").equals(engines.get().uid())) {
+                Files.setAttribute(path, "unix:gid", engines.get().gid(),
+                        LinkOption.NOFOLLOW_LINKS);
+            }
+        } catch (IOException denied) {
+            // The user of a rootless engine is not a member of its socket's group.
         }
     }
 

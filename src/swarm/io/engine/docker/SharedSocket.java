@@ -118,8 +118,29 @@ public record SharedSocket(Path socket, String engine) {
             link(socket);
             mounts.add(readOnly(directory(socket), directory(socket).toString()));
         }
-        return body.with("HostConfig", body.obj("HostConfig").with("Mounts",
-                new Json.Arr(mounts)));
+        return body.with("HostConfig", body.obj("HostConfig").with("Mounts", new Json.Arr(mounts))
+                .with("GroupAdd", Json.arr(groups(spec))));
+    }
+
+    /// Returns the container's further groups. It gets the group of the daemon's socket if only
+    /// the engine's socket would admit it.
+    private List<String> groups(ContainerSpec spec) {
+        List<String> groups = new ArrayList<>(spec.groups());
+        if (admits(Path.of(engine), spec) && !admits(socket, spec)) {
+            groups.add("" + gid());
+        }
+        return groups;
+    }
+
+    private static boolean admits(Path file, ContainerSpec spec) {
+        return SocketAccess.of(file).filter(access -> access.admits(spec)).isPresent();
+    }
+
+    /// Returns the group of the daemon's socket as containers see it. A rootless engine maps its
+    /// user's group to 0.
+    private int gid() {
+        boolean rootless = SocketAccess.of(Path.of(engine)).map(SocketAccess::uid).orElse(0) != 0;
+        return rootless ? 0 : SocketAccess.of(socket).map(SocketAccess::gid).orElse(0);
     }
 
     private static Json readOnly(Path source, String target) {
@@ -127,10 +148,11 @@ public record SharedSocket(Path socket, String engine) {
                 .with("Target", target).with("ReadOnly", true);
     }
 
-    /// Returns an archive with the symbolic link at a place in the container.
+    /// Returns an archive with the symbolic link at a place in the container. The link has the
+    /// socket's group, because many entrypoints read that with `stat -c %g`.
     byte[] archive(String target) {
         return Arrays.copyOf(TarHeader.link(
                 Path.of("/", target).normalize().toString().substring(1),
-                directory(socket).resolve(NAME).toString()), 3 * TarHeader.BLOCK_BYTES);
+                directory(socket).resolve(NAME).toString(), gid()), 3 * TarHeader.BLOCK_BYTES);
     }
 }

@@ -17,6 +17,7 @@ import swarm.http.HttpReader;
 record TarHeader(byte[] block, String name, long size) {
     static final int BLOCK_BYTES = 512;
     static final int NAME_BYTES = 100;
+    private static final int ID_MAX = 07777777;
     /// The offsets of the fields.
     private static final int SIZE = 124;
     private static final int CHECKSUM = 148;
@@ -64,18 +65,18 @@ record TarHeader(byte[] block, String name, long size) {
 
     /// Returns the entry of a file, with its content.
     static byte[] file(String path, byte[] content) {
-        return entry(path, "0", content);
+        return entry(path, "0", 0, content);
     }
 
-    /// Returns the entry of a symbolic link.
-    static byte[] link(String path, String target) {
-        return entry(path, "2" + target, new byte[0]);
+    /// Returns the entry of a symbolic link. A group that does not fit the field is left out.
+    static byte[] link(String path, String target, int gid) {
+        return entry(path, "2" + target, gid >= 0 && gid <= ID_MAX ? gid : 0, new byte[0]);
     }
 
-    private static byte[] entry(String path, String typeAndTarget, byte[] content) {
+    private static byte[] entry(String path, String typeAndTarget, int gid, byte[] content) {
         byte[] entry = new byte[BLOCK_BYTES + (int) padded(content.length)];
         put(entry, 0, path);
-        put(entry, NAME_BYTES, octal(0777, 7) + octal(0, 7) + octal(0, 7)
+        put(entry, NAME_BYTES, octal(0777, 7) + octal(0, 7) + octal(gid, 7)
                 + octal(content.length, 11) + octal(0, 11) + " ".repeat(8));
         put(entry, TYPE, typeAndTarget);
         put(entry, MAGIC, "ustar\00000");
