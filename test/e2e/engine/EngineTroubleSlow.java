@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +58,30 @@ class EngineTroubleSlow {
         fake.close();
         assertUnavailable("Cannot connect to the Docker daemon at " + fake.host()
                 + ". Is the docker daemon running?", new EngineCall.Describe());
+    }
+
+    @Test
+    void unknownCdiDeviceIsRefusedBeforeItsContainerIsCreated() {
+        String info = """
+                HTTP/1.1 200 OK\r
+                Api-Version: %s\r
+                \r
+                {"ServerVersion": "28", "CDISpecDirs": ["/etc/cdi"],
+                 "DiscoveredDevices": [{"Source": "cdi", "ID": "example.org/card=0"}]}""";
+        EngineAnswer created = new EngineAnswer.Created("c");
+        fake.json("POST /containers/create", 201, "{\"Id\":\"c\"}");
+        fake.answer("GET /info", info.formatted("1.50"));
+        assertEquals(created, createWith("example.org/card=0"));
+        assertEquals(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "cannot add device "
+                + "example.org/card=7: this node's engine does not know it; `docker info` on the "
+                + "node lists its devices"), createWith("example.org/card=7"));
+        fake.answer("GET /info", info.formatted("1.49"));
+        assertEquals(created, createWith("example.org/card=7"), "an older engine has no list");
+    }
+
+    private EngineAnswer createWith(String device) {
+        return engine.perform(new EngineCall.Create(Specs.labelled(Specs.request("card", "true"),
+                List.of(), Map.of("swarm.devices", device))));
     }
 
     @Test

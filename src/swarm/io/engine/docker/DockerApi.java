@@ -175,8 +175,13 @@ public final class DockerApi {
     }
 
     public static String prefix(String version) {
-        long minor = version.startsWith(MAJOR)
-                ? HttpReader.number(version.substring(MAJOR.length()), 10) : -1;
+        long minor = minor(version);
         return minor < 0 ? "" : "/v" + MAJOR + Math.min(NEWEST_MINOR, minor);
+    }
+
+    /// Returns MINOR of the version 1.MINOR; negative for any other text.
+    static long minor(String version) {
+        return version.startsWith(MAJOR)
+                ? HttpReader.number(version.substring(MAJOR.length()), 10) : -1;
     }
 }
