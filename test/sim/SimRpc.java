@@ -198,7 +198,7 @@ final class SimRpc {
                 }
             }
             case RpcRequest.DialBack _, RpcRequest.SubscribeLogs _,
-                    RpcRequest.DeliverStream _, RpcRequest.PullImage _,
+                    RpcRequest.DeliverStream _, RpcRequest.PullImage _, RpcRequest.FindImage _,
                     RpcRequest.ReachContainer _ ->
                 throw new Violation("never sent here: " + request);
         }

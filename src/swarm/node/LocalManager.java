@@ -392,6 +392,13 @@ public final class LocalManager implements AutoCloseable {
                 ? images.serve(now.view(), link, image) : RpcDecision.reply(latest);
     }
 
+    /// Answers which image a name stands for, if this manager leads.
+    RpcReply findImage(Link link, String name) {
+        ManagerOutput.Reply latest = read(deadline());
+        return latest instanceof ManagerOutput.ReadView now
+                ? images.find(now.view(), link.peerNode(), name) : RpcDecision.reply(latest);
+    }
+
     /// Transfers the leadership to another manager, if this one leads and there is another. Returns
     /// false if no other manager can take it now.
     boolean handOver() {

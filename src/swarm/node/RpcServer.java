@@ -100,6 +100,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
                     manager.reachContainer(reach.node(), link.peerNode(),
                             ContainerForwarder.at(link)));
             case RpcRequest.PullImage pull -> manager.image(link, pull.image());
+            case RpcRequest.FindImage find -> manager.findImage(link, find.image());
             case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };
     }

@@ -137,9 +137,9 @@ class DockerEngineSlow {
 
     @Test
     void localImageIsUsedAndMissingImageIsNamed() {
-        done(new EngineCall.EnsureImage("busybox:lab", "", ""));
+        done(new EngineCall.EnsureImage("busybox:lab", "", "", false));
         EngineAnswer.Failed failed = failed(
-                new EngineCall.EnsureImage("127.0.0.1:1/nobody/nothing:1", "", ""));
+                new EngineCall.EnsureImage("127.0.0.1:1/nobody/nothing:1", "", "", false));
         assertEquals(EngineAnswer.Cause.REFUSED, failed.cause());
         assertTrue(failed.message().startsWith("No such image: 127.0.0.1:1/nobody/nothing:1 ("),
                 failed.message());
@@ -159,12 +159,12 @@ class DockerEngineSlow {
                     .replaceFirst("(?s).*(sha256:[0-9a-f]{64}).*", "$1");
             dockerd.docker("rmi", image).ok();
             assertEquals(EngineAnswer.Cause.REFUSED,
-                    failed(new EngineCall.EnsureImage(image, "", "")).cause());
-            done(new EngineCall.EnsureImage(image, TestRegistry.AUTH, ""));
-            done(new EngineCall.EnsureImage(image, "", ""));
+                    failed(new EngineCall.EnsureImage(image, "", "", false)).cause());
+            done(new EngineCall.EnsureImage(image, TestRegistry.AUTH, "", false));
+            done(new EngineCall.EnsureImage(image, "", "", false));
             dockerd.docker("rmi", image).ok();
             String pinned = registry.address() + "/lab/busybox@" + digest;
-            done(new EngineCall.EnsureImage(pinned, TestRegistry.AUTH, ""));
+            done(new EngineCall.EnsureImage(pinned, TestRegistry.AUTH, "", false));
             dockerd.docker("rmi", pinned).ok();
         }
     }

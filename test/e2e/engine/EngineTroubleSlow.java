@@ -244,12 +244,13 @@ class EngineTroubleSlow {
         fake.answer("POST /images/create", stream("{\"status\":\"Pulling\"}\r\n",
                 "{\"status\":\"Done\"}\r\n"));
         assertEquals(new EngineAnswer.Done(),
-                engine.perform(new EngineCall.EnsureImage("reg:5000/a/web", "c2VjcmV0", "")));
+                engine.perform(
+                        new EngineCall.EnsureImage("reg:5000/a/web", "c2VjcmV0", "", false)));
         String pull = fake.requests().getLast();
         assertTrue(pull.startsWith("POST /v1.41/images/create?fromImage=reg%3A5000%2Fa%2Fweb"
                 + "%3Alatest HTTP"), pull);
         assertTrue(pull.contains("X-Registry-Auth: c2VjcmV0\r\n"), pull);
-        engine.perform(new EngineCall.EnsureImage("web@sha256:0123", "", ""));
+        engine.perform(new EngineCall.EnsureImage("web@sha256:0123", "", "", false));
         assertTrue(fake.requests().getLast().contains("fromImage=web%40sha256%3A0123 "));
     }
 
@@ -261,12 +262,13 @@ class EngineTroubleSlow {
             fake.answer("POST /images/create", registry);
             for (String image : List.of("web", "web@sha256:2", "sha256:1")) {
                 assertEquals(new EngineAnswer.Done(),
-                        engine.perform(new EngineCall.EnsureImage(image, "", "")));
+                        engine.perform(new EngineCall.EnsureImage(image, "", "", false)));
             }
         }
         Lab.await("only the tag was pulled", () -> asked("/images/create") == 3);
-        long restartNs = timed(new EngineCall.EnsureImage("web", "", ""));
-        assertTrue(restartNs < timed(new EngineCall.EnsureImage("web", "", "updated")) - 1e9);
+        long restartNs = timed(new EngineCall.EnsureImage("web", "", "", false));
+        long updateNs = timed(new EngineCall.EnsureImage("web", "", "updated", false));
+        assertTrue(restartNs < updateNs - 1e9);
     }
 
     private long timed(EngineCall call) {
@@ -287,7 +289,7 @@ class EngineTroubleSlow {
     void errorWithinThePullProgressIsFound() {
         fake.answer("POST /images/create", stream("{\"status\":\"Pulling\"}\r\n",
                 "{\"errorDetail\":{\"message\":\"denied\"}}\r\n"));
-        EngineAnswer.Failed failed = failed(new EngineCall.EnsureImage("web", "", ""));
+        EngineAnswer.Failed failed = failed(new EngineCall.EnsureImage("web", "", "", false));
         assertEquals(EngineAnswer.Cause.REFUSED, failed.cause());
         assertEquals("No such image: web (denied)", failed.message());
     }
@@ -295,7 +297,7 @@ class EngineTroubleSlow {
     @Test
     void interruptedPullProgressIsAnError() {
         fake.answer("POST /images/create", STREAM + "17\r\n{\"status\":\"Pulling\"}\r\n\r\n");
-        assertUnavailable("", new EngineCall.EnsureImage("web", "", ""));
+        assertUnavailable("", new EngineCall.EnsureImage("web", "", "", false));
     }
 
     @Test
@@ -303,7 +305,7 @@ class EngineTroubleSlow {
     void silentPullContinues() throws IOException {
         fake.answer("POST /images/create", STREAM + "16\r\n{\"status\":\"Pulling\"}\r\n\r\n"
                 + FakeEngine.HANG);
-        EngineCall wanted = new EngineCall.EnsureImage("web", "", "");
+        EngineCall wanted = new EngineCall.EnsureImage("web", "", "", false);
         assertTrue(engine.perform(wanted) instanceof EngineAnswer.InProgress(String message)
                 && message.matches("still pulling, silent for \\d+ s: web"));
         CompletableFuture<EngineAnswer> end = CompletableFuture.supplyAsync(

@@ -25,6 +25,7 @@ import swarm.http.Endpoint;
 import swarm.http.HttpClient;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.DockerImages;
+import swarm.node.images.ImageReceiver;
 
 /// Images that come from another node, with a real dockerd. The other node is this test: it has
 /// saved the image before it was removed from the engine.
@@ -68,7 +69,7 @@ class ImageLoadSlow {
     }
 
     private EngineAnswer ensure(String image) {
-        return engine.perform(new EngineCall.EnsureImage(image, "", ""));
+        return engine.perform(new EngineCall.EnsureImage(image, "", "", false));
     }
 
     @Test
@@ -88,6 +89,18 @@ class ImageLoadSlow {
         told.countDown();
         assertEquals(new EngineAnswer.Done(), ensure(NAME));
         assertEquals(id, images.inspect(NAME).orElseThrow().str("Id"));
+    }
+
+    @Test
+    void onlyAnUpdateNeedsTheLeaderForACopy() throws IOException {
+        images.load(NAME, id, parts());
+        images.from(new ImageReceiver(() -> null, List::of, images));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertEquals(EngineAnswer.Cause.UNAVAILABLE,
+                    assertInstanceOf(EngineAnswer.Failed.class, ensure(NAME)).cause());
+        }
+        assertEquals(new EngineAnswer.Done(),
+                engine.perform(new EngineCall.EnsureImage(NAME, "", "", true)));
     }
 
     @Test

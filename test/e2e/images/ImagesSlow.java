@@ -2,6 +2,8 @@ package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import e2e.Lab;
+import e2e.TestEngine;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -20,5 +22,41 @@ class ImagesSlow extends ImageHosts {
         assertEquals(other, cluster.engine(1).docker("images", "-q", "--no-trunc", "app").ok()
                 .text(), "the host keeps its own image under the name");
         assertEquals(layers(0, id), layers(2, "app"));
+    }
+
+    /// The second host is a manager too. It has an outdated copy first, and then the latest build.
+    @Test
+    void anUpdateWithoutADigestRunsTheLatestBuildOfTheManagers() throws IOException {
+        Lab first = cluster.node(0);
+        String id = cluster.engine(0).build("again", 1);
+        first.swarm("service", "create", "-d", "--name", "app", "--mode", "global",
+                "--no-resolve-image", "--stop-signal", "KILL", "--update-parallelism", "0",
+                "again", "sleep", "100000").ok();
+        awaitEverywhere(id);
+        first.swarm("node", "promote", "node2").ok();
+        try {
+            id = cluster.engine(0).build("again", 1);
+            force();
+            awaitEverywhere(id);
+
+            id = cluster.engine(1).build("again", 1);
+            force();
+            assertEquals(layers(1, id), layers(2, "again"));
+
+            String received = taggedAt(cluster.engine(2));
+            force();
+            assertEquals(received, taggedAt(cluster.engine(2)), "a current copy is not sent again");
+        } finally {
+            first.swarm("node", "demote", "node2").ok();
+        }
+    }
+
+    private static void force() throws IOException {
+        cluster.node(0).swarm("service", "update", "--force", "--update-monitor", "1ms", "app")
+                .ok();
+    }
+
+    private static String taggedAt(TestEngine engine) throws IOException {
+        return engine.docker("inspect", "-f", "{{.Metadata.LastTagTime}}", "again").ok().text();
     }
 }

@@ -362,7 +362,7 @@ final class TaskMachine {
         if (forgotten || leftOver) {
             return observed.id().map(EngineCall.Remove::new);
         }
-        return mustEnd() ? Optional.empty() : run.nextCall(task, state());
+        return mustEnd() ? Optional.empty() : run.nextCall(task, status());
     }
 
     /// Records that the call from [#nextCall] was made.

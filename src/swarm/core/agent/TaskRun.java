@@ -54,12 +54,14 @@ final class TaskRun {
     }
 
     /// Returns the call that ends this state: pull and create while PREPARING, then start.
-    Optional<EngineCall> nextCall(Task task, TaskState state) {
+    Optional<EngineCall> nextCall(Task task, TaskStatus status) {
+        TaskState state = status.state();
         if (state == TaskState.PREPARING && container.id().isEmpty()) {
             ContainerSpec spec = task.spec().container();
             return hasImage ? plan.map(EngineCall.Create::new)
                     : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
-                            task.serviceId().text() + " " + task.specVersion().index()));
+                            task.serviceId().text() + " " + task.specVersion().index(),
+                            status.run() > 0));
         }
         boolean started = container.alive() || container.ended() || container.leaving();
         return state == TaskState.STARTING && !started && boot.confirmed()

@@ -1,5 +1,6 @@
 package swarm.core.api;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Placement;
@@ -38,6 +39,19 @@ public record ImageChoice(Service service, Json.Obj spec) {
 
     /// The spec for the leader. `warning` is for the client, or empty.
     public record Choice(Json.Obj spec, String warning) { }
+
+    /// An image that was built or pulled on a manager of this architecture, and when it got its
+    /// name by that manager's clock.
+    public record Candidate(String id, long namedAtMs, String architecture) { }
+
+    /// Returns the id that a name without a digest stands for on a node: that of the image which
+    /// got the name last. Managers of the node's architecture come first.
+    public static Optional<String> latest(List<Candidate> candidates, String architecture) {
+        Comparator<Candidate> alike =
+                Comparator.comparing(candidate -> candidate.architecture().equals(architecture));
+        return candidates.stream().max(alike.thenComparingLong(Candidate::namedAtMs))
+                .map(Candidate::id);
+    }
 
     /// Returns the image that the service has.
     public String recorded() {

@@ -196,7 +196,11 @@ public sealed interface AgentMessage {
 
     /// Requests an image. If the node has it, it connects to the manager at `addr`, names the
     /// stream and sends the image there. Otherwise it replies `NoImage`.
-    @Since(2) record SendImage(String stream, String addr, String image) implements ToAgent { }
+    ///
+    /// With `idOnly` the node sends one frame: the id, a blank, and when the image got its name, in
+    /// ms since 1970. An image that came from another node then counts as missing.
+    @Since(2) record SendImage(String stream, String addr, String image,
+            @Since(6) boolean idOnly) implements ToAgent { }
 
     /// Requests a connection to the containers of the node's tasks for the manager with this name.
     /// The node connects to the leader at `addr`, names the stream and serves one HTTP request.

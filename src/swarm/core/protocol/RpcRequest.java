@@ -80,6 +80,11 @@ public sealed interface RpcRequest {
     @Since(2)
     record PullImage(String image) implements RpcRequest { }
 
+    /// Asks which of the managers' images a task's image without a digest stands for. A reply of
+    /// 200 has its `Id`, which the node may then use as the digest in `PullImage`.
+    @Since(6)
+    record FindImage(String image) implements RpcRequest { }
+
     /// Connects a manager to the containers of a node's tasks. After a reply of 200 the link
     /// carries one HTTP request to that node, and its response ([LinkStream]).
     @Since(3)

@@ -93,6 +93,10 @@ public final class AgentLinks {
         return !there.isEmpty();
     }
 
+    boolean isConnected(NodeId node) {
+        return callers.keySet().stream().anyMatch(agent -> agent.node().equals(node));
+    }
+
     /// Closes all links, because this node is no longer a manager.
     public void close() {
         callers.values().forEach(connection -> connection.out.close());

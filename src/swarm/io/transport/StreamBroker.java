@@ -82,6 +82,11 @@ public final class StreamBroker {
         return true;
     }
 
+    /// Whether a request can be sent to the node now.
+    public boolean reaches(NodeId node) {
+        return agents.isConnected(node);
+    }
+
     /// A node cannot deliver the stream. Ends the wait for it if no other node can.
     public void refuse(NodeId node, String stream) {
         Optional.ofNullable(awaited.get(stream)).filter(each -> each.nodes().remove(node)

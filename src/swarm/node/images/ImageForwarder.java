@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
+import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
@@ -16,8 +18,10 @@ import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.store.View;
+import swarm.io.engine.docker.DockerImages;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
+import swarm.json.Json;
 import swarm.runtime.Time;
 
 /// Passes images from nodes that have them to nodes that need them for a task, on the leader, which
@@ -25,11 +29,11 @@ import swarm.runtime.Time;
 /// if they ask before its first part arrives. The sending engine prepares the whole image before
 /// that, so nodes that get their tasks at the same time share one.
 ///
-/// A worker supplies only an image that a service names by its digest, which the receiver verifies.
+/// A worker supplies only an image that is requested by its digest, which the receiver verifies.
 /// For a name alone the receiver has to trust the sender, so that is a manager.
 public final class ImageForwarder {
     /// How long a node may take to connect with an image, or to answer that it has none.
-    private static final long CONNECT_MS = 5_000;
+    static final long CONNECT_MS = 5_000;
     /// The number of workers asked if tasks with this image run. Any of them can send it.
     private static final int ASKED_MAX = 3;
     /// More transfers at once take as long, and delay the heartbeats on the manager's line.
@@ -58,13 +62,39 @@ public final class ImageForwarder {
         this.random = random;
     }
 
+    /// Returns the id that the image of a node's task stands for, which has no digest. Status 503
+    /// means that the node may ask again.
+    public RpcReply find(View view, NodeId asker, String name) {
+        if (!needs(view, asker, name)) {
+            return RpcReply.error(403, "no task of this node has the image " + name);
+        }
+        try {
+            Optional<String> id = new LatestImage(streams, view).find(asker, name);
+            return id.isEmpty() ? RpcReply.error(404, "no manager has built or pulled " + name)
+                    : new RpcReply.Result(ApiResponse.json(200, Json.obj().with("Id", id.get())));
+        } catch (IOException silent) {
+            return RpcReply.error(503, "cannot find image " + name + ": " + silent.getMessage());
+        }
+    }
+
+    /// Whether the image is that of a node's task, with the id that [#find] returns as its digest.
+    private boolean isLatest(View view, NodeId asker, String image) throws IOException {
+        String name = DockerImages.name(image);
+        return needs(view, asker, name) && new LatestImage(streams, view).find(asker, name)
+                .filter(id -> image.equals(name + "@" + id)).isPresent();
+    }
+
+    private static boolean needs(View view, NodeId node, String image) {
+        return view.tasksOn(node).stream().anyMatch(task -> uses(task, image));
+    }
+
     /// Sends a node the image of one of its tasks. Returns `DONE` after the last frame, or why
     /// there is none. Status 503 means that it may ask again.
     ///
     /// @throws IOException if the image was cut short
     public RpcReply serve(View view, Link link, String image) throws IOException {
         NodeId asker = link.peerNode();
-        if (view.tasksOn(asker).stream().noneMatch(task -> uses(task, image))) {
+        if (!needs(view, asker, image) && !isLatest(view, asker, image)) {
             return RpcReply.error(403, "no task of this node has the image " + image);
         }
         RpcReply missing = RpcReply.error(404, "no node has the image " + image);
@@ -131,8 +161,8 @@ public final class ImageForwarder {
     private boolean ask(View view, List<NodeId> holders, String image, ImageTransfer to)
             throws IOException {
         return streams.receive(holders,
-                (stream, addr) -> new AgentMessage.SendImage(stream, addr, image), CONNECT_MS,
-                from -> pass(view, from, to));
+                (stream, addr) -> new AgentMessage.SendImage(stream, addr, image, false),
+                CONNECT_MS, from -> pass(view, from, to));
     }
 
     private void pass(View view, Link from, ImageTransfer to) throws IOException {
@@ -177,7 +207,7 @@ public final class ImageForwarder {
         return groups;
     }
 
-    private static String platform(View view, NodeId node) {
+    static String platform(View view, NodeId node) {
         return view.node(node).map(its -> its.description().platform().architecture()).orElse("");
     }
 

@@ -17,6 +17,7 @@ import swarm.io.transport.RpcClient;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
+import swarm.json.Json;
 import swarm.runtime.Time;
 
 /// Gets images for this node's tasks from other nodes, through the leader. The engine takes each
@@ -28,6 +29,20 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
     private static final long REPLY_MS = 25_000;
     /// The status with which the leader asks to wait.
     private static final int BUSY = 503;
+
+    @Override public Optional<String> latest(String name) throws IOException {
+        try {
+            RpcReply.Result found = new LeaderRpc(dialers.get(), Protocol.ASK,
+                    Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.FindImage(name),
+                    RpcReply.Result.class).reply();
+            return Optional.of(Json.parseOrNull(found.response().body()).asObj().str("Id"));
+        } catch (HttpException refused) {
+            if (refused.status() == BUSY) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
 
     @Override public Optional<EngineAnswer> load(String image, Consumer<String> source)
             throws IOException {

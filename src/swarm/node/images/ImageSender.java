@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.engine.docker.DockerImages;
+import swarm.io.engine.docker.ImageOrigins;
 import swarm.io.transport.StreamSender;
 import swarm.io.wire.Link;
 import swarm.runtime.EventLog;
@@ -16,9 +17,29 @@ import swarm.runtime.Time;
 public record ImageSender(Optional<DockerImages> images, StreamSender streams, EventLog log) {
     /// Delivers the image on a separate thread, or runs `absent` if this node does not have it.
     public void send(AgentMessage.SendImage request, Runnable absent) {
+        if (request.idOnly() && images.isPresent()) {
+            streams.execute(() -> sendId(request, absent));
+            return;
+        }
         streams.execute(() -> find(request.image()).ifPresentOrElse(id -> streams.deliver(
                 request.addr(), request.stream(), link -> write(request.image(), id, link)),
                 absent));
+    }
+
+    /// Sends no answer if the engine fails, so that the leader asks again.
+    private void sendId(AgentMessage.SendImage request, Runnable absent) {
+        try {
+            Optional<ImageOrigins.Own> own = images.orElseThrow().origins().own(request.image());
+            if (own.isEmpty()) {
+                absent.run();
+                return;
+            }
+            String frame = own.get().id() + " " + own.get().namedAt().toEpochMilli();
+            streams.connect(request.addr(), request.stream(),
+                    link -> link.send(frame.getBytes(StandardCharsets.US_ASCII)));
+        } catch (IOException e) {
+            log.warn("cannot ask the engine for image " + request.image(), e);
+        }
     }
 
     private Optional<String> find(String image) {

@@ -18,13 +18,13 @@ class StreamBrokerTest {
     void waitEndsWhenAllAskedNodesHaveRefused() throws IOException {
         AgentLinks agents = new AgentLinks(_ -> { });
         agents.connectLocalAgent(NODE, "").send("boot".getBytes(StandardCharsets.US_ASCII));
-        while (!agents.send(NODE, new AgentMessage.SendImage("", "", ""))) {
+        while (!agents.send(NODE, new AgentMessage.SendImage("", "", "", false))) {
             Thread.onSpinWait();
         }
         StreamBroker broker = new StreamBroker(() -> "", agents, new Random(1));
         assertFalse(broker.receive(List.of(NODE, new NodeId("away")), (stream, addr) -> {
             broker.refuse(NODE, stream);
-            return new AgentMessage.SendImage(stream, addr, "app");
+            return new AgentMessage.SendImage(stream, addr, "app", false);
         }, Long.MAX_VALUE, _ -> { }));
         agents.close();
     }

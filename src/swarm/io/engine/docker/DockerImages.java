@@ -26,6 +26,7 @@ public final class DockerImages {
     /// An engine prepares the whole image before it sends the first byte.
     static final Timeouts TRANSFER = new Timeouts(2_000, 0, 0);
     private static final Pattern LOADED = Pattern.compile("Loaded image ID: (sha256:[0-9a-f]{64})");
+    private static final Pattern ID = Pattern.compile("(sha256:)?[0-9a-f]{12,64}");
     /// The containerd store reports a layer with the wrong content as progress, not as an error.
     private static final String NOT_UNPACKED = "Error unpacking";
     /// Each part costs every node on its way a pause. Some parts are in memory at the same time.
@@ -36,6 +37,11 @@ public final class DockerImages {
         /// Loads an image from another node into this engine, and reports where it comes from.
         /// Returns empty if no node has the image.
         Optional<EngineAnswer> load(String image, Consumer<String> source) throws IOException;
+
+        /// Returns the id of the managers' image with this name; empty if they have none.
+        default Optional<String> latest(String name) throws IOException {
+            return Optional.empty();
+        }
     }
 
     /// Receives an image.
@@ -90,7 +96,7 @@ public final class DockerImages {
     /// Returns the digest with which another node can verify the image: the one in its name,
     /// otherwise its id. Empty if this node cannot supply it.
     public Optional<String> offer(String image) throws IOException {
-        Optional<String> id = inspect(image).map(found -> found.str("Id"));
+        Optional<String> id = id(image);
         if (id.isEmpty() || !image.contains("@")) {
             return id;
         }
@@ -118,19 +124,45 @@ public final class DockerImages {
                 .filter(name(image)::equals).findFirst().orElse(found.str("Id")));
     }
 
-    /// Gets an image from another node. Returns empty if no node has it.
+    /// Gets an image from another node, unless this node has it. For a name without a digest that
+    /// is the managers' latest image. Returns empty if no node has the image.
     Optional<EngineAnswer> receive(String image, Consumer<String> source) throws IOException {
+        boolean exact = image.contains("@") || ID.matcher(image).matches();
+        Optional<String> latest = exact ? Optional.empty() : nodes.latest(image);
+        String wanted = latest.map(id -> image + "@" + id).orElse(image);
+        if (standsFor(image, wanted)) {
+            return Optional.of(new EngineAnswer.Done());
+        }
         try {
             turn.lockInterruptibly();
         } catch (InterruptedException e) {
             throw new InterruptedIOException("interrupted");
         }
         try {
-            return inspect(image).isPresent() ? Optional.of(new EngineAnswer.Done())
-                    : nodes.load(image, source);
+            Optional<EngineAnswer> loaded = standsFor(image, wanted)
+                    ? Optional.of(new EngineAnswer.Done()) : nodes.load(wanted, source);
+            if (loaded.isEmpty() && latest.isPresent()) {
+                throw new IOException("the managers' image " + image + " has just changed");
+            }
+            return loaded;
         } finally {
             turn.unlock();
         }
+    }
+
+    /// Whether the engine has the wanted image, and finds it by this name.
+    private boolean standsFor(String name, String wanted) throws IOException {
+        Optional<String> id = id(name);
+        return id.isPresent() && id.equals(id(wanted));
+    }
+
+    private Optional<String> id(String image) throws IOException {
+        return inspect(image).map(found -> found.str("Id"));
+    }
+
+    /// Whether the engine's image came from another node.
+    boolean isCopy(String image) throws IOException {
+        return received.hasId(id(image).orElse(""));
     }
 
     /// Copies an offered image to the sink, as `docker save` writes it. `image` is the offered

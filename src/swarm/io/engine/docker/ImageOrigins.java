@@ -109,7 +109,7 @@ public final class ImageOrigins {
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException absent) {
-            return Instant.MIN;
+            return Instant.EPOCH;
         }
     }
 }

@@ -24,6 +24,7 @@ import swarm.runtime.Time;
 /// An image without a digest is pulled even if the node has it, because its tag may have moved. The
 /// node's image is used if that pull fails, or if the registry does not answer quickly. An update
 /// waits longer for the answer than a restart does, because it is meant to bring a new image.
+/// For the same reason, an update compares a copy from another node with the managers' image.
 final class ImagePulls {
     private static final long ANSWER_MS = 30_000;
     /// A pull without progress for this long is reported as silent, already in the first answer.
@@ -79,7 +80,9 @@ final class ImagePulls {
         }
         synchronized (this) {
             pulls.remove(key, pull);
-            served.addLast(wanted.version());
+            if (answer instanceof EngineAnswer.Done) {
+                served.addLast(wanted.version());
+            }
             if (served.size() > SERVED_MAX) {
                 served.removeFirst();
             }
@@ -113,8 +116,8 @@ final class ImagePulls {
 
         Pull(EngineCall.EnsureImage wanted, boolean present) {
             this.wanted = wanted;
-            Timeouts quick = served.contains(wanted.version()) ? AGAIN : FIRST;
-            this.answer = CompletableFuture.supplyAsync(() -> present ? refresh(quick) : perform(),
+            boolean first = !wanted.restart() && !served.contains(wanted.version());
+            this.answer = CompletableFuture.supplyAsync(() -> present ? refresh(first) : perform(),
                     work -> thread = Thread.ofVirtual().name("pull").start(work));
         }
 
@@ -143,12 +146,24 @@ final class ImagePulls {
             }
         }
 
-        private EngineAnswer refresh(Timeouts quick) {
+        private EngineAnswer refresh(boolean first) {
+            EngineAnswer done = new EngineAnswer.Done();
             try {
-                fetch(quick);
-                return new EngineAnswer.Done();
+                boolean pulled = isPulledWithin(first ? FIRST : AGAIN);
+                if (!pulled && first && images.isCopy(wanted.image())) {
+                    return images.receive(wanted.image(), this::comesFrom).orElse(done);
+                }
+                return done;
+            } catch (IOException e) {
+                return api.failure(e);
+            }
+        }
+
+        private boolean isPulledWithin(Timeouts quick) {
+            try {
+                return fetch(quick) instanceof EngineAnswer.Done;
             } catch (IOException unanswered) {
-                return new EngineAnswer.Done();
+                return false;
             }
         }
 
