@@ -43,19 +43,24 @@ public final class Daemon {
         if (Runtime.getRuntime().availableProcessors() == 1) {
             System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "4");
         }
+        JdkFiles.loadAll();
         System.exit(new Daemon().run(List.of(args)));
     }
 
     private int run(List<String> args) {
         Thread.setDefaultUncaughtExceptionHandler(this::uncaught);
-        try (log) {
+        try {
             serve(Settings.of(args));
         } catch (IOException e) {
+            log.close();
             System.err.println("swarm: " + (e.getMessage() == null ? e : e.getMessage()));
             return 1;
         } catch (InterruptedException e) {
             return 1;
+        } catch (RuntimeException | Error e) {
+            fail(e);
         } finally {
+            log.close();
             stopped.countDown();
         }
         return status;
@@ -67,6 +72,7 @@ public final class Daemon {
                 SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
                 EngineGateway gateway =
                         EngineGateway.open(settings.engine(), settings.socket(), dir)) {
+            socket.adoptGroup(gateway.engine());
             memory.beginLoading(new MemoryShortage(dir.files()));
             NodeContext host = new NodeContext(dir, random,
                     gateway.engine(), hostname(settings), log, this::fail);
@@ -94,6 +100,7 @@ public final class Daemon {
             IdleCollector collector = IdleCollector.ofThisProcess();
             while (!over.await(IdleCollector.CHECK_MS, TimeUnit.MILLISECONDS)) {
                 collector.check();
+                socket.adoptGroup(gateway.engine());
             }
             announceStop(lifecycle.member());
             lifecycle.transferLeadership();
