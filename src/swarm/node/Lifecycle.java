@@ -202,7 +202,7 @@ public final class Lifecycle implements AutoCloseable {
         return switch (command) {
             case Route.Leave leave when leave.force() -> {
                 end(node.self(), List.of(), host.dir()::wipe);
-        host.dir().deleteRemoved();
+                host.dir().deleteRemoved();
                 yield ApiResponse.empty(200);
             }
             case Route.MembershipCommand _ when node.cause() != Suspended.Cause.LOCKED ->
