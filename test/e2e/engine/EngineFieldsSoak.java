@@ -57,7 +57,7 @@ class EngineFieldsSoak {
             String prefix = DockerApi.prefix(version.str("ApiVersion"));
             for (String target : List.of("/version", "/info", "/containers/json",
                     "/containers/box/json", "/images/busybox/json", "/networks", "/networks/net",
-                    "/events?since=1&until=" + (Instant.now().getEpochSecond() + 1))) {
+                    "/volumes", "/events?since=1&until=" + (Instant.now().getEpochSecond() + 1))) {
                 add(target, client.read(prefix + target).ok().text());
             }
             add("/images/load", client.ask("POST", prefix + "/images/load?quiet=0", "x").text());
