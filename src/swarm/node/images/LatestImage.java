@@ -22,9 +22,8 @@ record LatestImage(StreamBroker streams, View view) {
     Optional<String> find(NodeId asker, String name) throws IOException {
         List<ImageChoice.Candidate> candidates = new ArrayList<>();
         for (Node node : view.nodes()) {
-            Node.State state = node.status().state();
-            boolean mayAnswer = state == Node.State.READY || state == Node.State.UNKNOWN;
-            if (node.spec().role() == Node.Role.MANAGER && mayAnswer && !node.id().equals(asker)) {
+            boolean manages = node.spec().role() == Node.Role.MANAGER;
+            if (manages && node.reports() && !node.id().equals(asker)) {
                 candidates.addAll(ask(node, name));
             }
         }

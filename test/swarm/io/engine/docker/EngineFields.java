@@ -29,7 +29,7 @@ public final class EngineFields {
 
     /// Returns the chains that end none of these paths. `FirewallBackend` is read in the engine's
     /// own version, and an engine without it has only iptables. One without `CDISpecDirs` has no
-    /// CDI.
+    /// CDI, and `DiscoveredDevices` is read only from engines that have it.
     public static List<String> missing(Collection<String> paths) throws IOException {
         TreeSet<String> chains = new TreeSet<>();
         try (Stream<Path> files =
@@ -40,7 +40,8 @@ public final class EngineFields {
                         chains.add(chain.group().replaceAll("\\s|\\w+\\(\"|\"\\)", "")));
             }
         }
-        assertTrue(chains.remove(".FirewallBackend.Driver") && chains.remove(".CDISpecDirs"));
+        assertTrue(chains.remove(".FirewallBackend.Driver") && chains.remove(".CDISpecDirs")
+                && chains.remove(".DiscoveredDevices"));
         return chains.stream().filter(chain -> paths.stream().noneMatch(its -> its.endsWith(chain)))
                 .toList();
     }
