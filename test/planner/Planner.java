@@ -1,0 +1,405 @@
+package planner;
+
+import planner.Action.Step;
+import planner.Action.Wait;
+import planner.Facts.NodeState;
+import planner.Facts.Stage;
+import planner.Facts.Task;
+import swarm.core.model.NodeId;
+import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.model.Version;
+
+/// Decides the next action for one slot. It has no store, no history and no clock.
+///
+/// The `current` task does the work, in the slot's `own` version. If there is a [Reason] for
+/// another task, the slot gets one `candidate`, which is placed, prepared, started and promoted. A
+/// candidate that no longer fits is dropped. An update, a rollback or a rebalance gives the slot a
+/// turn. The turn's version, `next`, becomes the slot's own only with the promotion, so a turn that
+/// is returned has changed nothing. Without a turn, `next` is `own`.
+///
+/// After STOP another task follows at once, and after RESTART with a delay. COMPLETE, GIVE_UP and
+/// ABANDON finish the slot: only another version runs in it again. The first START with local data
+/// stores the slot's home.
+///
+/// Time arrives as facts: a node that stays DOWN becomes GONE, a DRAINING one becomes DRAINED, and
+/// a task that has been RUNNING for 30 seconds is PROVED. A candidate is REJECTED by its node,
+/// REFUSED if only its turn keeps it from finding one, and BLOCKED if it needs an old task's room.
+/// A policy `runsOnce` if its restart condition is `none`.
+///
+/// Departs: Docker stops the old task before the new one has a node or its image. It also stops
+/// the tasks of a lost or drained node at once (moby issue 34139).
+public final class Planner {
+    /// Why the slot needs another task.
+    private enum Reason { NONE, EMPTY, LOST, DRAIN, MISPLACED, TURN }
+
+    private final StoredSlot slot;
+    private final Facts facts;
+    private final Facts.Service service;
+    private final Policy own;
+    private final Policy next;
+    private final Task current;
+    private final Task candidate;
+
+    public Planner(StoredSlot slot, Facts facts) {
+        this.slot = slot;
+        this.facts = facts;
+        this.service = facts.service();
+        this.own = facts.own();
+        this.next = facts.next();
+        this.current = facts.current();
+        this.candidate = facts.candidate();
+    }
+
+    /// Returns the action of the first rule that fits. After a step the caller asks again.
+    public Action decide() {
+        if (firstStartHasFailed()) {
+            return Step.RELEASE_HOME;
+        }
+        if (currentHasSettled()) {
+            return Step.ADOPT_HOME;
+        }
+        if (rollbackUndoesMove()) {
+            return Step.RESTORE_HOME;
+        }
+        if (!service.wantsSlot()) {
+            return slot.isReset() ? Wait.UNWANTED : Step.RESET;
+        }
+        if (slot.changesVersion() && (service.isJob() || fixedNodeIsExcluded())) {
+            return Step.RESET;
+        }
+        if (current.stage().endedByItself()) {
+            return applyRestartPolicy();
+        }
+        if (current.is(Stage.INTERRUPTED)) {
+            return stopCurrent();
+        }
+        if (currentIsEvicted()) {
+            boolean returnsWithNode = service.isGlobal() && !service.isJob();
+            return returnsWithNode ? Step.STOP : stopCurrent();
+        }
+        if (candidateTakesOver()) {
+            return Step.PROMOTE;
+        }
+        if (turnHasFailed()) {
+            return Step.RETURN_TURN;
+        }
+        if (candidate.exists() && !candidateFits()) {
+            return Step.DROP;
+        }
+        return reason() == Reason.NONE ? rest() : advanceCandidate();
+    }
+
+    // The current task
+
+    private Step applyRestartPolicy() {
+        if (hasDoneTheWork(current, own)) {
+            return Step.COMPLETE;
+        }
+        boolean attemptsUsedUp = own.limitsAttempts() && slot.attempts() >= own.maxAttempts();
+        return own.runsOnce() || attemptsUsedUp ? Step.GIVE_UP : Step.RESTART;
+    }
+
+    private static boolean hasDoneTheWork(Task task, Policy policy) {
+        return task.is(Stage.COMPLETE) && policy.restart() != Condition.ANY;
+    }
+
+    private Step stopCurrent() {
+        return own.runsOnce() ? Step.ABANDON : Step.STOP;
+    }
+
+    /// Returns whether the current task stops even without a successor. A lost task that can be
+    /// replaced stays, since its node may be back first. A replicated job's task ends where it is.
+    private boolean currentIsEvicted() {
+        if (!current.exists()) {
+            return false;
+        }
+        boolean endsWhereItIs = service.isJob() && !service.isGlobal();
+        return switch (stateOf(current)) {
+            case UP -> own.excludes(current.node()) && !own.hasData() && !endsWhereItIs;
+            case PAUSED, DOWN -> false;
+            case DRAINING -> !endsWhereItIs && !servesDuringDrain();
+            case DRAINED -> !endsWhereItIs;
+            case GONE -> own.runsOnce();
+        };
+    }
+
+    private boolean servesDuringDrain() {
+        return service.startsFirst() && !own.hasData() && isMovable();
+    }
+
+    /// Returns whether the swarm may interrupt the current task, to run it on another node.
+    private boolean isMovable() {
+        return !own.runsOnce() && !service.isJob() && !service.isGlobal();
+    }
+
+    private Reason reason() {
+        if (!current.exists()) {
+            return slot.isFinished() ? turnOrNone() : Reason.EMPTY;
+        }
+        if (stateOf(current).isLost() && !own.runsOnce()) {
+            return Reason.LOST;
+        }
+        if (stateOf(current).isDrained() && isMovable()) {
+            return Reason.DRAIN;
+        }
+        boolean excluded = stateOf(current) == NodeState.UP && own.excludes(current.node());
+        if (excluded && isMovable() || currentMustGoHome()) {
+            return Reason.MISPLACED;
+        }
+        return turnOrNone();
+    }
+
+    private Reason turnOrNone() {
+        return slot.hasTurn() ? Reason.TURN : Reason.NONE;
+    }
+
+    /// Names the state of a slot that needs no other task.
+    private Wait rest() {
+        return switch (slot.phase()) {
+            case COMPLETED -> Wait.COMPLETED;
+            case GIVEN_UP -> Wait.NO_ATTEMPT_LEFT;
+            case ABANDONED -> Wait.NOT_REPEATED;
+            case OPEN, DELAYED -> {
+                if (stateOf(current).isLost()) {
+                    yield Wait.FOR_LOST_NODE;
+                }
+                yield current.is(Stage.STARTING) ? Wait.FOR_START : Wait.NONE;
+            }
+        };
+    }
+
+    // The candidate
+
+    /// Beside a current task, a candidate must first run, or do the slot's work.
+    private boolean candidateTakesOver() {
+        if (candidateHas(slot.version()) && hasDoneTheWork(candidate, own)) {
+            return true;
+        }
+        if (candidateHas(slot.nextVersion()) && hasDoneTheWork(candidate, next)) {
+            return true;
+        }
+        if (!candidateFits() || turnHasFailed()) {
+            return false;
+        }
+        return current.exists() ? candidate.stage().isRunning() : candidate.stage().mayRun();
+    }
+
+    private boolean candidateFits() {
+        boolean needed = reason() != Reason.NONE && candidateHas(slot.nextVersion());
+        if (!needed || candidate.is(Stage.INTERRUPTED)) {
+            return false;
+        }
+        return candidate.placement().isEmpty() || mayRunOn(candidate.node());
+    }
+
+    private boolean candidateHas(Version version) {
+        return candidate.exists() && slot.candidate().orElseThrow().version().equals(version);
+    }
+
+    /// Returns whether a node may have the candidate. The scheduler chooses among these nodes.
+    public boolean mayRunOn(NodeId node) {
+        if (!stateOf(node).keepsTasks() || next.excludes(node)) {
+            return false;
+        }
+        if (service.isGlobal()) {
+            return node.equals(fixedNode());
+        }
+        if (isBoundToHome(next)) {
+            return node.equals(home().node());
+        }
+        if (slot.turn() instanceof Turn.Rebalance(NodeId target)) {
+            return node.equals(target);
+        }
+        return true;
+    }
+
+    /// A turn that no node takes may wait, but not while the slot needs a task for another reason.
+    /// A host's fault is not the turn's failure, unless the candidate must not run twice.
+    private boolean turnHasFailed() {
+        if (slot.turn() instanceof Turn.Rebalance(NodeId target) && !mayRebalanceTo(target)) {
+            return true;
+        }
+        if (!slot.hasTurn() || !candidateHas(slot.nextVersion())) {
+            return false;
+        }
+        return switch (candidate.stage()) {
+            case ABSENT, PENDING, BLOCKED, PREPARING, PREPARED -> false;
+            case REFUSED -> reason() != Reason.TURN;
+            case STARTING, RUNNING, PROVED, OVERDUE, INTERRUPTED ->
+                    next.runsOnce() && !candidateFits();
+            case REJECTED, COMPLETE, FAILED -> true;
+        };
+    }
+
+    private boolean mayRebalanceTo(NodeId target) {
+        return isMovable() && !own.hasHome() && !slot.isFinished() && mayRunOn(target);
+    }
+
+    private Action advanceCandidate() {
+        return switch (candidate.stage()) {
+            case ABSENT -> fixedNodeIsClosed() ? Wait.FOR_NODE : Step.CREATE;
+            case PENDING, REFUSED -> isBoundToHome(next) ? Wait.FOR_HOME : Wait.FOR_NODE;
+            case PREPARING -> mayStartUnprepared() ? handOver() : Wait.FOR_PREPARATION;
+            case BLOCKED, PREPARED -> handOver();
+            case STARTING, RUNNING, PROVED, OVERDUE -> Wait.FOR_START;
+            case REJECTED, COMPLETE, FAILED, INTERRUPTED -> replaceFailedCandidate();
+        };
+    }
+
+    private boolean fixedNodeIsClosed() {
+        return fixedNodeIsExcluded() || service.isGlobal() && stateOf(fixedNode()) != NodeState.UP;
+    }
+
+    private boolean fixedNodeIsExcluded() {
+        return service.isGlobal() && next.excludes(fixedNode());
+    }
+
+    /// An early start saves a round trip to the node, where its failure would cost nothing.
+    private boolean mayStartUnprepared() {
+        return !slot.hasTurn() && !isExclusive() && !next.runsOnce();
+    }
+
+    /// Beside a current task the failure costs no attempt. Otherwise the candidate is promoted, so
+    /// that the restart policy applies to it.
+    private Action replaceFailedCandidate() {
+        if (isDelayed()) {
+            return Wait.FOR_RESTART_DELAY;
+        }
+        return current.exists() ? Step.RETRY : Step.PROMOTE;
+    }
+
+    private boolean isDelayed() {
+        return slot.phase() == StoredSlot.Phase.DELAYED && !slot.changesVersion();
+    }
+
+    // From the current task to the candidate
+
+    /// Starts the candidate. Only here does a task stop for a successor that does not run yet.
+    private Action handOver() {
+        if (isDelayed()) {
+            return Wait.FOR_RESTART_DELAY;
+        }
+        if (service.holdsRestarts() && !slot.changesVersion()) {
+            return Wait.FOR_ROLLBACK;
+        }
+        if (mayWorkUnseen(current) || facts.stopping().stream().anyMatch(this::mayWorkUnseen)) {
+            return Wait.FOR_LOST_NODE;
+        }
+        if (facts.stopping().stream().anyMatch(this::isAwaited)) {
+            return Wait.FOR_OLD_TASK;
+        }
+        if (current.exists() && currentStopsFirst()) {
+            return wasMovedByOperator() ? Step.STOP : stopCurrent();
+        }
+        return candidate.is(Stage.BLOCKED) ? Wait.FOR_OLD_TASK : Step.START;
+    }
+
+    /// Returns whether two tasks at once would write the same data, or do the same job.
+    private boolean isExclusive() {
+        return next.hasData() || service.isJob();
+    }
+
+    private boolean mayWorkUnseen(Task task) {
+        return task.exists() && isExclusive() && stateOf(task) == NodeState.DOWN;
+    }
+
+    private boolean isAwaited(Task old) {
+        if (stateOf(old).isLost()) {
+            return false;
+        }
+        return next.hasData() || !service.startsFirst() && !old.is(Stage.OVERDUE);
+    }
+
+    private boolean currentStopsFirst() {
+        return candidate.is(Stage.BLOCKED) || switch (reason()) {
+            case NONE, EMPTY, DRAIN -> false;
+            case LOST -> isExclusive();
+            case MISPLACED -> true;
+            case TURN -> !service.startsFirst();
+        };
+    }
+
+    // The home
+
+    /// Returns whether a task with this policy may start only at the slot's home.
+    private boolean isBoundToHome(Policy policy) {
+        if (slot.home().isEmpty()) {
+            return false;
+        }
+        return switch (policy.data()) {
+            case NONE, SHARED -> false;
+            case LOCAL -> !isBarred(home().node(), policy) && !facts.homeWaitOver();
+            case PINNED -> true;
+        };
+    }
+
+    private boolean isBarred(NodeId node, Policy policy) {
+        return stateOf(node).isDrained() || policy.excludes(node);
+    }
+
+    private boolean currentIsAway() {
+        return own.hasHome() && slot.home().isPresent() && !current.node().equals(home().node());
+    }
+
+    private boolean wasMovedByOperator() {
+        return currentIsAway() && home().moved();
+    }
+
+    private boolean currentMustGoHome() {
+        if (!currentIsAway() || !isBoundToHome(own)) {
+            return false;
+        }
+        boolean homeIsBack = stateOf(home().node()) == NodeState.UP;
+        return wasMovedByOperator() || homeIsBack && isMovable();
+    }
+
+    /// Returns whether the current task's node becomes the home. A slot has a task and no home if a
+    /// label has just declared its data. Only for a job is an exit with 0 a proof: a service may
+    /// also exit like that because its data is missing.
+    private boolean currentHasSettled() {
+        if (!current.exists() || current.is(Stage.REJECTED) || !own.hasHome()) {
+            return false;
+        }
+        if (slot.home().isEmpty()) {
+            return true;
+        }
+        boolean proved = current.is(Stage.PROVED) || service.isJob() && current.is(Stage.COMPLETE);
+        return proved && currentIsAway() && !currentMustGoHome() && !isRollingBack();
+    }
+
+    private boolean firstStartHasFailed() {
+        if (slot.home().isEmpty() || home().claimant().isEmpty()) {
+            return false;
+        }
+        Task claimant = home().claimant().equals(slot.current()) ? current : candidate;
+        return claimant.is(Stage.REJECTED);
+    }
+
+    private boolean rollbackUndoesMove() {
+        if (!isRollingBack() || slot.home().isEmpty() || home().beforeUpdate().isEmpty()) {
+            return false;
+        }
+        NodeId former = home().beforeUpdate().orElseThrow();
+        return !former.equals(home().node()) && !isBarred(former, next);
+    }
+
+    private boolean isRollingBack() {
+        return slot.turn() instanceof Turn.Rollback;
+    }
+
+    private NodeId fixedNode() {
+        return service.fixedNode().orElseThrow();
+    }
+
+    private Home home() {
+        return slot.home().orElseThrow();
+    }
+
+    private NodeState stateOf(Task task) {
+        return stateOf(task.node());
+    }
+
+    private NodeState stateOf(NodeId node) {
+        return facts.nodes().get(node);
+    }
+}

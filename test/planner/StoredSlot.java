@@ -1,0 +1,117 @@
+package planner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
+import swarm.core.model.Version;
+
+/// The stored state of one replica. Only the [Transition] gives roles to tasks. The methods `onX`
+/// are the changes that others may make.
+///
+/// - `version`: the spec of the current task, and of its restarts.
+/// - `current`: the task that does the work.
+/// - `candidate`: the task that is to take its place.
+/// - `stopping`: the former tasks that may still run.
+/// - `attempts`: the restarts of this version within the policy's window; 0 without a limit.
+///
+/// Invariants: a task has at most one role. A finished slot has no current task.
+public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
+        Optional<Candidate> candidate, List<TaskId> stopping, Phase phase, long attempts,
+        Optional<Home> home) {
+
+    public record Candidate(TaskId id, Version version) { }
+
+    /// Whether a further task of the slot's version may start: now, after the delay, or never.
+    public enum Phase { OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED }
+
+    public static StoredSlot empty(Version version) {
+        return new StoredSlot(version, new Turn.None(), Optional.empty(), Optional.empty(),
+                List.of(), Phase.OPEN, 0, Optional.empty());
+    }
+
+    /// Returns the version that a candidate must have.
+    public Version nextVersion() {
+        return switch (turn) {
+            case Turn.Update(Version next) -> next;
+            case Turn.Rollback(Version previous) -> previous;
+            case Turn.None _, Turn.Rebalance _ -> version;
+        };
+    }
+
+    public boolean hasTurn() {
+        return !(turn instanceof Turn.None);
+    }
+
+    public boolean changesVersion() {
+        return !nextVersion().equals(version);
+    }
+
+    boolean isFinished() {
+        return phase != Phase.OPEN && phase != Phase.DELAYED;
+    }
+
+    /// Returns whether nothing is left but the home and the tasks that stop.
+    boolean isReset() {
+        return equals(empty(version).withHome(home).withRoles(Optional.empty(), Optional.empty(),
+                stopping));
+    }
+
+    /// Returns how often an agent without a manager may restart the current task, under a limit.
+    public long attemptsLeft(long maxAttempts) {
+        return maxAttempts - attempts;
+    }
+
+    /// Gives a turn, replaces it, or takes it back.
+    public StoredSlot onTurn(Turn next) {
+        return new StoredSlot(version, next, current, candidate, stopping, phase, attempts, home);
+    }
+
+    /// Handles `service move`, which also accepts the data that was left on other nodes.
+    public StoredSlot onMove(NodeId node) {
+        return withHome(Optional.of(Home.at(node).withMoved(true)));
+    }
+
+    /// Handles the end or the deletion of a former task.
+    public StoredSlot onStopped(TaskId task) {
+        List<TaskId> rest = new ArrayList<>(stopping);
+        rest.remove(task);
+        return withRoles(current, candidate, List.copyOf(rest));
+    }
+
+    public StoredSlot onDelayOver() {
+        return phase == Phase.DELAYED ? withPhase(Phase.OPEN) : this;
+    }
+
+    /// Counts the restarts of the current task that its agent reports, under a limit.
+    public StoredSlot onAgentRestarts(long restarts) {
+        return withAttempts(attempts + restarts);
+    }
+
+    /// Handles an attempt that leaves the policy's window. A finished slot stays finished.
+    public StoredSlot onAttemptExpired() {
+        return withAttempts(attempts - 1);
+    }
+
+    StoredSlot withVersion(Version next) {
+        return new StoredSlot(next, turn, current, candidate, stopping, phase, attempts, home);
+    }
+
+    StoredSlot withRoles(Optional<TaskId> current, Optional<Candidate> candidate,
+            List<TaskId> stopping) {
+        return new StoredSlot(version, turn, current, candidate, stopping, phase, attempts, home);
+    }
+
+    StoredSlot withPhase(Phase next) {
+        return new StoredSlot(version, turn, current, candidate, stopping, next, attempts, home);
+    }
+
+    StoredSlot withAttempts(long next) {
+        return new StoredSlot(version, turn, current, candidate, stopping, phase, next, home);
+    }
+
+    StoredSlot withHome(Optional<Home> next) {
+        return new StoredSlot(version, turn, current, candidate, stopping, phase, attempts, next);
+    }
+}

@@ -1,0 +1,123 @@
+package planner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import planner.StoredSlot.Candidate;
+import planner.StoredSlot.Phase;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
+
+/// Applies a step of the [Planner] to a slot, under the facts from which it was decided. `newId`
+/// names the task that a step creates.
+///
+/// Invariant: a task that loses its role while it may run is added to `stopping`.
+public record Transition(Facts facts, Supplier<TaskId> newId) {
+    public StoredSlot apply(StoredSlot slot, Action.Step step) {
+        return switch (step) {
+            case CREATE -> create(slot);
+            case START -> start(slot);
+            case PROMOTE -> promote(slot);
+            case DROP -> drop(slot);
+            case RETRY -> create(drop(slot)).withPhase(Phase.DELAYED);
+            case RETURN_TURN -> drop(slot).onTurn(new Turn.None());
+            case STOP -> stop(slot);
+            case RESTART -> countAttempt(stop(slot)).withPhase(Phase.DELAYED);
+            case COMPLETE -> stop(slot).withPhase(Phase.COMPLETED);
+            case GIVE_UP -> stop(slot).withPhase(Phase.GIVEN_UP);
+            case ABANDON -> stop(slot).withPhase(Phase.ABANDONED);
+            case RESET -> endTurn(stop(drop(slot))).withPhase(Phase.OPEN).withAttempts(0);
+            case ADOPT_HOME -> settle(slot, facts.current().node());
+            case RESTORE_HOME -> settle(slot, home(slot).beforeUpdate().orElseThrow());
+            case RELEASE_HOME -> slot.withHome(Optional.empty());
+        };
+    }
+
+    private StoredSlot create(StoredSlot slot) {
+        Candidate candidate = new Candidate(newId.get(), slot.nextVersion());
+        return slot.withRoles(slot.current(), Optional.of(candidate), slot.stopping());
+    }
+
+    private StoredSlot start(StoredSlot slot) {
+        StoredSlot started = facts.next().hasHome() ? with(slot, homeAfterStart(slot)) : slot;
+        return slot.current().isEmpty() ? promote(started) : started;
+    }
+
+    private Home homeAfterStart(StoredSlot slot) {
+        NodeId node = facts.candidate().node();
+        if (slot.home().isEmpty()) {
+            return Home.at(node).withClaimant(slot.candidate().map(Candidate::id));
+        }
+        return home(slot).afterVisit(node);
+    }
+
+    private StoredSlot promote(StoredSlot slot) {
+        Candidate candidate = slot.candidate().orElseThrow();
+        StoredSlot vacant = stop(slot).withPhase(Phase.OPEN);
+        vacant = vacant.withHome(vacant.home().map(home -> home.withMoved(false)));
+        StoredSlot filled =
+                vacant.withRoles(Optional.of(candidate.id()), Optional.empty(), vacant.stopping());
+        return candidate.version().equals(slot.nextVersion()) ? endTurn(filled) : filled;
+    }
+
+    /// Each version has its own attempts, and makes the move of the version before it final.
+    private StoredSlot endTurn(StoredSlot slot) {
+        StoredSlot ended = slot.onTurn(new Turn.None());
+        if (!slot.changesVersion()) {
+            return ended;
+        }
+        StoredSlot updated = ended.withVersion(slot.nextVersion()).withAttempts(0);
+        if (slot.home().isEmpty()) {
+            return updated;
+        }
+        NodeId node = home(slot).node();
+        boolean movedByUpdate = facts.next().excludes(node) && !facts.own().excludes(node);
+        Optional<NodeId> former = movedByUpdate ? Optional.of(node) : Optional.empty();
+        return with(updated, home(slot).withBeforeUpdate(former));
+    }
+
+    private StoredSlot countAttempt(StoredSlot slot) {
+        return facts.own().limitsAttempts() ? slot.withAttempts(slot.attempts() + 1) : slot;
+    }
+
+    private StoredSlot stop(StoredSlot slot) {
+        if (slot.current().isEmpty()) {
+            return slot;
+        }
+        StoredSlot rest = slot.withRoles(Optional.empty(), slot.candidate(), slot.stopping());
+        return retire(rest, slot.current().orElseThrow(), facts.current());
+    }
+
+    /// Beside a current task, a restart delay is the candidate's, and ends with it.
+    private StoredSlot drop(StoredSlot slot) {
+        if (slot.candidate().isEmpty()) {
+            return slot;
+        }
+        StoredSlot rest = slot.withRoles(slot.current(), Optional.empty(), slot.stopping());
+        StoredSlot dropped = retire(rest, slot.candidate().orElseThrow().id(), facts.candidate());
+        return slot.current().isPresent() ? dropped.onDelayOver() : dropped;
+    }
+
+    private static StoredSlot retire(StoredSlot slot, TaskId id, Facts.Task task) {
+        List<TaskId> stopping = new ArrayList<>(slot.stopping());
+        if (task.stage().mayRun()) {
+            stopping.add(id);
+        }
+        StoredSlot rest = slot.withRoles(slot.current(), slot.candidate(), List.copyOf(stopping));
+        boolean claims = slot.home().isPresent() && home(slot).claimant().equals(Optional.of(id));
+        return claims ? with(rest, home(slot).withClaimant(Optional.empty())) : rest;
+    }
+
+    private static StoredSlot settle(StoredSlot slot, NodeId node) {
+        return with(slot, slot.home().isEmpty() ? Home.at(node) : home(slot).leftFor(node));
+    }
+
+    private static StoredSlot with(StoredSlot slot, Home home) {
+        return slot.withHome(Optional.of(home));
+    }
+
+    private static Home home(StoredSlot slot) {
+        return slot.home().orElseThrow();
+    }
+}
