@@ -54,7 +54,7 @@ SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders 
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 APART  := sh test/run/world.sh
 
-.PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
+.PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
 .DELETE_ON_ERROR:
 
 all: swarm.jar            ## build ./swarm.jar (the default); the same sources give the same bytes
@@ -97,6 +97,9 @@ sessions: build/tests.stamp ## replay the sessions that were recorded with Docke
 # Long runs, started by hand; the tests have a short round of each. The programs check the arguments.
 sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
 	@$(SIMULATOR) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
+
+explore: build/tests.stamp ## search the states of a slot, or a part: make explore NAME=hosts ONLY=pinned
+	@$(SIMULATOR) explore.Explore '$(NAME)' '$(ONLY)'
 
 crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
 	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'

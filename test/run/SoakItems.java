@@ -2,6 +2,7 @@ package run;
 
 import bench.Bench;
 import e2e.CommandResult;
+import explore.Explore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,7 @@ public final class SoakItems {
         List<String> brief = List.of(args[2].split("\\s+"));
         List<String> simulator = List.of(args[3].split("\\s+"));
         soak.addTests(brief);
+        soak.addSearches(simulator);
         soak.addBugs(brief, simulator);
         soak.addSeeds(simulator, Long.parseLong(tree, 16));
         soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
@@ -69,6 +71,12 @@ public final class SoakItems {
         }
         for (String name : Bench.names()) {
             add("bench " + name, DEADLINE, java, BenchRound.class.getName(), name);
+        }
+    }
+
+    private void addSearches(List<String> java) {
+        for (String name : Explore.names()) {
+            add("explore " + name, CLASS_DEADLINE, java, Explore.class.getName(), name);
         }
     }
 

@@ -1,5 +1,6 @@
 package sim;
 
+import explore.Explore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +18,8 @@ import swarm.core.raft.PaperTest;
 import swarm.core.raft.RaftLogTest;
 
 /// Tests one planted bug from inside its class loader and reports what detected it. A test is one
-/// of the worlds, from seed 1 on (for raft also its unit tests afterwards), or one test class.
+/// of the worlds, from seed 1 on (for raft also its unit tests afterwards), the search of a slot's
+/// states, or one test class.
 public final class MutantRunner {
     /// The test of all mutants that do not name another one.
     static final String RAFT = "raft";
@@ -32,6 +34,8 @@ public final class MutantRunner {
     private static final int MAINTENANCE_SEEDS = 60;
     private static final String SITE = "site";
     private static final int SITE_SEEDS = 2;
+    /// The name of a part of the search follows.
+    private static final String EXPLORE = "explore ";
     private static final long ONE_FAULT_PERIOD = 1;
 
     private MutantRunner() {}
@@ -39,6 +43,10 @@ public final class MutantRunner {
     /// Returns the first seed that fails and its error, or the tests that fail; empty if
     /// the bug is not detected.
     public static String run(String test) throws ClassNotFoundException {
+        if (test.startsWith(EXPLORE)) {
+            List<String> part = List.of(test.substring(EXPLORE.length()));
+            return Explore.firstStory(part, "", _ -> { }).lines().findFirst().orElse("");
+        }
         return switch (test) {
             case RAFT -> {
                 String found = firstSeed(RAFT_SEEDS, seed -> new RaftWorld(seed).run(RAFT_SECONDS));

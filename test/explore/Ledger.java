@@ -1,0 +1,40 @@
+package explore;
+
+import java.util.List;
+import swarm.core.model.NodeId;
+
+/// The user's account of the programs and volumes, which the [Promises] keep. The planner never
+/// reads it. Each field is also listed in [World#parts].
+final class Ledger {
+    /// Whether a version's program is still to run, or must not be started again.
+    enum Work { DUE, OVER }
+
+    Work work = Work.DUE;
+    Work otherWork = Work.DUE;
+    /// The restarts that count against `max_attempts`.
+    int failures;
+    /// Whether a program has ended less than a restart delay ago.
+    boolean delayed;
+    /// The node whose volume has the rows that the user expects; null before the first write.
+    NodeId rows;
+    /// The node of the rows if the last update has excluded it; otherwise null.
+    NodeId rowsBeforeUpdate;
+    /// The nodes whose volumes were written since the last move.
+    List<NodeId> written = List.of();
+    /// Whether the operator has moved the slot since the current program started.
+    boolean moved;
+
+    Ledger() {
+    }
+
+    Ledger(Ledger from) {
+        work = from.work;
+        otherWork = from.otherWork;
+        failures = from.failures;
+        delayed = from.delayed;
+        rows = from.rows;
+        rowsBeforeUpdate = from.rowsBeforeUpdate;
+        written = from.written;
+        moved = from.moved;
+    }
+}

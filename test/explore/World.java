@@ -1,0 +1,217 @@
+package explore;
+
+import explore.Container.Program;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import planner.Action;
+import planner.Action.Step;
+import planner.Facts;
+import planner.Facts.NodeState;
+import planner.Facts.Stage;
+import planner.Home;
+import planner.Planner;
+import planner.Policy;
+import planner.StoredSlot;
+import planner.StoredSlot.Candidate;
+import planner.Transition;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
+import swarm.core.model.Version;
+
+/// One slot with its nodes and containers. An [Event] changes a copy; the fields hold values.
+///
+/// Renaming keeps the number of worlds finite. After each step the slot's version is called OWN,
+/// a task is named after its role, and the stopping tasks of a node are one, named after the node.
+final class World {
+    static final Version OWN = new Version(1);
+    static final Version OTHER = new Version(2);
+    private static final List<NodeId> NODES =
+            List.of(new NodeId("node1"), new NodeId("node2"), new NodeId("node3"));
+    private static final TaskId CURRENT = new TaskId("current");
+    private static final TaskId CANDIDATE = new TaskId("candidate");
+    private static final TaskId CREATED = new TaskId("created");
+
+    final Setup setup;
+    final Ledger ledger;
+    StoredSlot slot;
+    Policy own;
+    Policy other;
+    Container current = Container.NONE;
+    Container candidate = Container.NONE;
+    /// For each node, the stage of a task that was shut down. It runs until it reports its end.
+    List<Stage> leftovers;
+    List<NodeState> states;
+    boolean wanted = true;
+    boolean held;
+    boolean homeWaitOver;
+
+    World(Setup setup) {
+        this.setup = setup;
+        ledger = new Ledger();
+        slot = StoredSlot.empty(OWN);
+        own = setup.first();
+        other = setup.second();
+        leftovers = nodes().stream().map(_ -> Stage.ABSENT).toList();
+        states = nodes().stream().map(_ -> NodeState.UP).toList();
+    }
+
+    World(World from) {
+        setup = from.setup;
+        ledger = new Ledger(from.ledger);
+        slot = from.slot;
+        own = from.own;
+        other = from.other;
+        current = from.current;
+        candidate = from.candidate;
+        leftovers = from.leftovers;
+        states = from.states;
+        wanted = from.wanted;
+        held = from.held;
+        homeWaitOver = from.homeWaitOver;
+    }
+
+    /// Returns the values that tell this world from others. No field may be missing.
+    Object[] parts() {
+        return new Object[] {slot, own, other, current, candidate, leftovers, states, wanted, held,
+                homeWaitOver, ledger.work, ledger.otherWork, ledger.failures, ledger.delayed,
+                ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved};
+    }
+
+    List<NodeId> nodes() {
+        return NODES.subList(0, setup.nodes());
+    }
+
+    NodeState state(NodeId node) {
+        return states.get(NODES.indexOf(node));
+    }
+
+    Stage leftover(NodeId node) {
+        return leftovers.get(NODES.indexOf(node));
+    }
+
+    boolean reports(NodeId node) {
+        return !state(node).isLost();
+    }
+
+    /// Returns the stored home, or null.
+    NodeId home() {
+        return slot.home().map(Home::node).orElse(null);
+    }
+
+    Policy policy(Container task) {
+        return task.isNew() ? other : own;
+    }
+
+    void set(NodeId node, NodeState state) {
+        states = replaced(states, node, state);
+        homeWaitOver &= !node.equals(home()) || state == NodeState.GONE;
+    }
+
+    void setLeftover(NodeId node, Stage stage) {
+        leftovers = replaced(leftovers, node, stage);
+    }
+
+    private static <T> List<T> replaced(List<T> values, NodeId node, T value) {
+        List<T> next = new ArrayList<>(values);
+        next.set(NODES.indexOf(node), value);
+        return List.copyOf(next);
+    }
+
+    Action action() {
+        return planner(slot).decide();
+    }
+
+    Planner planner(StoredSlot stored) {
+        return new Planner(stored, facts(stored));
+    }
+
+    private Facts facts(StoredSlot stored) {
+        Map<NodeId, NodeState> nodes = new TreeMap<>();
+        nodes().forEach(node -> nodes.put(node, state(node)));
+        List<Facts.Task> stopping = new ArrayList<>();
+        for (TaskId id : stored.stopping()) {
+            NodeId node = new NodeId(id.text());
+            stopping.add(new Facts.Task(leftover(node), Optional.of(node)));
+        }
+        Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
+        return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
+                own, stored.changesVersion() ? other : own, current.facts(), candidate.facts(),
+                stopping, nodes, homeWaitOver);
+    }
+
+    /// Takes the planner's next step, as the leader would. A start has the given result.
+    void step(Program result) {
+        Step step = (Step) action();
+        StoredSlot next = new Transition(facts(slot), () -> CREATED).apply(slot, step);
+        Promises promises = new Promises(this);
+        if (step == Step.START) {
+            promises.onStart(result);
+            candidate = candidate.at(Stage.STARTING).with(result);
+        }
+        TaskId nextCurrent = next.current().orElse(null);
+        TaskId nextCandidate = next.candidate().map(Candidate::id).orElse(null);
+        if (current.exists() && !CURRENT.equals(nextCurrent)) {
+            promises.onCurrentShutDown();
+            shutDown(current);
+        }
+        if (candidate.exists() && !CANDIDATE.equals(nextCurrent)
+                && !CANDIDATE.equals(nextCandidate)) {
+            promises.onCandidateShutDown();
+            shutDown(candidate);
+        }
+        promises.onStored(next, CANDIDATE.equals(nextCurrent));
+        homeWaitOver &= Objects.equals(home(), next.home().map(Home::node).orElse(null));
+        slot = renamed(next);
+        current = task(nextCurrent, next);
+        candidate = task(nextCandidate, next);
+        if (!next.version().equals(OWN)) {
+            exchangeVersions();
+        }
+    }
+
+    private void shutDown(Container task) {
+        if (task.stage().mayRun()) {
+            setLeftover(task.node(), Stage.RUNNING);
+        }
+    }
+
+    private Container task(TaskId id, StoredSlot next) {
+        if (id == null) {
+            return Container.NONE;
+        }
+        if (id.equals(CREATED)) {
+            return Container.NONE.at(Stage.PENDING)
+                    .asNew(next.candidate().orElseThrow().version().equals(OTHER));
+        }
+        return id.equals(CURRENT) ? current : candidate;
+    }
+
+    private StoredSlot renamed(StoredSlot next) {
+        TreeSet<TaskId> stopping = new TreeSet<>();
+        for (TaskId id : next.stopping()) {
+            boolean hadRole = id.equals(CURRENT) || id.equals(CANDIDATE);
+            stopping.add(hadRole ? new TaskId(task(id, next).node().text()) : id);
+        }
+        Optional<Home> home = next.home();
+        if (next.current().isPresent() && home.flatMap(Home::claimant).equals(next.current())) {
+            home = Optional.of(home.orElseThrow().withClaimant(Optional.of(CURRENT)));
+        }
+        return new StoredSlot(OWN, next.turn(), next.current().map(_ -> CURRENT),
+                next.candidate().map(task -> new Candidate(CANDIDATE, task.version())),
+                List.copyOf(stopping), next.phase(), next.attempts(), home);
+    }
+
+    private void exchangeVersions() {
+        Promises.check(!slot.hasTurn() && !candidate.exists(), "an update is done twice");
+        Policy former = own;
+        own = other;
+        other = former;
+        held = false;
+        current = current.asNew(current.exists() && !current.isNew());
+    }
+}
