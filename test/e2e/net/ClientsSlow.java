@@ -139,6 +139,19 @@ class ClientsSlow {
         docker(worker, "rm -f later neighbour");
     }
 
+    /// The engine forwards a container's ports to the network of its gateway. Before version 28
+    /// that is always the first by name.
+    @Test void runningContainerKeepsItsGatewayIfTheEngineHasPriorities() throws IOException {
+        docker(worker, "network create proxies");
+        docker(worker, "run -d --name proxy -p 8097:80 --network proxies" + IDLE);
+        String route = "exec proxy ip route | grep default";
+        String before = docker(worker, route);
+        docker(worker, "network connect front proxy");
+        String api = docker(worker, "version -f {{.Server.APIVersion}}");
+        assertEquals(api.compareTo("1.48") >= 0, docker(worker, route).equals(before));
+        docker(worker, "rm -f proxy");
+    }
+
     @Test void containerFindsNamesAfterItHasLeftItsFirstNetwork() throws IOException {
         docker(manager, "network create -d overlay --attachable first");
         docker(worker, "run -d --name moved --network first" + IDLE);

@@ -26,8 +26,8 @@ class ComposeSoak {
                 image: busybox:lab
                 command: sleep 100000
                 init: true
-                networks: [default, front]
-            networks: {front: {external: true}}
+                networks: {default: {}, front: {}, fixed: {ipv4_address: 10.60.0.%d}}
+            networks: {front: {external: true}, fixed: {external: true}}
             """;
 
     @BeforeAll static void formSwarm() throws IOException {
@@ -43,10 +43,12 @@ class ComposeSoak {
         Path program = TestEngine.fetched("sid", "docker-compose").resolve("docker-compose");
         Files.createSymbolicLink(Files.createDirectory(files.resolve("cli-plugins"))
                 .resolve(program.getFileName()), program);
-        String compose = "--config " + files + " compose -p app -f "
-                + Files.writeString(files.resolve("c.yml"), COMPOSE);
+        String compose = "--config " + files + " compose -p app -f " + files.resolve("c.yml");
+        docker(manager, "network create -d overlay --attachable --subnet 10.60.0.0/24 fixed");
         for (Lab node : List.of(manager, worker)) {
+            Files.writeString(files.resolve("c.yml"), COMPOSE.formatted(node == manager ? 8 : 9));
             docker(node, compose + " up -d");
+            docker(node, compose + " up -d --force-recreate");
             String id = docker(node, compose + " ps -q");
             docker(node, compose + " up -d");
             assertEquals(id, docker(node, compose + " ps -q"));

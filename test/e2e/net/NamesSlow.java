@@ -3,6 +3,7 @@ package e2e.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import swarm.json.Json;
 
 /// Names on two hosts with engines, whose setting `dns` has two servers of `names.py`. The service
 /// `web` runs on the first host. The second has two clients on its network, `client` and `inside`,
@@ -137,6 +139,81 @@ class NamesSlow {
         String stray = "stray.test 192.0.2.";
         assertEquals(expected, ask(plain, questions).replaceFirst("stray.test .*", stray + 1));
         assertEquals(expected, ask(client, questions));
+    }
+
+    @Order(2)
+    @Test void copyOfAContainerHasItsSettingsAndItsNameServers() throws IOException {
+        String settings = "inspect -f '{{.HostConfig.Dns}} {{.HostConfig.DnsOptions}} "
+                + "{{.Config.Env}} {{.NetworkSettings.Networks.front.IPAddress}}' ";
+        for (String flags : List.of("", "--dns " + GATEWAY,
+                "--dns 10.77.0.202 --dns-option ndots:2")) {
+            docker(1, "run -d --name old --network front " + flags + " busybox:lab sleep 100000");
+            String before = docker(1, settings + "old");
+            String answers = ask(enter(1, "old"), "web plain.test other.test");
+            assertTrue(answers.contains(".test 192.0.2."), answers);
+            try (ApiClient api = new ApiClient(cluster.node(1))) {
+                Json.Obj old = api.read("/containers/old/json").json().asObj();
+                docker(1, "rm -f old");
+                createCopy(api, old, "copy", "front");
+            }
+            docker(1, "start copy");
+            assertEquals(before, docker(1, settings + "copy"));
+            assertEquals(answers, ask(enter(1, "copy"), "web plain.test other.test"));
+            docker(1, "rm -f copy");
+        }
+    }
+
+    /// Watchtower creates the copy on any one of the networks, disconnects it, and connects all.
+    @Order(2)
+    @Test void copyThatIsConnectedAgainHasItsAddressAndItsNameServers() throws IOException {
+        docker(1, "run -d --name twin --network front --dns 10.77.0.202 busybox:lab sleep 100000");
+        docker(1, "network connect own twin");
+        String address = address(1, "twin", "front");
+        String answers = ask(enter(1, "twin"), "web plain other.test");
+        for (String first : List.of("front", "own")) {
+            try (ApiClient api = new ApiClient(cluster.node(1))) {
+                Json.Obj old = api.read("/containers/twin/json").json().asObj();
+                docker(1, "rm -f twin");
+                createCopy(api, old, "twin", first);
+                docker(1, "network disconnect -f " + first + " twin");
+                for (String network : List.of("own", "front")) {
+                    api.ask("POST", "/networks/" + network + "/connect",
+                            Json.obj().with("Container", "twin")
+                            .with("EndpointConfig", endpoint(old, network)).text()).ok();
+                }
+            }
+            docker(1, "start twin");
+            assertEquals(address, address(1, "twin", "front"));
+            Lab.await("it gets the same answers",
+                    () -> ask(enter(1, "twin"), "web plain other.test").equals(answers));
+        }
+        docker(1, "rm -f twin");
+    }
+
+    private static void createCopy(ApiClient api, Json.Obj old, String name, String network)
+            throws IOException {
+        api.ask("POST", "/v1.41/containers/create?name=" + name, old.obj("Config")
+                .with("HostConfig", old.obj("HostConfig")).with("NetworkingConfig", Json.obj()
+                .with("EndpointsConfig", Json.obj().with(network, endpoint(old, network))))
+                .text()).ok();
+    }
+
+    private static Json.Obj endpoint(Json.Obj container, String network) {
+        return container.obj("NetworkSettings").obj("Networks").obj(network);
+    }
+
+    /// Compose creates a container before it stops the one that it replaces.
+    @Order(2)
+    @Test void successorIsCreatedWithTheAddressOfARunningContainer() throws IOException {
+        String fixed = " --network front --ip 10.50.0.222 busybox:lab sleep 100000";
+        docker(0, "run -d --name first" + fixed);
+        String id = docker(0, "create --name second" + fixed).substring(0, 12);
+        assertEquals("refused", docker(0, "start second || echo refused"));
+        docker(0, "rm -f first");
+        docker(0, "start second");
+        awaitAnswer(id, "10.50.0.222");
+        run(client, "busybox ping -c1 -W" + PATIENT + " 10.50.0.222");
+        docker(0, "rm -f second");
     }
 
     @Order(2)

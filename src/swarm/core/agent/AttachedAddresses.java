@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -91,7 +92,7 @@ final class AttachedAddresses {
                 out.add(new AgentOutput.ReleaseAddresses(removed));
             }
             List<Network.AttachmentStatus> changed = containers.stream()
-                    .map(AttachedAddresses::status).filter(this::isNews).toList();
+                    .map(container -> status(container, containers)).filter(this::isNews).toList();
             if (!changed.isEmpty()) {
                 out.add(new AgentOutput.ReportAttached(changed));
             }
@@ -99,10 +100,25 @@ final class AttachedAddresses {
     }
 
     /// A new container does not count as stopped, so that it has its names as soon as it runs.
-    private static Network.AttachmentStatus status(Container container) {
+    /// But it must not take the place of a running container that has the same address.
+    private Network.AttachmentStatus status(Container container, List<Container> all) {
+        boolean aboutToRun = container.state() == Container.State.CREATED
+                && !isAddressInUse(container, all);
         return new Network.AttachmentStatus(container.attachment(), container.name(),
                 TaskStatus.ContainerStatus.shortId(container.id()),
-                !container.alive() && container.state() != Container.State.CREATED);
+                !container.alive() && !aboutToRun);
+    }
+
+    private boolean isAddressInUse(Container container, List<Container> all) {
+        List<String> wanted = addresses(container).toList();
+        return all.stream().filter(Container::alive).flatMap(this::addresses)
+                .anyMatch(wanted::contains);
+    }
+
+    private Stream<String> addresses(Container container) {
+        return endpoints.stream()
+                .filter(endpoint -> endpoint.task().text().equals(container.attachment()))
+                .map(NetworkEndpoint::address);
     }
 
     private boolean isNews(Network.AttachmentStatus status) {

@@ -35,15 +35,10 @@ public final class NetworkAttachments {
                         answer(new TaskNetwork(network, List.of())));
             }
             String chosen = container.address();
-            AddressAllocator allocator = new AddressAllocator(latestView);
             refuseIf(!chosen.isEmpty() && !network.subnet().hasHost(chosen), 400,
                     cannot + "its subnet " + network.subnet() + " has no host " + chosen
                     + "; choose another --ip");
-            Optional<String> address = network.attachments().stream()
-                    .filter(known -> known.id().equals(container.id())).findFirst()
-                    .map(known -> known.address() + "/" + network.subnet().bits())
-                    .or(() -> chosen.isEmpty() ? allocator.address(network)
-                            : allocator.chosen(network, chosen));
+            Optional<String> address = address(latestView, network, container);
             refuseIf(address.isEmpty() && chosen.isEmpty(), 503, cannot + "it has no free address");
             refuseIf(address.isEmpty(), 409,
                     cannot + "address " + chosen + " is in use; choose another --ip");
@@ -51,11 +46,31 @@ public final class NetworkAttachments {
                     List.of(address.get()));
             List<Network.Attachment> now = new ArrayList<>(latestView.attachments(network).stream()
                     .filter(known -> !known.id().equals(container.id())).toList());
+            boolean waits = now.stream().anyMatch(
+                    other -> other.address().equals(attached.address()) && !other.stopped());
             now.add(new Network.Attachment(container.id(), container.node(), attached.address(),
-                    container.names(), container.nameservers()));
+                    container.names(), container.nameservers(), false, waits));
             return new WriteResult.Propose(
                     List.of(new Change.Update(network.withAttachments(now))), answer(attached));
         });
+    }
+
+    /// Returns the address for a container, with the prefix length; empty if it is not free.
+    /// Containers of one node may share a chosen address, because their engine starts only one of
+    /// them at a time. Compose creates a container before it removes the predecessor.
+    private static Optional<String> address(View view, Network network,
+            Network.Attachment container) {
+        String chosen = container.address();
+        for (Network.Attachment known : network.attachments()) {
+            boolean repeated = chosen.isEmpty() && known.id().equals(container.id());
+            boolean shared =
+                    known.address().equals(chosen) && known.node().equals(container.node());
+            if (repeated || shared) {
+                return Optional.of(known.address() + "/" + network.subnet().bits());
+            }
+        }
+        AddressAllocator allocator = new AddressAllocator(view);
+        return chosen.isEmpty() ? allocator.address(network) : allocator.chosen(network, chosen);
     }
 
     private static ApiResponse answer(TaskNetwork attached) {

@@ -158,7 +158,14 @@ public final class Names {
         return zones(client).stream().map(zone -> zone.table().network()).toList();
     }
 
+    /// Returns the container's own servers. A gateway is this server, and so does not count.
     private List<String> nameservers(String client) {
-        return container(client).map(NetworkEndpoint::nameservers).orElse(List.of());
+        return container(client).map(NetworkEndpoint::nameservers).orElse(List.of()).stream()
+                .filter(server -> !isGateway(server)).toList();
+    }
+
+    private boolean isGateway(String address) {
+        return zones.values().stream()
+                .anyMatch(zone -> zone.table().network().gateway().equals(address));
     }
 }

@@ -3,9 +3,11 @@ package swarm.node.gateway;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.api.ApiRequest;
@@ -14,7 +16,6 @@ import swarm.core.api.ApiRouter;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.ContainerSpec;
 import swarm.core.model.Network;
 import swarm.core.model.ResolverSettings;
 import swarm.core.model.TaskNetwork;
@@ -88,24 +89,43 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
             Json.Obj body, boolean there) throws IOException {
         SwarmNode node = lifecycle.member().orElseThrow();
         Json.Obj endpoint = body.obj("EndpointConfig");
-        ApiResponse answer = attach(node, name, new Network.Attachment(container.attachment(),
-                node.state().node(), endpoint.obj("IPAMConfig").str("IPv4Address"),
-                names(container.name(), inspected.obj("Config"), endpoint),
-                needsEngine(container, inspected) ? List.of(ResolverSettings.ENGINE) : List.of()));
+        Function<List<String>, ApiResponse> attachWith = servers -> attach(node, name,
+                new Network.Attachment(container.attachment(), node.state().node(),
+                        endpoint.obj("IPAMConfig").str("IPv4Address"),
+                        names(container.name(), inspected.obj("Config"), endpoint), servers));
+        ContainerResolver resolver = ContainerResolver.ofInspection(inspected);
+        boolean byEngine = needsEngine(container, inspected);
+        ApiResponse answer =
+                attachWith.apply(byEngine ? List.of(ResolverSettings.ENGINE) : resolver.own());
+        if (byEngine && answer.status() == 200 && resolver.asks(read(answer).network())) {
+            // The container returns to the network at which its engine asks for all other names.
+            answer = attachWith.apply(resolver.own());
+        }
         if (answer.status() != 200) {
             return answer;
         }
         TaskNetwork attached = read(answer);
         DockerNetworks bridges = engine.docker().orElseThrow().networks();
+        Json.Obj settings = addressed(keepingGateway(endpoint, attached, container), attached);
         ApiResponse done = bridges.create(() -> {
             Optional<ApiResponse> refused = prepare(node, attached.network(), bridges);
             return refused.isPresent() ? refused.get() : change(attached.network().name(),
-                    "connect", body.with("EndpointConfig", addressed(endpoint, attached)));
+                    "connect", body.with("EndpointConfig", settings));
         });
         if (done.status() != 200 && !there) {
             release(node, List.of(container.attachment()), attached.network().id());
         }
         return done;
+    }
+
+    /// Returns settings with which an overlay network does not become the gateway of a running
+    /// container, unless the user asks for that. The engine would move the container's ports, and
+    /// so cut their connections. Engines before 28 ignore this. (moby libnetwork, `Endpoint.Less`)
+    private static Json.Obj keepingGateway(Json.Obj endpoint, TaskNetwork attached,
+            Container container) {
+        boolean chosen = endpoint.num("GwPriority") != 0;
+        return !chosen && container.alive() && attached.network().isOverlay()
+                ? endpoint.with("GwPriority", -1) : endpoint;
     }
 
     /// Whether the engine's resolver is to answer the names that are not the swarm's. It would ask
@@ -153,10 +173,10 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
             if (engine.hasOwnNetwork(network)) {
                 continue;
             }
-            Json.Obj endpoint = body.obj("NetworkingConfig").obj("EndpointsConfig").obj(network);
+            Json.Obj endpoint = sent.obj("NetworkingConfig").obj("EndpointsConfig").obj(network);
             ApiResponse answer = attach(member.get(), network, new Network.Attachment(id,
                     member.get().state().node(), endpoint.obj("IPAMConfig").str("IPv4Address"),
-                    names(name, body, endpoint), texts(body.obj("HostConfig").arr("Dns"))));
+                    names(name, body, endpoint), ContainerResolver.ofRequest(sent).own()));
             if (answer.status() == 200 && read(answer).network().isOverlay()) {
                 attached.add(read(answer).network());
             }
@@ -168,9 +188,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
             }
             body = configured(body, network, read(answer), original);
         }
-        if (!attached.isEmpty()) {
-            body = withResolver(body, attached).with("Labels", body.obj("Labels").with(LABEL, id));
-        }
+        body = ContainerResolver.configured(body, attached, id);
         ApiResponse created = engine.ask(original, body == sent ? request.body() : bytes(body));
         if (created.status() != 201 && !attached.isEmpty()) {
             release(member.orElseThrow(), List.of(id), "");
@@ -179,11 +197,13 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
                 : ApiRouter.replaceEngineError(created.body()).orElse(created);
     }
 
-    /// Returns the networks that the container is to be on, by name or id.
+    /// Returns the networks that the container is to be on, by name or id. If the mode and an
+    /// endpoint mean the same network, the endpoint comes later, and so its settings count.
     private static List<String> networks(Json.Obj body) {
-        TreeSet<String> names = new TreeSet<>(
-                body.obj("NetworkingConfig").obj("EndpointsConfig").members().keySet());
+        LinkedHashSet<String> names = new LinkedHashSet<>();
         names.add(body.obj("HostConfig").str("NetworkMode"));
+        names.addAll(new TreeSet<>(
+                body.obj("NetworkingConfig").obj("EndpointsConfig").members().keySet()));
         return names.stream().filter(name -> !OWN.contains(name)
                 && !name.startsWith("container:")).toList();
     }
@@ -191,13 +211,9 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     /// Returns a container's name, its aliases on a network, and its host name.
     private static List<String> names(String name, Json.Obj config, Json.Obj endpoint) {
         List<String> names = new ArrayList<>(List.of(name));
-        names.addAll(texts(endpoint.arr("Aliases")));
+        endpoint.arr("Aliases").forEach(alias -> names.add(alias.asStr()));
         names.add(config.str("Hostname"));
         return names.stream().filter(its -> !its.isEmpty()).toList();
-    }
-
-    private static List<String> texts(List<Json> values) {
-        return values.stream().map(Json::asStr).toList();
     }
 
     /// Has the managers assign an address. Docker's client would answer status 404 by pulling the
@@ -233,28 +249,25 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         Json.Obj host = body.obj("HostConfig");
         Json.Obj endpoints = body.obj("NetworkingConfig").obj("EndpointsConfig");
         String network = attached.network().name();
-        Json.Obj placed = body.with("NetworkingConfig", Json.obj().with("EndpointsConfig",
-                endpoints.without(name).with(network, addressed(endpoints.obj(name), attached))));
-        if (!host.str("NetworkMode").equals(name)) {
-            return placed;
-        }
         Matcher version = VERSION.matcher(original.path());
-        Json.Obj first = placed.with("HostConfig", host.with("NetworkMode", network));
-        return !attached.network().isOverlay() || !version.lookingAt()
-                || DockerNetworks.severalAtOnce(version.group(1)) ? first
-                : first.with("MacAddress", TaskNetwork.macAddress(attached.address()));
-    }
-
-    /// Returns the body of the request with the name server of the swarm.
-    private static Json.Obj withResolver(Json.Obj body, List<Network> networks) {
-        Json.Obj host = body.obj("HostConfig");
-        ResolverSettings settings = new ResolverSettings(networks, new ContainerSpec.DnsConfig(
-                texts(host.arr("Dns")), List.of(), texts(host.arr("DnsOptions"))));
-        List<String> env = new ArrayList<>(texts(body.arr("Env")));
-        env.addAll(settings.environment(env));
-        return body.with("Env", Json.arr(env)).with("HostConfig", host
-                .with("Dns", Json.arr(settings.config().nameservers()))
-                .with("DnsOptions", Json.arr(settings.config().options())));
+        boolean versioned = version.lookingAt();
+        boolean several =
+                DockerNetworks.severalAtOnce(versioned ? version.group(1) : engine.apiVersion());
+        boolean first = host.str("NetworkMode").equals(name);
+        Json.Obj named = first ? body.with("HostConfig", host.with("NetworkMode", network)) : body;
+        boolean listed = endpoints.find(name).isPresent() || endpoints.find(network).isPresent();
+        if (!several && !listed && !endpoints.isEmpty()) {
+            // The engine takes only one network. The client connects the container to this later.
+            return named;
+        }
+        // An inspection has the endpoint by the network's name, and may have its id as the mode.
+        Json.Obj endpoint = endpoints.obj(endpoints.find(name).isPresent() ? name : network);
+        Json.Obj placed = named.with("NetworkingConfig", Json.obj().with("EndpointsConfig",
+                endpoints.without(name).with(network, addressed(endpoint, attached))));
+        if (first && versioned && !several && attached.network().isOverlay()) {
+            return placed.with("MacAddress", TaskNetwork.macAddress(attached.address()));
+        }
+        return placed;
     }
 
     /// Releases the addresses of containers on a network; on all if it is empty.

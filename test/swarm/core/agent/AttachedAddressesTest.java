@@ -64,6 +64,14 @@ final class AttachedAddressesTest {
         assertEquals(List.of("one"), released(1));
     }
 
+    @Test void newContainerCountsAsStoppedWhileAnotherRunsAtItsAddress() {
+        addresses.onAddressed(endpoints("old", "new"), 0);
+        assertEquals(List.of(new AgentOutput.ReportAttached(
+                List.of(new Network.AttachmentStatus("new", "new", "new", true)))),
+                outputs(0, container("old", Container.State.RUNNING),
+                        container("new", Container.State.CREATED)));
+    }
+
     @Test void stoppedContainerIsReportedUntilTheManagersHaveThat() {
         Container stopped = container("one", Container.State.EXITED);
         addresses.onAddressed(endpoints("one"), 0);

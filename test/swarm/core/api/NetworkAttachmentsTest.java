@@ -48,11 +48,31 @@ class NetworkAttachmentsTest {
     }
 
     @Test
+    void successorOnTheSameNodeSharesTheAddressAndHasNoNamesYet() {
+        attach("a", "c1", "10.50.0.77");
+        assertEquals(200, attach("a", "c2", "10.50.0.77").status());
+        assertEquals(List.of(false, true), swarm.view().networkTable().named("a").getFirst()
+                .attachments().stream().map(Network.Attachment::stopped).toList());
+        swarm.write(NetworkAttachments.detach(NODE, List.of("c1"), ""));
+        assertEquals(List.of("c2 10.50.0.77"), addresses("a"));
+    }
+
+    @Test
+    void containerThatIsConnectedAgainGetsTheAddressThatIsChosenThen() {
+        attach("a", "c1", "");
+        attach("a", "c1", "10.50.0.77");
+        attach("a", "c1", "");
+        assertEquals(List.of("c1 10.50.0.77"), addresses("a"));
+    }
+
+    @Test
     void addressIsRefusedUnlessItIsFreeAndInTheSubnet() {
         attach("a", "c1", "10.50.0.77");
         for (String taken : List.of("10.50.0.77", "10.50.0.1")) {
             assertEquals("Could not attach to network a: address " + taken + " is in use; choose "
-                    + "another --ip", attach("a", "c2", taken).message());
+                    + "another --ip", swarm.write(NetworkAttachments.attach("a",
+                            new Network.Attachment("c2", new NodeId("other"), taken, List.of("c2"),
+                                    List.of()))).message());
         }
         for (String outside : List.of("10.51.0.77", "10.50.0.0", "10.50.0.255", "x", "::1")) {
             assertEquals("Could not attach to network a: its subnet 10.50.0.0/24 has no host "
