@@ -41,8 +41,8 @@ class NetworkSlow {
             Lab.await("the services run again", () -> lab.docker("service", "ls", "--format",
                     "{{.Replicas}}").ok().text().equals("1/1\n2/2"));
             lab.docker("stack", "rm", "demo").ok();
-            assertEquals("", lab.docker("network", "ls", "-q", "--filter", "scope=swarm").ok()
-                    .text());
+            assertEquals("ingress", lab.docker("network", "ls", "--format", "{{.Name}}",
+                    "--filter", "scope=swarm").ok().text());
             Lab.await("the engine keeps no network", () -> CommandResult.run("docker", "-H", engine,
                     "network", "ls", "-q", "--filter", BRIDGES).ok().text().isEmpty());
         }

@@ -287,7 +287,7 @@ class OverlaySlow {
                 worker.docker("network", "prune", "-f").ok().text());
         assertEquals("Deleted Networks:\nunused\nown",
                 docker("network", "prune", "-f").ok().text());
-        assertEquals(List.of("alone", "back", "front"), overlays(cluster.node(0)));
+        assertEquals(List.of("alone", "back", "front", "ingress"), overlays(cluster.node(0)));
         assertEquals("10.50.0.77", worker.docker("start", "-a", "later").ok().text());
         worker.docker("rm", "later").ok();
         Lab.await("nobody uses the network", () ->
@@ -297,7 +297,9 @@ class OverlaySlow {
     @Order(7)
     @Test void workersShowTheirNetworks() throws IOException {
         Lab worker = cluster.node(host("web"));
-        Lab.await("the worker has both", () -> overlays(worker).equals(List.of("back", "front")));
+        Lab.await("the worker has both",
+                () -> overlays(worker).equals(List.of("back", "front", "ingress")));
+        worker.docker("network", "inspect", "ingress").ok();
         assertEquals("", worker.docker("network", "ls", "-q", "--filter", "driver=bridge",
                 "--filter", "name=^back$").ok().text());
         for (Lab node : List.of(cluster.node(CLIENT), worker)) {

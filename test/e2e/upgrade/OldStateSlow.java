@@ -139,8 +139,10 @@ class OldStateSlow {
 
     private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
-        assertEquals(before.arr("networks"), client.list("/networks").stream()
-                .filter(network -> network.str("Scope").equals("swarm"))
+        List<Json> stored = before.arr("networks").stream()
+                .filter(network -> !network.asObj().bool("Ingress")).toList();
+        assertEquals(stored, client.list("/networks").stream()
+                .filter(network -> network.str("Scope").equals("swarm") && !network.bool("Ingress"))
                 .map(network -> network.without("EnableIPv4")).toList());
         for (Json task : before.arr("tasks")) {
             Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();

@@ -31,9 +31,17 @@ public final class EngineNetworks {
     }
 
     /// The swarm's networks that a node takes part in, from the engine's list of their bridges.
-    public static ApiResponse joined(NetworkList asked, ApiResponse bridges) {
+    /// Each `member` of a swarm also has `ingress`.
+    public static ApiResponse joined(NetworkList asked, ApiResponse bridges, boolean member) {
         return bridges.status() != 200 ? bridges : ApiResponse.list(() -> asked.selected(
-                networks(bridges).map(EngineNetworks::shown)));
+                Stream.concat(networks(bridges).map(EngineNetworks::shown),
+                        member ? asked.ingress() : Stream.empty())));
+    }
+
+    /// Describes a network for a worker, which knows only `ingress` without its engine.
+    public static ApiResponse ofWorker(String name) {
+        return IngressNetwork.isMeantBy(name) ? ApiResponse.json(200, IngressNetwork.json())
+                : Messages.notFound("network", name);
     }
 
     /// The networks in an answer of the engine that are not bridges of the swarm's.

@@ -39,15 +39,9 @@ final class IngressNetwork {
 
     private IngressNetwork() { }
 
-    /// Returns the network as it is listed, while a service is on it.
-    static Optional<Json.Obj> listed(View view) {
-        return view.servicesThatOnlyPublish().stream().filter(service -> has(view, service))
-                .findFirst().map(_ -> NetworkApi.json(NETWORK).with("Ingress", true));
-    }
-
-    /// Returns the listed network if a client means it by this name or id.
-    static Optional<Json.Obj> find(View view, String text) {
-        return isMeantBy(text) ? listed(view) : Optional.empty();
+    /// Returns the network as it is listed.
+    static Json.Obj json() {
+        return NetworkApi.json(NETWORK).with("Ingress", true);
     }
 
     /// Whether a text is the network's name or the beginning of its id.

@@ -35,8 +35,10 @@ final class NetworkApi {
                 Network network = Lookup.network(view, id);
                 return ApiResponse.json(200, json(network, peers(network, view)));
             } catch (ApiException missed) {
-                return ApiResponse.json(200,
-                        IngressNetwork.find(view, id).orElseThrow(() -> missed));
+                if (IngressNetwork.isMeantBy(id)) {
+                    return ApiResponse.json(200, IngressNetwork.json());
+                }
+                throw missed;
             }
         });
     }
@@ -64,8 +66,7 @@ final class NetworkApi {
             try {
                 network = Lookup.network(latestView, id);
             } catch (ApiException missed) {
-                refuseIf(IngressNetwork.find(latestView, id).isPresent(), 501,
-                        IngressNetwork.IRREPLACEABLE);
+                refuseIf(IngressNetwork.isMeantBy(id), 501, IngressNetwork.IRREPLACEABLE);
                 throw missed;
             }
             Optional<String> user = user(network, latestView)

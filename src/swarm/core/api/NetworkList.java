@@ -25,13 +25,22 @@ public record NetworkList(Filters filters) implements Query {
     }
 
     private Stream<Json.Obj> all(View view) {
+        // The index of ids finds only their beginnings.
+        Stream<Network> candidates = filters.of("id").isEmpty()
+                ? filters.candidates(view.networkTable())
+                : view.networks().stream().filter(network -> filters.part("id", network.id()));
         return Stream.concat(
-                filters.candidates(view.networkTable())
-                        .filter(network -> filters.part("name", network.name()))
+                candidates.filter(network -> filters.part("name", network.name()))
                         .filter(network -> filters.of("dangling").isEmpty()
                                 || dangling(NetworkApi.user(network, view).isEmpty()))
                         .map(NetworkApi::json),
-                dangling(false) ? IngressNetwork.listed(view).stream() : Stream.empty());
+                ingress());
+    }
+
+    /// Returns the network `ingress`, unless unused networks are asked for. Departs: Docker lists
+    /// it among those. Here it cannot be removed.
+    Stream<Json.Obj> ingress() {
+        return dangling(false) ? Stream.of(IngressNetwork.json()) : Stream.empty();
     }
 
     /// Whether the filter `dangling` selects a network that is unused, or one that is not.
@@ -43,7 +52,7 @@ public record NetworkList(Filters filters) implements Query {
     /// Returns the networks, as clients see them, that the filters select. They do not show whether
     /// they are in use.
     Stream<Json.Obj> selected(Stream<Json.Obj> networks) {
-        return networks.filter(network -> filters.prefixed("id", network.str("Id"))
+        return networks.filter(network -> filters.part("id", network.str("Id"))
                 && filters.part("name", network.str("Name"))
                 && (filters.of("label").isEmpty() || filters.labelled("label", labels(network)))
                 && filters.has("driver", network.str("Driver"))

@@ -57,7 +57,6 @@ enum Index {
             .map(spec -> needs(spec.taskTemplate())).orElse(List.of()))),
     SERVICES_BY_PORT(of(Service.class, service -> each(service.endpoint().ports(),
             port -> new Key(port.protocolOrTcp(), port.publishedPort())))),
-    SERVICES_THAT_ONLY_PUBLISH(of(Service.class, service -> when(service.onlyPublishes(), ""))),
     /// Networks by the nodes of their containers that are not tasks.
     NETWORKS_BY_NODE(of(Network.class, network ->
             each(network.attachments(), attachment -> Key.of(attachment.node().text())))),

@@ -122,11 +122,6 @@ public final class View {
         return serviceTable().find(Index.SERVICES_BY_ROLLBACK_NEED, Key.of(needed.key()));
     }
 
-    /// Returns the services for which [Service#onlyPublishes] holds.
-    public List<Service> servicesThatOnlyPublish() {
-        return serviceTable().find(Index.SERVICES_THAT_ONLY_PUBLISH, Key.of(""));
-    }
-
     /// Returns what all services request together.
     public Totals totals() {
         return tables.totals();

@@ -70,7 +70,8 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
     private ApiResponse list(NetworkList asked, ApiResponse ofSwarm, Request original)
             throws IOException {
         return EngineNetworks.list(ofSwarm.status() == 200 || ofSwarm.status() == 400 ? ofSwarm
-                : EngineNetworks.joined(asked, engineList(asked.ofBridges())),
+                : EngineNetworks.joined(asked, engineList(asked.ofBridges()),
+                        lifecycle.member().isPresent()),
                 engine.ask(original, new byte[0]));
     }
 
@@ -114,6 +115,10 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             return ofSwarm.status() != 404 ? ofSwarm
                     : bridgeOf.isPresent() ? ApiResponse.error(503, Messages.WORKER)
                     : engine.ask(original, new byte[0]);
+        }
+        boolean worker = manager.isEmpty() && lifecycle.member().isPresent();
+        if (worker && !own) {
+            ofSwarm = EngineNetworks.ofWorker(name);
         }
         return EngineNetworks.inspect(name, forService, ofSwarm, ofEngine);
     }

@@ -45,7 +45,7 @@ class EngineNetworksTest {
         ApiRequest request = ApiRequest.of("GET", "/networks?filters="
                 + URLEncoder.encode(filters, StandardCharsets.UTF_8), new TreeMap<>());
         if (ApiRouter.route(request) instanceof Route.Read(NetworkList asked)) {
-            return EngineNetworks.joined(asked, answer("[" + BRIDGE + "]"));
+            return EngineNetworks.joined(asked, answer("[" + BRIDGE + "]"), false);
         }
         throw new AssertionError(filters);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.TaskState;
+import swarm.http.Request;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -29,7 +30,6 @@ class IngressNetworkTest {
     void runningTaskHasTheAddressOfItsNode() throws JsonException {
         Node node = swarm.view().nodes().getFirst();
         create("web", "ingress");
-        assertEquals(List.of(), list("/networks"), "no address works yet");
         swarm.task("web", 1, node.key(), TaskState.RUNNING);
         swarm.task("web", 2, node.key(), TaskState.FAILED);
         Json.Obj network = list("/networks").getFirst();
@@ -58,7 +58,23 @@ class IngressNetworkTest {
     void portOfModeHostNeedsNoNetwork() throws JsonException {
         create("web", "host");
         swarm.task("web", 1, swarm.view().nodes().getFirst().key(), TaskState.RUNNING);
-        assertEquals(List.of(), list("/networks"));
         assertEquals(List.of(), list("/tasks").getFirst().arr("NetworksAttachments"));
+    }
+
+    @Test
+    void filtersFindTheNetworkInASwarmWithoutServices() throws JsonException {
+        for (String filter : List.of("name=ingress", "name=^ingress$", "name=gre", "id=ingress0",
+                "id=ss00", "driver=overlay", "scope=swarm", "type=custom", "dangling=false")) {
+            assertEquals(1, filtered(filter).size(), filter);
+        }
+        for (String filter : List.of("name=web", "id=x", "driver=bridge", "scope=local", "label=a",
+                "type=builtin", "dangling=true")) {
+            assertEquals(List.of(), filtered(filter), filter);
+        }
+    }
+
+    private List<Json.Obj> filtered(String filter) throws JsonException {
+        return list("/networks?filters="
+                + Request.escaped("{\"" + filter.replace("=", "\":[\"") + "\"]}"));
     }
 }

@@ -162,7 +162,6 @@ class IndexTest {
         Dependency secret = Dependency.removed(word());
         same(all, service -> service.spec().taskTemplate().container().files().stream()
                 .anyMatch(file -> file.id().equals(secret.id())), view.servicesUsing(secret));
-        same(all, Service::onlyPublishes, view.servicesThatOnlyPublish());
         PortConfig port = port();
         Function<Long, Predicate<Service>> publishes = number -> service -> service.endpoint()
                 .ports().stream().anyMatch(its ->
