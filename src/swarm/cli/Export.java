@@ -188,9 +188,9 @@ final class Export {
                         port.num("PublishedPort"), port.str("Protocol"), Optional.empty(),
                         List.of())).toList();
         if (!ports.isEmpty()) {
-            String rule = new UserRules(context.environment.output(List.of("sh", "-c",
-                    "PATH=$PATH:/usr/sbin:/sbin iptables-save 2>/dev/null"), "").text())
-                    .problem(ports);
+            String saved = context.environment.output(List.of("sh", "-c",
+                    "PATH=$PATH:/usr/sbin:/sbin iptables-save 2>/dev/null"), "").text();
+            String rule = UserRules.problemAfterMove(saved, ports);
             warnings.add("check `iptables -S DOCKER-USER` on each host: after the move, "
                     + (rule.isEmpty() ? "rules with --dport and those of ufw-docker do not close a "
                             + "published port, see swarm-net(7)" : rule));

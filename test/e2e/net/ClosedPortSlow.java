@@ -39,8 +39,7 @@ class ClosedPortSlow {
         lab = new TrafficLab(cluster);
         friend = net.addStranger(FRIEND);
         for (int host = 0; host < HOSTS; host++) {
-            net.sh(host, "iptables -I DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -m conntrack "
-                    + "--ctorigdstport 8080 --ctdir ORIGINAL -j DROP");
+            net.sh(host, FirewallTrial.GUIDE);
         }
         create("public", "-p 9080:80");
         lab.awaitTasks(1);
@@ -132,8 +131,30 @@ class ClosedPortSlow {
         assertEquals("['public']", TrafficLab.failures(open));
     }
 
-    /// A restarted engine begins again with its first port.
     @Order(4)
+    @Test void portThatIsOpenOverIpv6IsNamedWithTheRuleThatClosesIt() throws IOException {
+        FirewallTrial trial = new FirewallTrial(lab, friend);
+        net.sh(0, "ip addr add 2001:db8::1/64 dev eth0 nodad");
+        TestNetwork.sh(lab.client, "ip addr add 2001:db8::200/64 dev eth0 nodad").ok();
+        awaitPage("closed", lab.client, "[2001:db8::1]:8080");
+        Lab.await("the status names it", () -> trial.command(0).startsWith("ip6tables"));
+        net.sh(0, trial.command(0));
+        assertEquals("", page(lab.client, "[2001:db8::1]:8080"));
+        awaitPage("public", lab.client, "[2001:db8::1]:9080");
+        Lab.await("the problem ends", () -> trial.command(0).isEmpty());
+    }
+
+    /// `FirewallRecipesSoak` has more recipes.
+    @Order(5)
+    @Test void allowListByPortIsNamedWithTheRuleThatWorks() throws IOException {
+        new FirewallTrial(lab, friend).isCorrected("""
+                iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
+                iptables -A DOCKER-USER -p tcp --dport 9080 -j RETURN
+                iptables -A DOCKER-USER -i eth0 -j DROP""", "does not open published port 9080");
+    }
+
+    /// A restarted engine begins again with its first port.
+    @Order(6)
     @Test void nodeWithOutdatedRulesReachesNoOtherService() throws IOException {
         lab.docker("service rm private closed").ok();
         cluster.engine(1).restart();

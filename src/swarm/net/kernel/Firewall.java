@@ -26,7 +26,7 @@ final class Firewall {
     /// The rules before that position.
     private List<String> beforeUser = List.of();
     /// The user's rules, as last read.
-    private UserRules user = new UserRules("");
+    private UserRules user = new UserRules("", Iptables::listIpv6);
     /// The rules that are still to be written, by owner. The new jumps of a later owner come before
     /// those of an earlier one.
     private final Map<String, Staged> staged = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ final class Firewall {
         if (known.isEmpty()) {
             String saved = iptables.save();
             known = Optional.of(Ruleset.parse(saved));
-            user = new UserRules(saved);
+            user = new UserRules(saved, Iptables::listIpv6);
             List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
                     .takeWhile(line -> !line.equals("COMMIT"))
                     .filter(line -> line.startsWith("-A FORWARD ")).toList();
@@ -97,7 +97,7 @@ final class Firewall {
             owners.forEach(staged::remove);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of(Netfilter.withRemedy(String.valueOf(e.getMessage())));
         }
     }
 

@@ -20,6 +20,8 @@ import swarm.core.model.IpAddress;
 final class Interfaces {
     /// The bridges that Docker names, and those of the swarm's networks.
     private static final Pattern ENGINE_BRIDGE = Pattern.compile("br-(vx[0-9]+|[0-9a-f]{12})");
+    private static final Pattern INWARD =
+            Pattern.compile("lo|docker.*|swarm[01]|br-[+]|" + ENGINE_BRIDGE.pattern());
 
     /// The beginnings of the lines for a link and for an address.
     private static final Pattern LINK = Pattern.compile("[0-9]+: ([^\\s@]+)(@\\S*)?: <");
@@ -89,6 +91,24 @@ final class Interfaces {
     /// Whether an address is one of this machine.
     boolean isOwn(String address) {
         return IpAddress.isLoopback(address) || addresses.containsKey(address);
+    }
+
+    /// Returns the interfaces by which other machines reach this one. Link-local addresses do not
+    /// count, because every interface has one.
+    List<PortPath.Link> outward() {
+        TreeMap<String, Boolean> hasIpv6 = new TreeMap<>();
+        addresses.forEach((address, name) -> {
+            if (!address.startsWith("fe80:") && isOutward(name)) {
+                hasIpv6.merge(name, !IpAddress.isV4(address), Boolean::logicalOr);
+            }
+        });
+        return hasIpv6.keySet().stream().map(name -> new PortPath.Link(name, hasIpv6.get(name)))
+                .toList();
+    }
+
+    /// Whether a name is not that of loopback, or of an interface of the engine or the swarm.
+    static boolean isOutward(String name) {
+        return !INWARD.matcher(name).matches();
     }
 
     /// Returns the interfaces in the bridges of the swarm's networks.

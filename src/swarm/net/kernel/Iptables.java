@@ -50,6 +50,18 @@ final class Iptables {
         return text.toString();
     }
 
+    /// Returns the rules of the table `filter` for IPv6, in the form of `ip6tables -S`. Of a hidden
+    /// table these are only those of INPUT; none if they cannot be listed.
+    static String listIpv6() {
+        try {
+            String all = Command.run("", "ip6tables", LOCK_WAIT, "-S").output();
+            return all.contains("-P INPUT ") ? all
+                    : Command.run("", "ip6tables", LOCK_WAIT, "-S", "INPUT").output();
+        } catch (IOException missing) {
+            return "";
+        }
+    }
+
     private static boolean usesNftables() throws IOException {
         return Command.run("", "iptables", "--version").output().contains("nf_tables");
     }

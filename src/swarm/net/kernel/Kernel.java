@@ -41,6 +41,8 @@ final class Kernel implements AutoCloseable {
     private Optional<Applied> last = Optional.empty();
     /// The failures of the last `write`, each in one sentence.
     private final List<String> failures = new ArrayList<>();
+    /// The last result of [Netfilter#problem]; empty if the kernel lacks nothing.
+    private String lacking = "";
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
@@ -67,8 +69,14 @@ final class Kernel implements AutoCloseable {
         }
         used = wanted || !failures.isEmpty() || hasDevice();
         failures.add(firewall.problem());
-        tables.forwarding().ifPresent(
-                forwarding -> failures.add(firewall.user().problem(forwarding.ports())));
+        if (wanted) {
+            failures.add(lacking);
+        }
+        if (last.isPresent() && tables.forwarding().isPresent()
+                && firewall.user().mayClosePorts()) {
+            List<PortPath> paths = PortPath.all(tables, last.get().interfaces().outward());
+            failures.add(firewall.user().problem(paths));
+        }
         return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");
     }
 
@@ -85,6 +93,9 @@ final class Kernel implements AutoCloseable {
             writeWays(pass);
             boolean accepted = firewall.commit(failures);
             attract(pass);
+            if (pass.devices()) {
+                lacking = Netfilter.OF_HOST.problem(!pass.networks().isEmpty());
+            }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
                     : Optional.empty();
             return accepted && failures.isEmpty();

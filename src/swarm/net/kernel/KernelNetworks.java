@@ -29,9 +29,6 @@ import swarm.runtime.Subprocess;
 ///
 /// Owned by one thread.
 final class KernelNetworks {
-    /// Exists only if packets in a bridge can pass iptables.
-    private static final Path BRIDGE_NETFILTER = Path.of("/proc/sys/net/bridge");
-
     /// By tunnel, the index of the bridge that a network is or was to be configured for. An engine
     /// that creates a bridge again gives it another index.
     private final TreeMap<String, Integer> configured = new TreeMap<>();
@@ -207,7 +204,7 @@ final class KernelNetworks {
     }
 
     private static void prepareBridge(Network network) throws IOException {
-        if (!Files.exists(BRIDGE_NETFILTER) && Subprocess.find("modprobe").isPresent()) {
+        if (!Netfilter.OF_HOST.filtersBridges() && Subprocess.find("modprobe").isPresent()) {
             Command.run("", "modprobe", "br_netfilter");
         }
         // The bridge gets another hardware address, and containers may know the old one.

@@ -4,106 +4,199 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import swarm.core.model.IpAddress;
-import swarm.core.model.Subnet;
 import swarm.core.routes.RouteTables;
 
-/// Finds the operator's rules in DOCKER-USER that close a published port of Docker's swarm, but
-/// leave ours open. There a forwarded packet goes to the published port of an address on
-/// `docker_gwbridge`. Here it has another port, and mostly an address of the tunnel.
+/// Finds the operator's firewall rules that do not have their effect on a published port, and the
+/// command that corrects each.
 ///
-/// A port counts as handled once any rule names it with `--ctorigdstport`.
+/// A rule in DOCKER-USER is taken to mean what it does in Docker's swarm. There a forwarded packet
+/// keeps its port. Here it has another port, and mostly an address of the tunnel. So both packets
+/// are followed through the chain: for a stranger, and for each client that a rule names.
 public final class UserRules {
     private static final String CHAIN = "DOCKER-USER";
-    /// The first address of `docker_gwbridge` on a new host.
-    private static final Subnet GATEWAY_BRIDGE = Subnet.parse("172.18.0.2/32").orElseThrow();
-    private static final Pattern PORTS = option("--dports?");
-    private static final Pattern ORIGINAL_PORT = Pattern.compile(" --ctorigdstport (\\S+)");
-    private static final Pattern DESTINATION = option("-d");
-    private static final Pattern PROTOCOL = option("-p");
-    private static final Pattern TARGET = option("-[jg]");
+    /// More than a written list has. A program may ban thousands, all with the same kind of rule.
+    private static final int CLIENTS_MAX = 32;
     private static final int NAMED_MAX = 3;
+    private static final List<FilterRule.Option> STRANGER = List.of();
 
-    /// The rules of the table `filter` that are not ours, by chain.
-    private final TreeMap<String, List<String>> chains = new TreeMap<>();
-    /// Whether a chain drops any packets, for those that DOCKER-USER jumps to.
-    private final TreeMap<String, Boolean> dropping = new TreeMap<>();
-    /// The rules that would close a port of Docker's swarm.
-    private final List<String> misses = new ArrayList<>();
-    /// The arguments of `--ctorigdstport`.
-    private final List<String> handled = new ArrayList<>();
+    private final FilterChain user;
+    private final FilterChain input;
+    /// INPUT, with the rules for a stranger.
+    private final FilterChain inputIpv4;
+    /// Whether forwarded packets enter DOCKER-USER. An engine that uses nftables writes no jump.
+    private final boolean entered;
+    private final Supplier<String> listIpv6;
+    /// Like `inputIpv4`, for IPv6; empty until it is needed.
+    private Optional<FilterChain> inputIpv6 = Optional.empty();
+    /// The last argument of [#problem], and its result.
+    private List<PortPath> checked = List.of();
+    private String problem = "";
 
-    /// Reads the output of `iptables-save`.
-    public UserRules(String saved) {
-        saved.lines().dropWhile(line -> !line.equals("*filter"))
-                .takeWhile(line -> !line.equals("COMMIT"))
-                .filter(line -> line.startsWith("-A ") && !line.startsWith("-A SWARM-"))
-                .forEach(line -> chains.computeIfAbsent(line.split(" ", 3)[1],
-                        _ -> new ArrayList<>()).add(line));
-        read(CHAIN);
-    }
-
-    /// Matches an option that is not negated.
-    private static Pattern option(String name) {
-        return Pattern.compile("(?<! !) " + name + " (\\S+)");
-    }
-
-    private static Optional<String> value(Pattern option, String rule) {
-        return Optional.of(option.matcher(rule)).filter(Matcher::find).map(match -> match.group(1));
-    }
-
-    /// Reads a chain and those that it jumps to. Returns whether they drop any packets.
-    private boolean read(String chain) {
-        if (dropping.putIfAbsent(chain, chain.equals("DROP") || chain.equals("REJECT")) == null) {
-            for (String rule : chains.getOrDefault(chain, List.of())) {
-                value(ORIGINAL_PORT, rule).ifPresent(handled::add);
-                if (value(TARGET, rule).filter(this::read).isPresent()) {
-                    dropping.put(chain, true);
-                    Optional.of(rule).filter(UserRules::isForDocker).ifPresent(misses::add);
-                }
-            }
+    /// `cause` is a sentence that the names of ports complete.
+    private record Fault(String cause, String command) {
+        Fault(FilterRule rule, String effect, String command) {
+            this("the firewall rule \"" + rule + "\" " + effect, command);
         }
-        return dropping.get(chain);
     }
 
-    private static boolean isForDocker(String rule) {
-        return value(DESTINATION, rule).map(to -> Subnet.parse(to)
-                        .filter(GATEWAY_BRIDGE::overlaps).isPresent())
-                .orElseGet(() -> value(PORTS, rule).isPresent());
+    /// Reads the output of `iptables-save`. `listIpv6` gives that of `ip6tables -S`.
+    UserRules(String saved, Supplier<String> listIpv6) {
+        List<String> table = saved.lines().dropWhile(line -> !line.equals("*filter"))
+                .takeWhile(line -> !line.equals("COMMIT")).toList();
+        this.user = FilterChain.parse(CHAIN, table);
+        this.input = FilterChain.parse("INPUT", table);
+        this.inputIpv4 = input.forClient(STRANGER);
+        this.entered = table.stream().anyMatch(line -> line.endsWith(" -j " + CHAIN));
+        this.listIpv6 = listIpv6;
     }
 
-    /// Returns the first rule that leaves some of these ports open, and the remedy; empty if there
-    /// is none.
-    public String problem(Collection<RouteTables.Port> ports) {
-        for (String rule : misses) {
-            List<String> open = ports.stream().filter(port -> isMeant(rule, port)
-                            && handled.stream().noneMatch(list -> contains(list, port.number())))
-                    .map(RouteTables.Port::name).toList();
-            if (!open.isEmpty()) {
-                return "the firewall rule \"" + rule + "\" does not close published port "
-                        + open.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                        + (open.size() > NAMED_MAX ? " and others" : "") + "; accept or drop each "
-                        + "in DOCKER-USER with -m conntrack --ctorigdstport, see swarm-net(7)";
+    /// Returns the first rule that will lose its effect when a host leaves Docker's swarm for this
+    /// one, and the remedy; empty if there is none. `saved` is the output of `iptables-save`.
+    public static String problemAfterMove(String saved, Collection<RouteTables.Port> ports) {
+        UserRules rules = new UserRules(saved, () -> "");
+        String link = rules.user.rules().flatMap(rule -> rule.conditions().stream())
+                .filter(option -> option.name().equals("-i") && !option.negated())
+                .map(FilterRule.Option::value).filter(Interfaces::isOutward).findFirst()
+                .orElse("eth0");
+        List<PortPath> paths = ports.stream().map(port -> PortPath.remote(port, link)).toList();
+        List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
+        rules.clients().forEach(client -> checks.add(path -> unlikeDocker(client, path)));
+        return firstProblem(checks, paths);
+    }
+
+    /// Whether any rule may be meant to close a port. Most hosts have none.
+    boolean mayClosePorts() {
+        return user.rules().anyMatch(FilterRule::drops)
+                || inputIpv4.rules().anyMatch(rule -> rule.drops() && rule.namesPorts());
+    }
+
+    /// Returns the first fault on these paths, and the remedy; empty if there is none.
+    String problem(List<PortPath> paths) {
+        if (!paths.equals(checked)) {
+            checked = paths;
+            problem = firstProblem(checks(), paths);
+        }
+        return problem;
+    }
+
+    /// The tunnel is opened only after the ports are closed where their clients arrive.
+    private List<Function<PortPath, Optional<Fault>>> checks() {
+        List<FilterChain> clients = clients();
+        FilterChain stranger = clients.getFirst();
+        List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
+        clients.forEach(client -> checks.add(path -> notEntered(client, path)));
+        clients.forEach(client -> checks.add(path -> unlikeDocker(client, path)));
+        checks.add(path -> closedOnlyInInput(stranger, path));
+        clients.forEach(client -> checks.add(path -> tunnelBlocked(client, path)));
+        checks.add(path -> openOverIpv6(stranger, path));
+        return checks;
+    }
+
+    /// Returns DOCKER-USER as each client meets it, beginning with a stranger.
+    private List<FilterChain> clients() {
+        return Stream.concat(Stream.of(STRANGER), user.rules().map(FilterRule::traits)).distinct()
+                .limit(CLIENTS_MAX).map(user::forClient).toList();
+    }
+
+    private Optional<Fault> notEntered(FilterChain client, PortPath path) {
+        if (entered || !client.drops(path.inDocker())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Fault("no packet enters " + CHAIN + ", so it does not close",
+                "iptables -I FORWARD -j " + CHAIN));
+    }
+
+    private static Optional<Fault> unlikeDocker(FilterChain client, PortPath path) {
+        FirstPacket meant = path.inDocker();
+        Optional<FilterRule> found = path.forwarded().stream()
+                .flatMap(packet -> client.separating(meant, packet).stream()).findFirst();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        FilterRule rule = found.get();
+        String place = rule.chain() + " " + rule.position() + " ";
+        boolean meantClosed = client.drops(meant);
+        if (rule.matches(meant)) {
+            return Optional.of(new Fault(rule, meantClosed ? "does not close" : "does not open",
+                    "iptables -I " + place + rule.forOriginalPort(meant)));
+        }
+        return Optional.of(new Fault(rule, meantClosed ? "opens" : "blocks",
+                "iptables -R " + place + rule.exceptOriginalPort(meant.originalPort())));
+    }
+
+    /// `ufw deny` writes such a rule. A port that DOCKER-USER closes needs no further one.
+    private Optional<Fault> closedOnlyInInput(FilterChain stranger, PortPath path) {
+        Optional<FilterRule> rule = inputIpv4.dropping(path.inDocker().untranslated());
+        if (rule.isEmpty() || !rule.get().namesPorts() || stranger.drops(path.inDocker())) {
+            return Optional.empty();
+        }
+        String commands = Stream.concat(rule.stream(), admitting(path.inDocker().untranslated()))
+                .map(each -> "iptables -I " + CHAIN + " " + each.forOriginalPort(path.inDocker()))
+                .collect(Collectors.joining("; "));
+        return Optional.of(new Fault(rule.get(), "does not close", commands));
+    }
+
+    /// Returns the rules by which INPUT accepts a packet from certain clients.
+    private Stream<FilterRule> admitting(FirstPacket packet) {
+        return input.rules().filter(rule -> rule.target().equals("ACCEPT") && rule.matches(packet))
+                .limit(CLIENTS_MAX).filter(rule -> !input.forClient(rule.traits()).drops(packet));
+    }
+
+    /// Unlike in Docker's swarm, a packet passes DOCKER-USER again on the node of its task.
+    private Optional<Fault> tunnelBlocked(FilterChain client, PortPath path) {
+        if (!entered || client.drops(path.inDocker())) {
+            return Optional.empty();
+        }
+        return path.fromTunnel().stream().flatMap(packet -> client.dropping(packet).stream())
+                .findFirst().map(rule -> new Fault(rule, "blocks what other nodes forward for",
+                        "iptables -I " + CHAIN + " -i " + PortTunnel.DEVICE + " -j RETURN"));
+    }
+
+    private Optional<Fault> openOverIpv6(FilterChain stranger, PortPath path) {
+        FirstPacket packet = path.inDocker();
+        if (!path.ipv6() || !stranger.drops(packet) || inputIpv6().drops(packet.untranslated())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Fault(CHAIN + " guards only IPv4, and ip6tables does not close",
+                "ip6tables -I INPUT -i " + packet.in() + " -p " + packet.protocol() + " --dport "
+                        + packet.originalPort() + " -j DROP"));
+    }
+
+    private FilterChain inputIpv6() {
+        if (inputIpv6.isEmpty()) {
+            List<String> table = listIpv6.get().lines().toList();
+            inputIpv6 = Optional.of(FilterChain.parse("INPUT", table).forClient(STRANGER));
+        }
+        return inputIpv6.get();
+    }
+
+    private static String firstProblem(List<Function<PortPath, Optional<Fault>>> checks,
+            List<PortPath> paths) {
+        for (var check : checks) {
+            for (PortPath path : paths) {
+                Optional<Fault> fault = check.apply(path);
+                if (fault.isPresent()) {
+                    return message(fault.get(), check, paths);
+                }
             }
         }
         return "";
     }
 
-    private static boolean isMeant(String rule, RouteTables.Port port) {
-        return value(PROTOCOL, rule).orElse(port.protocol()).equals(port.protocol())
-                && port.subnet().filter(subnet -> IpAddress.isLoopback(subnet.address(0))).isEmpty()
-                && value(PORTS, rule).map(list -> contains(list, port.number())).orElse(true);
-    }
-
-    /// Whether a list such as `80,8000:8099` has a port.
-    private static boolean contains(String list, long port) {
-        return Stream.of(list.split(",")).filter(range -> range.matches("\\d{1,5}(:\\d{1,5})?"))
-                .map(range -> range.split(":")).anyMatch(ends -> Long.parseLong(ends[0]) <= port
-                        && port <= Long.parseLong(ends[ends.length - 1]));
+    /// Names all ports whose fault has the same cause. The command is for the first of them.
+    private static String message(Fault fault, Function<PortPath, Optional<Fault>> check,
+            List<PortPath> paths) {
+        Optional<String> cause = Optional.of(fault.cause());
+        List<String> ports = paths.stream()
+                .filter(path -> check.apply(path).map(Fault::cause).equals(cause))
+                .map(PortPath::port).distinct().toList();
+        return fault.cause() + " published port "
+                + ports.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + (ports.size() > NAMED_MAX ? " and others" : "") + "; run `" + fault.command()
+                + "` there, also at boot, see swarm-net(7)";
     }
 }

@@ -1,0 +1,95 @@
+package swarm.net.kernel;
+
+import java.util.ArrayList;
+import java.util.List;
+import swarm.core.model.IpAddress;
+import swarm.core.model.PortConfig;
+import swarm.core.routes.RouteTables;
+
+/// The packets that a node's firewall sees when clients connect to a published port through one
+/// interface.
+///
+/// @param inDocker   the packet that Docker's swarm would forward, for which recipes are written
+/// @param forwarded  the packets that this node forwards instead, to its tasks and to other nodes
+/// @param fromTunnel the packets that other nodes forward to this node's tasks
+/// @param ipv6       true if the proxy also serves the port at an IPv6 address of the interface
+record PortPath(FirstPacket inDocker, List<FirstPacket> forwarded, List<FirstPacket> fromTunnel,
+        boolean ipv6) {
+    /// Stands for every task on another node.
+    private static final FirstPacket.Destination REMOTE =
+            new FirstPacket.Destination(PortTunnel.DEVICE, "240.0.32.1", 40_001);
+    /// The first address of `docker_gwbridge` on a new host.
+    private static final String DOCKER_INGRESS = "172.18.0.2";
+
+    /// An interface by which other machines reach this one.
+    record Link(String name, boolean ipv6) { }
+
+    /// Returns the path of a port whose tasks run on other nodes.
+    static PortPath remote(RouteTables.Port port, String link) {
+        FirstPacket packet = inDocker(port, link);
+        return new PortPath(packet, List.of(packet.towards(REMOTE)), List.of(), false);
+    }
+
+    /// Returns the paths of all ports that the kernel forwards for other machines.
+    static List<PortPath> all(RouteTables tables, List<Link> links) {
+        List<PortPath> paths = new ArrayList<>();
+        for (RouteTables.Port port : tables.forwarding().orElseThrow().ports()) {
+            if (port.subnet().filter(subnet -> IpAddress.isLoopback(subnet.address(0))).isEmpty()) {
+                links.forEach(link -> paths.add(of(port, link, tables)));
+            }
+        }
+        return paths;
+    }
+
+    private static PortPath of(RouteTables.Port port, Link link, RouteTables tables) {
+        FirstPacket packet = inDocker(port, link.name());
+        List<FirstPacket> local = toLocalTasks(port, tables);
+        boolean alone = tables.peers().size() == 1;
+        List<FirstPacket> forwarded = new ArrayList<>();
+        if (!alone) {
+            forwarded.add(packet.towards(REMOTE));
+        }
+        local.forEach(toTask -> forwarded.add(packet.towards(toTask.to())));
+        return new PortPath(packet, forwarded, alone ? List.of() : local,
+                link.ipv6() && port.subnet().isEmpty());
+    }
+
+    private static FirstPacket inDocker(RouteTables.Port port, String link) {
+        return new FirstPacket(link, port.protocol(), port.number(),
+                new FirstPacket.Destination("docker_gwbridge", DOCKER_INGRESS, port.number()));
+    }
+
+    /// Returns a packet from the tunnel for each of the port's tasks on this node.
+    private static List<FirstPacket> toLocalTasks(RouteTables.Port port, RouteTables tables) {
+        List<Long> numbers = port.destinations().stream()
+                .filter(to -> to.node().equals(tables.node())).map(RouteTables.Destination::port)
+                .toList();
+        if (numbers.isEmpty()) {
+            return List.of();
+        }
+        List<FirstPacket> packets = new ArrayList<>();
+        for (RouteTables.LocalTask task : tables.forwarding().orElseThrow().tasks()) {
+            for (PortConfig own : task.ports()) {
+                if (numbers.contains(own.publishedPort())
+                        && own.protocolOrTcp().equals(port.protocol())) {
+                    packets.add(new FirstPacket(PortTunnel.DEVICE, port.protocol(),
+                            own.publishedPort(), container(task, own.targetPort(), tables)));
+                }
+            }
+        }
+        return packets;
+    }
+
+    private static FirstPacket.Destination container(RouteTables.LocalTask task, long port,
+            RouteTables tables) {
+        String address = task.addresses().container();
+        String bridge = tables.networks().stream().filter(table -> table.at(address).isPresent())
+                .map(table -> table.network().bridge()).findFirst().orElse("docker0");
+        return new FirstPacket.Destination(bridge, address, port);
+    }
+
+    /// Returns number and protocol, `8080/tcp`.
+    String port() {
+        return inDocker.originalPort() + "/" + inDocker.protocol();
+    }
+}

@@ -1,0 +1,84 @@
+package e2e.net;
+
+import e2e.TestCluster;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Common firewall recipes on two hosts. Each is meant to close port 8080 to a stranger, and to
+/// leave 9080 open. The tasks run on the second host.
+class FirewallRecipesSoak {
+    private static TrafficLab lab;
+    private static FirewallTrial trial;
+
+    @BeforeAll static void formSwarm() throws IOException {
+        lab = new TrafficLab(TestCluster.onEngines(1, 1));
+        trial = new FirewallTrial(lab, lab.cluster.net().addStranger("10.77.0.100"));
+        lab.docker("network create -d overlay front").ok();
+        lab.create("public", 1, "-p 9080:80 --network front");
+        lab.create("closed", 1, "-p 8080:80");
+        lab.awaitTasks(2);
+    }
+
+    @AfterAll static void close() throws IOException {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    @Test void ruleOfTheGuideWorksAsItIs() throws IOException {
+        trial.works(FirewallTrial.GUIDE);
+    }
+
+    @Test void allowListByTheOriginalPortWorksAsItIs() throws IOException {
+        trial.works("""
+                iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
+                iptables -A DOCKER-USER -p tcp -m conntrack --ctorigdstport 9080 -j RETURN
+                iptables -A DOCKER-USER -i eth0 -j DROP""");
+    }
+
+    @Test void denyListByPortIsCorrected() throws IOException {
+        trial.isCorrected("iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 "
+                + "-m comment --comment 'only -s our LAN' -j DROP", "does not close");
+    }
+
+    @Test void negatedPortIsCorrected() throws IOException {
+        trial.isCorrected("iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp "
+                + "! --dport 9080 -j DROP", "blocks published port 9080/tcp");
+    }
+
+    @Test void banOfFail2banIsCorrected() throws IOException {
+        trial.isCorrected("""
+                iptables -N f2b
+                iptables -A f2b -s 10.77.0.200 -j REJECT
+                iptables -A DOCKER-USER -p tcp -m multiport --dports 8080,8443 -j f2b""",
+                "does not close published port 8080/tcp");
+    }
+
+    @Test void rulesOfUfwDockerAreCorrected() throws IOException {
+        trial.isCorrected("""
+                iptables -N ufw-user-forward
+                iptables -A ufw-user-forward -p tcp --dport 9080 -j ACCEPT
+                iptables -N ufw-docker-logging-deny
+                iptables -A ufw-docker-logging-deny -j DROP
+                iptables -A DOCKER-USER -j ufw-user-forward
+                iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
+                iptables -A DOCKER-USER -p tcp --syn -d 10.0.0.0/8 -j ufw-docker-logging-deny
+                iptables -A DOCKER-USER -p tcp --syn -d 172.16.0.0/12 -j ufw-docker-logging-deny""",
+                "does not close published port 8080/tcp");
+    }
+
+    @Test void ruleInInputIsCorrected() throws IOException {
+        trial.isCorrected("""
+                iptables -A INPUT -s 10.77.0.0/25 -p tcp --dport 8080 -j ACCEPT
+                iptables -A INPUT -p tcp --dport 8080 -j DROP""",
+                "does not close published port 8080/tcp");
+    }
+
+    /// An engine with the nftables backend writes no jump.
+    @Test void chainThatNoPacketEntersIsCorrected() throws IOException {
+        trial.isCorrected("iptables -D FORWARD -j DOCKER-USER; " + FirewallTrial.GUIDE,
+                "no packet enters DOCKER-USER");
+    }
+}
