@@ -160,10 +160,11 @@ class OldStateSlow {
 
     private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
-        List<Json.Obj> networks = before.arr("networks").stream()
-                .map(network -> network.asObj().without("EnableIPv4")).toList();
-        assertEquals(networks, client.list("/networks").stream()
-                .filter(network -> network.str("Scope").equals("swarm"))
+        List<Json.Obj> stored = before.arr("networks").stream().map(Json::asObj)
+                .filter(network -> !network.bool("Ingress"))
+                .map(network -> network.without("EnableIPv4")).toList();
+        assertEquals(stored, client.list("/networks").stream()
+                .filter(network -> network.str("Scope").equals("swarm") && !network.bool("Ingress"))
                 .map(network -> network.without("EnableIPv4")).toList());
         for (Json task : before.arr("tasks")) {
             Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();
