@@ -6,7 +6,8 @@
 java=$1 lib=$2
 work=$(mktemp -d) || exit 0
 trap 'rm -rf "$work"' EXIT
-trap 'kill $! 2>/dev/null; exit 1' HUP INT TERM
+# After TERM the daemon would go on to write its cache.
+trap 'kill -KILL $! 2>/dev/null; exit 1' HUP INT TERM
 set -- -jar "$lib/swarm.jar" --data-dir "$work/state" --host "unix://$work/socket"
 
 # The caches get no machine code: it would be for this processor, and they may be used on another.
