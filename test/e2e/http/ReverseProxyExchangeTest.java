@@ -10,6 +10,8 @@ import e2e.Lab;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -346,6 +348,8 @@ final class ReverseProxyExchangeTest {
 
     @Test
     void missingEngineIsReportedAsDockerDoes() throws IOException {
+        // A process that another test is starting may have a copy of the listener's descriptor.
+        Files.delete(Path.of(fixture.at("engine").path()));
         engine.close();
         try (ClientResponse call = get(client(), "/containers/json")) {
             assertEquals(503, call.status());

@@ -154,7 +154,10 @@ class OldStateSlow {
                     + "' < '" + input + "'").ok().err();
             assertFalse(warnings.contains("passphrase"), warnings);
             assertObjects(client, shown(recorded), "services", "secrets", "configs");
-            assertNetworksAndTasks(client, shown(recorded));
+            // The replacements of the lost node's tasks push older ones out of the history.
+            List<Json> wanted = shown(recorded).arr("tasks").stream()
+                    .filter(task -> !task.asObj().str("DesiredState").equals("shutdown")).toList();
+            assertNetworksAndTasks(client, shown(recorded).with("tasks", new Json.Arr(wanted)));
         }
     }
 
