@@ -21,6 +21,9 @@ final class DockerVolumes {
 
     static EngineAnswer list(DockerApi api, Timeouts timeouts) throws IOException {
         EngineResponse answer = api.call(timeouts, "GET", "/volumes");
+        if (answer.status() == 404) {
+            return new EngineAnswer.Done();
+        }
         if (answer.status() != 200) {
             return answer.asRefusal();
         }
