@@ -289,7 +289,8 @@ public final class Lifecycle implements AutoCloseable {
                 + "a leader, at " + leader.get() + "; run `leave --force` on its managers first")
                 : create(wanted.init(), (addr, listen) -> new SwarmRestore(host.random(),
                         Time.wall(), host.dir().log(), host.seal(), host.files())
-                        .restore(wanted, addr, listen, FormerTasks.clear(host, wanted.backup())));
+                        .restore(wanted, addr, listen,
+                                new FormerTasks(host).clearForRestore(wanted.backup())));
     }
 
     /// Creates a new swarm from this manager alone, at another address if `wanted` has one. The
@@ -358,6 +359,7 @@ public final class Lifecycle implements AutoCloseable {
         try {
             begin(() -> {
                 SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
+                new FormerTasks(host).clearAfterJoin(joined.state());
                 startNode(joined.state(), joined.member());
             });
         } catch (IOException failed) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import e2e.TempDirectory;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ class VolumesSlow {
                 failToMove(hosts);
                 swarm(hosts, "status --check");
                 changeOptions(hosts);
+                joinAgain(hosts);
                 restore(hosts);
             } catch (AssertionError failed) {
                 throw new AssertionError(failed.getMessage() + "\n" + hosts.describe(), failed);
@@ -80,6 +82,18 @@ class VolumesSlow {
         swarm(hosts, "status --check");
         swarm(hosts, "service update -q --mount-add " + mount + ",volume-opt=o=size=1m cache");
         assertTrue(hosts.daemon(0).swarm("status").out().contains("other driver options"));
+    }
+
+    /// A worker loses its state directory, and joins as a new node.
+    private static void joinAgain(Hosts hosts) throws IOException {
+        create(hosts, "queue", "--constraint node.hostname==node3 --mount src=jobs,dst=/d");
+        String old = hosts.engine(2, "ps -qf name=^queue");
+        hosts.daemon(2).kill();
+        TempDirectory.remove(hosts.daemon(2).state());
+        hosts.startDaemon(2);
+        hosts.daemon(2).swarm("join", "--token", swarm(hosts, "join-token -q worker"),
+                hosts.address(0)).ok();
+        assertFalse(hosts.engine(2, "ps -q").contains(old), "no agent would ever stop it");
     }
 
     /// The manager loses its state directory while the database runs on.

@@ -1,5 +1,6 @@
 package swarm.core.agent;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.model.NodeId;
@@ -22,6 +23,14 @@ public final class ContainerLabels {
     /// Returns the value of the owner label.
     public static String of(String clusterId, NodeId node) {
         return clusterId + "/" + node.text();
+    }
+
+    /// Returns the node that owns a container; empty if it is not a node of this swarm.
+    public static Optional<NodeId> ownerIn(String clusterId, Container container) {
+        String owner = container.labels().getOrDefault(LABEL, "");
+        return owner.startsWith(clusterId + "/")
+                ? Optional.of(new NodeId(owner.substring(clusterId.length() + 1)))
+                : Optional.empty();
     }
 
     /// Returns the run to which a container belongs.

@@ -9,38 +9,43 @@ import swarm.core.agent.ContainerLabels;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Service;
-import swarm.core.model.Storage;
 import swarm.core.store.View;
 import swarm.core.volumes.RestoredHost;
-import swarm.io.engine.Engine;
+import swarm.io.engine.docker.DockerEngine;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 
-/// Prepares the engine of a host on which a backup is restored. If the host has lost its state
-/// directory, the containers of its former node may still run. No agent would ever stop them, and
-/// their successors would write to the same volumes.
-public final class FormerTasks {
-    private FormerTasks() { }
-
-    /// Stops and removes those containers, and returns the host with its volumes.
-    ///
-    /// @throws IOException if the former node has homes, and the engine fails
-    public static RestoredHost clear(NodeContext context, View backup) throws IOException {
-        RestoredHost bare = new RestoredHost(context.hostname(), new TreeMap<>());
-        Optional<Node> former = bare.formerNode(backup);
-        if (former.isEmpty() || backup.node(ownId(context)).isPresent()) {
-            return bare;
-        }
+/// Removes the containers that a host has run as an earlier node of the same swarm. They are left
+/// if it has lost its state directory. No agent would ever stop them, and their successors would
+/// write to the same volumes.
+public record FormerTasks(NodeContext context) {
+    /// Clears the engine of a host that has joined. An engine that fails has mostly lost its
+    /// containers, so that does not prevent the join.
+    public void clearAfterJoin(NodeState self) {
         try {
-            removeContainers(context.engine(), former.get(), backup);
-            EngineAnswer listed = perform(context.engine(), new EngineCall.ListVolumes());
-            return listed instanceof EngineAnswer.Volumes(var volumes)
-                    ? new RestoredHost(context.hostname(), volumes) : bare;
+            remove(self.cluster(), self.node(), Optional.empty());
         } catch (IOException failed) {
-            if (backup.slotRecordsOn(former.get().id()).isEmpty()) {
+            context.log().warn("cannot look for the containers of an earlier membership", failed);
+        }
+    }
+
+    /// Clears the engine before a restore, and returns the host with its volumes.
+    ///
+    /// @throws IOException if the host's former node has homes, and the engine fails
+    public RestoredHost clearForRestore(View backup) throws IOException {
+        RestoredHost bare = new RestoredHost(context.hostname(), new TreeMap<>());
+        NodeId self = ownId();
+        Optional<NodeId> former =
+                bare.formerNode(backup).map(Node::id).filter(_ -> backup.node(self).isEmpty());
+        try {
+            remove(backup.cluster().orElseThrow().id(), self, former);
+            return perform(new EngineCall.ListVolumes()) instanceof EngineAnswer.Volumes(var listed)
+                    ? new RestoredHost(context.hostname(), listed) : bare;
+        } catch (IOException failed) {
+            if (former.isEmpty() || backup.slotRecordsOn(former.get()).isEmpty()) {
                 return bare;
             }
             throw new IOException("cannot restore the swarm: this host had tasks with data, and "
@@ -48,32 +53,39 @@ public final class FormerTasks {
         }
     }
 
-    private static NodeId ownId(NodeContext context) throws IOException {
+    private NodeId ownId() throws IOException {
         SigningKey key = NodeState.key(context.files(), context.random());
         return new NodeId(SigningRequest.make(key, context.random()).nodeId());
     }
 
-    private static void removeContainers(Engine engine, Node former, View backup)
-            throws IOException {
-        EngineAnswer listed = perform(engine, new EngineCall.ListContainers(ContainerLabels.LABEL,
-                ContainerLabels.of(backup.cluster().orElseThrow().id(), former.id())));
+    /// Other daemons may share the engine, so a container must come from this state directory. One
+    /// of version 0.6 does not say that, and is found only by the id of the `former` node.
+    private void remove(String cluster, NodeId self, Optional<NodeId> former) throws IOException {
+        Optional<DockerEngine> docker = DockerEngine.of(context.engine());
+        if (docker.isEmpty()) {
+            return;
+        }
+        EngineAnswer listed = perform(new EngineCall.ListContainers(ContainerLabels.LABEL, ""));
         for (Container container : ((EngineAnswer.Listed) listed).containers()) {
-            if (container.isTask()) {
-                perform(engine, new EngineCall.Stop(container.id(), graceNs(container, backup)));
-                perform(engine, new EngineCall.Remove(container.id()));
+            Optional<NodeId> owner = ContainerLabels.ownerIn(cluster, container);
+            boolean ofOtherNode = owner.isPresent() && !owner.get().equals(self);
+            boolean ofThisHost = owner.equals(former) || docker.get().hasCreated(container);
+            if (container.isTask() && ofOtherNode && ofThisHost) {
+                stopAndRemove(container);
             }
         }
     }
 
-    /// Only a task with data gets its grace period, because the containers stop one by one.
-    private static long graceNs(Container container, View backup) {
-        return backup.serviceNamed(container.name().split("\\.")[0]).map(Service::spec)
-                .filter(spec -> Storage.of(spec.taskTemplate(), spec.labels()).hasData())
-                .map(spec -> spec.taskTemplate().container().graceNs()).orElse(0L);
+    /// Only a container that writes to a volume gets a grace period, because they stop one by one.
+    private void stopAndRemove(Container container) throws IOException {
+        if (!container.volumes().isEmpty()) {
+            perform(new EngineCall.Stop(container.id(), ContainerSpec.STOP_GRACE_NS));
+        }
+        perform(new EngineCall.Remove(container.id()));
     }
 
-    private static EngineAnswer perform(Engine engine, EngineCall call) throws IOException {
-        EngineAnswer answer = engine.perform(call);
+    private EngineAnswer perform(EngineCall call) throws IOException {
+        EngineAnswer answer = context.engine().perform(call);
         if (answer instanceof EngineAnswer.Failed failed) {
             throw new IOException(failed.message());
         }
