@@ -70,7 +70,7 @@ final class ServiceProgress {
         }
     }
 
-    private static long monitor(Json.Obj service) {
+    static long monitor(Json.Obj service) {
         if (service.find("JobStatus").isPresent()) {
             return 0;
         }

@@ -22,7 +22,8 @@ final class SlotCommands {
         }
         int dot = name.lastIndexOf('.');
         long slot = Long.parseLong(name.substring(dot + 1));
-        String service = context.get("/services/", name.substring(0, dot)).str("ID");
+        Json.Obj found = context.get("/services/", name.substring(0, dot));
+        String service = found.str("ID");
         String node = context.node(context.args.positional.get(1));
         List<String> before = tasks(context, service, slot).stream().map(task -> task.str("ID"))
                 .toList();
@@ -32,6 +33,7 @@ final class SlotCommands {
         String to = moved.isEmpty() ? context.get("/nodes/", node).str("ID") : moved.str("To");
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
+        long monitorMs = ServiceProgress.monitor(found);
         while (!context.args.isSet("detach")) {
             List<Json.Obj> tasks = tasks(context, service, slot);
             Optional<String> error = newError(tasks, before);
@@ -40,7 +42,11 @@ final class SlotCommands {
                         + "; " + undo(context, route, moved.str("From")));
             }
             if (tasks.stream().allMatch(task -> hasArrived(task, to))) {
-                return;
+                boolean replaced = tasks.stream().anyMatch(its -> !before.contains(its.str("ID")));
+                monitorMs -= POLL_MS;
+                if (!replaced || monitorMs < 0) {
+                    return;
+                }
             }
             context.environment.pause(POLL_MS);
         }

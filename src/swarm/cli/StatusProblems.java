@@ -77,7 +77,8 @@ final class StatusProblems {
         } else if (managers.size() == 1 && ready.size() == PROMOTED) {
             problems.add(Kind.ONLY_MANAGER.of(names(managers, "") + " is the only manager. The "
                     + "swarm stops if it fails.")
-                    .withRemedy("Run `swarm node promote " + names(ready, " ") + "`."));
+                    .withRemedy("Run `swarm node promote " + String.join(" ",
+                            ready.stream().map(this::argument).toList()) + "`."));
         }
         // The warning about an even number adds nothing once a manager is lost.
         state.problems().stream().filter(problem -> problem.is(Kind.EVEN_MANAGERS)
@@ -117,12 +118,25 @@ final class StatusProblems {
             List<Problem> first = ReportedProblems.ofNode(nodes.getFirst());
             String verb = nodes.size() == 1 ? " is " : " are ";
             List<String> remedies = first.stream().map(Problem::remedy)
-                    .filter(remedy -> !remedy.isEmpty()).toList();
+                    .filter(remedy -> !remedy.isEmpty())
+                    .map(remedy -> unambiguous(remedy, nodes.getFirst())).toList();
             String kind = (first.isEmpty() ? Kind.NODE_DOWN.of("") : first.getFirst()).kind();
             problems.add(new Problem(kind, "", names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
                     ? " left the swarm, but" + verb + "still listed." : verb + what),
                     remedies.isEmpty() ? CHECK : String.join(" ", remedies)));
         });
+    }
+
+    /// Returns a remedy whose command ends with a word that means only this node.
+    private String unambiguous(String remedy, Json.Obj node) {
+        return remedy.replace(" " + SwarmState.hostname(node) + "`", " " + argument(node) + "`");
+    }
+
+    /// Returns the node's name, or its id if another node has that name too, as after a restore.
+    private String argument(Json.Obj node) {
+        String name = SwarmState.hostname(node);
+        long named = state.nodes().stream().map(SwarmState::hostname).filter(name::equals).count();
+        return named > 1 ? node.str("ID") : name;
     }
 
     private void checkService(Json.Obj service, TreeMap<String, String> names) {

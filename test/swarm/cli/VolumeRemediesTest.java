@@ -6,6 +6,7 @@ import static swarm.cli.VolumePlacementTest.READ;
 import static swarm.cli.VolumePlacementTest.WRITE;
 import static swarm.cli.VolumePlacementTest.withDatabase;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,17 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.TaskState;
 import swarm.core.store.Change;
 
 /// `swarm status` names each task that is apart from its data, and each remedy ends its problem.
 final class VolumeRemediesTest {
+    private static final String IN_STACK = "-l com.docker.stack.namespace=shop ";
+
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
     void taskWithANewVolumeGoesToTheOldOneOrStays(String remedy, String host) {
         for (String mount : List.of(WRITE, READ)) {
             VolumeSite site = withDatabase(false);
             site.createOn("a", "app", mount);
-            assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, which "
-                    + "lacks the data of the volume of that name on c."));
+            assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, but "
+                    + "the volume of that name on c has other data."));
             site.follow(remedy);
             assertEquals(host, site.hosts("app"));
         }
@@ -156,5 +160,43 @@ final class VolumeRemediesTest {
         site.leader.setStatus(dead, Node.State.DOWN);
         site.type("service move db1.1 b");
         assertEquals("b", site.hosts("db1"));
+        site.follow("If the node is lost for good");
+    }
+
+    @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
+    void serviceThatCameBeforeAConstrainedWriterIsNamed(String remedy, String host) {
+        for (String mount : List.of(READ, IN_STACK + WRITE)) {
+            VolumeSite site = new VolumeSite(true);
+            site.create("dump", mount);
+            site.create("db1", IN_STACK + WRITE + " --constraint node.hostname==c");
+            site.follow(remedy);
+            assertEquals(host, site.hosts("dump"));
+        }
+    }
+
+    /// Version 0.6 has left such copies, and marked none of them.
+    @Test void renamedServiceKeepsItsOwnOfTwoCopies() {
+        VolumeSite site = new VolumeSite(false);
+        List.of("a", "c").forEach(host -> site.createVolume(host, "rows", Map.of()));
+        site.createOn("a", "dump", IN_STACK + WRITE);
+        site.createOn("c", "db1", IN_STACK + WRITE);
+        assertEquals(2, site.problems().size());
+        site.type("service rm db1");
+        site.create("db2", IN_STACK + WRITE);
+        assertEquals("c", site.hosts("db2"));
+        site.type("service move dump.1 c");
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void moveWhoseTaskFailsSoonIsUndone() {
+        VolumeSite site = withDatabase(true);
+        long failsAt = site.leader.now + 8_000;
+        site.swarm.before = site.swarm.before.andThen(_ -> site.leader.view
+                .tasksOn(site.swarm.id("b")).stream()
+                .filter(task -> task.serves() && site.leader.now > failsAt)
+                .forEach(task -> site.leader.write(new Change.Update(task.withStatus(task.status()
+                        .withState(Instant.EPOCH, TaskState.FAILED, "").withErr("exit 1"))))));
+        assertTrue(site.attempt("service move db1.1 b").startsWith("1 db1.1 does not run on b"));
+        assertEquals("c", site.hosts("db1"));
     }
 }

@@ -67,6 +67,7 @@ final class SlotApi {
         refuseIf(!request.value("slot").matches("[0-9]{1,9}") || request.value("node").isEmpty(),
                 400, "cannot move a slot: give its number as \"slot\", and a node as \"node\"");
         long number = Long.parseLong(request.value("slot"));
+        boolean undo = request.value("undo").equals("1");
         return Route.write((latestView, _) -> {
             Service service = Lookup.service(latestView, id);
             Node node = Lookup.liveNode(latestView, request.value("node"));
@@ -74,24 +75,27 @@ final class SlotApi {
             SlotState slot = SlotState.of(service, Slot.numbered(service.id(),
                     number + (service.jobStatus().isPresent() ? 1 : 0)), latestView);
             Optional<String> refusal = whyNotMovable(slot, node);
-            if (refusal.isEmpty() && !request.value("undo").equals("1")) {
+            if (refusal.isEmpty() && !undo) {
                 refusal = whyNotOn(node, slot);
             }
             refuseIf(refusal.isPresent(), 409, "cannot move " + service.spec().name() + "." + number
                     + " to " + node.description().hostname() + ": " + refusal.orElse(""));
-            return moved(slot, node);
+            return moved(slot, node, !undo && wasLastOn(node, slot));
         });
     }
 
-    private static WriteResult.Propose moved(SlotState slot, Node node) {
+    private static WriteResult.Propose moved(SlotState slot, Node node, boolean stays) {
         Task next = slot.nextTask();
         List<Change> changes = new ArrayList<>();
         if (slot.storage(next) == Storage.LOCAL) {
             slot.after(new SlotEvent.Moved(node)).save().ifPresent(changes::add);
         }
         for (VolumeUse use : VolumeUse.of(next)) {
-            if (use.writes() || wasLastOn(node, slot)) {
-                new Copy(use.name(), node, slot.view()).mark(false).ifPresent(changes::add);
+            Copy copy = new Copy(use.name(), node, slot.view());
+            if (stays) {
+                copy.accept().ifPresent(changes::add);
+            } else if (use.writes()) {
+                copy.mark(false).ifPresent(changes::add);
             }
         }
         return new WriteResult.Propose(changes, ApiResponse.json(200, Json.obj()

@@ -13,10 +13,13 @@ import swarm.json.Since;
 ///
 /// `driver` is what the node has reported. It is empty while the engine has yet to create the
 /// volume for a task. A `stale` copy lacks data that another copy has: it was created while the
-/// other existed, or a slot has moved from it to the other.
+/// other existed, or a slot has moved from it to the other. The operator has `accepted` that a
+/// copy differs from the others. `formerProgram` is the [TaskSpec#program] of the last removed
+/// service whose home had this copy; 0 for none.
 @Since(6)
 public record Volume(NodeId node, String name, Version version, Instant createdAt,
-        Optional<Driver> driver, boolean stale) implements StoredObject {
+        Optional<Driver> driver, boolean stale, boolean accepted, long formerProgram)
+        implements StoredObject {
     /// How a volume was created. The options may have a password, so only their `checksum` is
     /// kept. All nodes reach the same content of a `shared` volume.
     public record Driver(String name, long checksum, boolean shared) {
@@ -47,7 +50,8 @@ public record Volume(NodeId node, String name, Version version, Instant createdA
 
     /// Returns a volume that its node has not reported.
     public static Volume expected(NodeId node, String name) {
-        return new Volume(node, name, Version.NONE, Instant.EPOCH, Optional.empty(), false);
+        return new Volume(node, name, Version.NONE, Instant.EPOCH, Optional.empty(), false, false,
+                0);
     }
 
     public static String key(NodeId node, String name) {
@@ -63,15 +67,29 @@ public record Volume(NodeId node, String name, Version version, Instant createdA
     }
 
     @Override public Volume withMeta(Version version, Instant createdAt, Instant updatedAt) {
-        return new Volume(node, name, version, createdAt, driver, stale);
+        return new Volume(node, name, version, createdAt, driver, stale, accepted, formerProgram);
     }
 
     public Volume withDriver(Driver reported) {
-        return new Volume(node, name, version, createdAt, Optional.of(reported), stale);
+        return new Volume(node, name, version, createdAt, Optional.of(reported), stale, accepted,
+                formerProgram);
     }
 
     public Volume withStale(boolean stale) {
-        return new Volume(node, name, version, createdAt, driver, stale);
+        return new Volume(node, name, version, createdAt, driver, stale, accepted, formerProgram);
+    }
+
+    public Volume asAccepted() {
+        return new Volume(node, name, version, createdAt, driver, false, true, formerProgram);
+    }
+
+    public Volume withFormerProgram(long program) {
+        return new Volume(node, name, version, createdAt, driver, stale, accepted, program);
+    }
+
+    /// Returns the same volume as that of a host's new node.
+    public Volume on(NodeId other) {
+        return new Volume(other, name, version, createdAt, driver, stale, accepted, formerProgram);
     }
 
     public boolean isReported() {

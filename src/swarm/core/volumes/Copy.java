@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.Node;
+import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
@@ -68,6 +69,21 @@ public record Copy(String name, Node node, View view) {
         return Optional.of(new Change.Update(stored().get().withStale(stale)));
     }
 
+    /// Returns the change that stores that the operator wants this copy as it is.
+    public Optional<Change> accept() {
+        return stored().map(Volume::asAccepted).map(Change.Update::new);
+    }
+
+    boolean isAccepted() {
+        return stored().filter(Volume::accepted).isPresent();
+    }
+
+    /// Returns the present services that have a home with this copy, without jobs.
+    Stream<Service> residents() {
+        return homes().stream().flatMap(home -> view.serviceNamed(home.serviceName()).stream())
+                .filter(service -> service.jobStatus().isEmpty());
+    }
+
     /// Returns the change to store when a pending task gets this copy. A new copy is stale if the
     /// data is elsewhere. It stays so until a writer has no better one.
     public Optional<Change> markFor(Task task, VolumeUse use) {
@@ -75,7 +91,7 @@ public record Copy(String name, Node node, View view) {
         if (!isNew && !isStale()) {
             return Optional.empty();
         }
-        boolean stale = use.writes() ? alternativesFor(task).findAny().isPresent()
+        boolean stale = use.writes() ? alternatives().anyMatch(other -> other.isOpenTo(task))
                 : !all(name, view).isEmpty();
         return stale == isStale() ? Optional.empty() : mark(stale);
     }
@@ -85,12 +101,15 @@ public record Copy(String name, Node node, View view) {
         return view.slotRecordsWithVolume(name, node.id());
     }
 
-    /// Returns the copies that may have the data which a task misses here: those on other nodes
-    /// that its constraints allow, unless they are stale or another slot of its service has them.
-    Stream<Copy> alternativesFor(Task task) {
-        return all(name, view).stream().filter(other -> !other.node.id().equals(node.id())
-                && !other.isStale() && !other.isOfOtherReplica(task)
-                && task.spec().allows(other.node));
+    /// Returns the copies on other nodes that are not stale.
+    Stream<Copy> alternatives() {
+        return all(name, view).stream()
+                .filter(other -> !other.node.id().equals(node.id()) && !other.isStale());
+    }
+
+    /// Returns whether a task's constraints allow this node, and no other replica has the copy.
+    boolean isOpenTo(Task task) {
+        return !isOfOtherReplica(task) && task.spec().allows(node);
     }
 
     private boolean isOfOtherReplica(Task task) {

@@ -33,8 +33,8 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         volumes.forEach((name, driver) -> {
             Copy old = new Copy(name, former, backup);
             old.stored().map(Change.Delete::of).ifPresent(changes::add);
-            changes.add(new Change.Create(
-                    Volume.expected(node.id(), name).withDriver(driver).withStale(old.isStale())));
+            Volume known = old.stored().orElse(Volume.expected(former.id(), name));
+            changes.add(new Change.Create(known.on(node.id()).withDriver(driver)));
         });
         for (SlotRecord home : backup.slotRecordsOn(former.id())) {
             if (volumes.keySet().containsAll(home.volumes())) {

@@ -13,6 +13,7 @@ import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
+import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
 import swarm.core.store.View;
 
@@ -40,7 +41,9 @@ public record VolumeChoice(List<List<Node>> ranked, SortedSet<NodeId> taken, boo
         STALE_HOME,
         /// The home of a removed service, or of a job.
         FORMER_HOME,
-        HOME
+        HOME,
+        /// A removed service with the same program has had its home there, as before a rename.
+        PREDECESSOR
     }
 
     /// The sums of a node's ranks. Volumes that the task writes count before those that it reads.
@@ -84,7 +87,7 @@ public record VolumeChoice(List<List<Node>> ranked, SortedSet<NodeId> taken, boo
     }
 
     private static Score score(Copy copy, VolumeUse use, Task task) {
-        int rank = rank(copy).ordinal();
+        int rank = (isOfPredecessor(copy, task) ? Rank.PREDECESSOR : rank(copy)).ordinal();
         if (use.writes()) {
             boolean ownNumber = copy.homes().stream().anyMatch(home -> home.slot() == task.slot());
             return new Score(rank, 0, ownNumber ? 1 : 0);
@@ -94,10 +97,13 @@ public record VolumeChoice(List<List<Node>> ranked, SortedSet<NodeId> taken, boo
         return new Score(0, rank, ownHome ? 1 : 0);
     }
 
+    private static boolean isOfPredecessor(Copy copy, Task task) {
+        long former = copy.stored().map(Volume::formerProgram).orElse(0L);
+        return former != 0 && !copy.isStale() && former == task.spec().program();
+    }
+
     static Rank rank(Copy copy) {
-        boolean inhabited = copy.homes().stream()
-                .flatMap(home -> copy.view().serviceNamed(home.serviceName()).stream())
-                .anyMatch(service -> service.jobStatus().isEmpty());
+        boolean inhabited = copy.residents().findAny().isPresent();
         if (copy.isStale()) {
             return inhabited ? Rank.STALE_HOME : Rank.STALE;
         }

@@ -4,10 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import swarm.core.model.Mount;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
@@ -19,13 +21,15 @@ import swarm.core.slots.SlotState;
 import swarm.core.store.Table;
 import swarm.core.store.View;
 
-/// Finds what the choice of a node could not prevent, for `swarm status`: a task on a stale copy
-/// of its volume, and a volume that was created otherwise than the spec says.
+/// Finds what the choice of a node could not prevent, for `swarm status`: a task whose data may
+/// be in another copy of its volume, and a volume that was created otherwise than the spec says.
 public final class VolumeProblems {
     private final Service service;
     private final View view;
     /// By kind, volume and node: replicas on one copy are reported once.
     private final TreeMap<String, Problem> found = new TreeMap<>();
+    /// The keys of the copies that were compared with the others.
+    private final TreeSet<String> checked = new TreeSet<>();
 
     private VolumeProblems(Service service, View view) {
         this.service = service;
@@ -88,26 +92,52 @@ public final class VolumeProblems {
     }
 
     private void checkCopy(Task task, VolumeUse use, Copy copy) {
-        if (!copy.isStale() || copy.driver().isEmpty()) {
+        if (copy.driver().isEmpty() || !checked.add(Volume.key(copy.node().id(), copy.name()))) {
             return;
         }
-        Optional<Copy> other = copy.alternativesFor(task.withSpec(service.spec().taskTemplate()))
+        Task next = task.withSpec(service.spec().taskTemplate());
+        Optional<Copy> other = copy.alternatives()
+                .filter(alternative -> mayNeed(alternative, task, use, copy))
+                .filter(alternative -> alternative.isOpenTo(next))
                 .max(Comparator.comparing(VolumeChoice::rank));
         if (other.isEmpty()) {
             return;
         }
-        boolean readsBesideWriter = !use.writes()
-                && VolumeChoice.rank(copy).compareTo(VolumeChoice.rank(other.get())) > 0;
-        if (readsBesideWriter) {
-            return;
-        }
         String slot = SlotRecord.name(task);
         String here = copy.node().description().hostname();
-        String cause = slot + " uses volume " + use.name() + " on " + here + ", which lacks the "
-                + "data of the volume of that name on " + hostname(other.get()) + ".";
+        String cause = slot + " uses volume " + use.name() + " on " + here + ", but the volume "
+                + "of that name on " + hostname(other.get()) + " has other data.";
         add(use.name(), Problem.Kind.VOLUME_ELSEWHERE.about(here, cause).withRemedy("To go there, "
                 + wayTo(other.get(), task, use) + ". To stay, run `swarm service move " + slot + " "
                 + here + "`."));
+    }
+
+    /// Returns whether another copy may have the data of a task on its `own` one.
+    private boolean mayNeed(Copy other, Task task, VolumeUse use, Copy own) {
+        boolean otherIsBetter = VolumeChoice.rank(other).compareTo(VolumeChoice.rank(own)) > 0;
+        if (own.isStale()) {
+            return use.writes() || otherIsBetter;
+        }
+        if (own.isAccepted()) {
+            return false;
+        }
+        if (!use.writes()) {
+            return otherIsBetter && other.residents().findAny().isPresent();
+        }
+        return !other.isAccepted() && hasPartnerOnlyIn(other, own)
+                && other.ownerLike(task).isEmpty();
+    }
+
+    /// Services of one stack that name one volume are meant to share it.
+    private boolean hasPartnerOnlyIn(Copy other, Copy own) {
+        String stack = stack(service);
+        List<ServiceId> beside = own.residents().map(Service::id).toList();
+        return !stack.isEmpty() && other.residents()
+                .anyMatch(writer -> stack(writer).equals(stack) && !beside.contains(writer.id()));
+    }
+
+    private static String stack(Service service) {
+        return service.spec().labels().getOrDefault(Table.STACK_LABEL, "");
     }
 
     private String wayTo(Copy copy, Task task, VolumeUse use) {
