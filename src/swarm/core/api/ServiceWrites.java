@@ -129,7 +129,7 @@ final class ServiceWrites {
     }
 
     /// Returns the service with a new spec. Content that a rotation has replaced lasts only as long
-    /// as the previous spec. So that spec stays if a deployment is repeated, or has paused.
+    /// as the previous spec. So that spec stays if a deployment is repeated, or unfinished.
     ///
     /// Departs: Docker always replaces the previous spec, but never deletes a secret by itself.
     private static Service updated(Service old, ServiceSpec spec, View latestView, Instant now) {
@@ -137,7 +137,7 @@ final class ServiceWrites {
         if (old.isRolledBack() || !rollbackHasOldContent(old, latestView)) {
             return next;
         }
-        if (old.updatePaused()) {
+        if (old.updatePaused() || old.updateIs(UpdateStatus.State.UPDATING)) {
             // Even with no task left to replace, the update has to complete or pause.
             return next.withPreviousSpec(old.previousSpec()).withUpdateStatus(
                     new UpdateStatus(UpdateStatus.State.UPDATING, Optional.of(now),

@@ -131,6 +131,14 @@ final class RotationTest {
         assertEquals(first, contentAfterRollback());
     }
 
+    @Test void deploymentDuringAnUpdateKeepsTheLastGoodContent() {
+        failureAction = "pause";
+        send("BBBB", LABEL);
+        update("", spec("bad"));
+        deploy("CCCC", "bad");
+        assertEquals(first, contentAfterRollback());
+    }
+
     @Test void deploymentThatFixesAFailedOneCompletes() {
         failureAction = "pause";
         deploy("BBBB", "bad");
