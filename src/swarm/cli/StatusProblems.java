@@ -120,10 +120,11 @@ final class StatusProblems {
             List<String> remedies = first.stream().map(Problem::remedy)
                     .filter(remedy -> !remedy.isEmpty())
                     .map(remedy -> unambiguous(remedy, nodes.getFirst())).toList();
+            boolean hasRemedy = !remedies.isEmpty() || what.contains("; run `");
             String kind = (first.isEmpty() ? Kind.NODE_DOWN.of("") : first.getFirst()).kind();
             problems.add(new Problem(kind, "", names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
                     ? " left the swarm, but" + verb + "still listed." : verb + what),
-                    remedies.isEmpty() ? CHECK : String.join(" ", remedies)));
+                    hasRemedy ? String.join(" ", remedies) : CHECK));
         });
     }
 

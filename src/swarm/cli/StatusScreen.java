@@ -18,7 +18,7 @@ final class StatusScreen {
     private static final int TABLES_ROWS_MIN = 4;
     private static final int WIDTH = 80;
     private static final int NAME_MAX = 24;
-    /// A command in a remedy. It is not wrapped, so that it can be copied.
+    /// A command in a problem. It is not wrapped, so that it can be copied.
     private static final Pattern COMMAND = Pattern.compile("`[^`]*`");
     private static final char UNBROKEN = '\u00a0';
     private static final String NODES = "Name=NODE,Status=STATUS,Availability=AVAILABILITY,"
@@ -68,11 +68,9 @@ final class StatusScreen {
         int listed = 0;
         for (Problem problem : problems) {
             StringBuilder item = new StringBuilder("\n");
-            Help.row(item, "! ", 2, plain(problem.cause()));
+            Help.row(item, "! ", 2, withWholeCommands(problem.cause()));
             if (!problem.remedy().isEmpty()) {
-                Help.row(item, "", 4, COMMAND.matcher(plain(problem.remedy()))
-                        .replaceAll(command -> Matcher.quoteReplacement(
-                                command.group().replace(' ', UNBROKEN))));
+                Help.row(item, "", 4, withWholeCommands(problem.remedy()));
             }
             if (listed > 0 && (out.toString() + item).lines().count() > linesMax) {
                 out.append('\n').append(more(problems.size() - listed));
@@ -82,6 +80,11 @@ final class StatusScreen {
             listed++;
         }
         return out.toString().replace(UNBROKEN, ' ');
+    }
+
+    private static String withWholeCommands(String text) {
+        return COMMAND.matcher(plain(text)).replaceAll(
+                command -> Matcher.quoteReplacement(command.group().replace(' ', UNBROKEN)));
     }
 
     private static String more(int omitted) {

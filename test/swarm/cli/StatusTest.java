@@ -104,6 +104,18 @@ class StatusTest {
     }
 
     @Test
+    void commandInACauseStaysOnOneLineAndIsTheOnlyRemedy() {
+        String command = "`iptables -I DOCKER-USER 1 -i eth0 -p tcp ! -s 192.168.1.0/24 "
+                + "-m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j DROP`";
+        have(1, 1);
+        lose(2, "ready", "a rule does not close a port; run " + command + " there");
+        script("", "");
+        assertEquals(0, world.run("status"), world.err::toString);
+        String shown = ScriptedEnvironment.text(world.out);
+        assertTrue(shown.contains("\n  " + command + "\n  there\n\n"), shown);
+    }
+
+    @Test
     void healthySwarmHasNoProblems() throws IOException {
         have(3, 0);
         serve("web", "Replicated", 4, 1, 2, 3, 3);
