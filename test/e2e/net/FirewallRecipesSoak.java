@@ -1,6 +1,8 @@
 package e2e.net;
 
+import e2e.Lab;
 import e2e.TestCluster;
+import e2e.TestNetwork;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +76,24 @@ class FirewallRecipesSoak {
                 iptables -A INPUT -s 10.77.0.0/25 -p tcp --dport 8080 -j ACCEPT
                 iptables -A INPUT -p tcp --dport 8080 -j DROP""",
                 "does not close published port 8080/tcp");
+    }
+
+    @Test void banInInputAtTheAddressOfTheHostIsCorrected() throws IOException {
+        trial.isCorrected("""
+                iptables -N f2b-web
+                iptables -A f2b-web -s 10.77.0.200 -j REJECT
+                iptables -A INPUT -d 10.77.0.0/24 -p tcp --dport 8080 -j f2b-web""",
+                "does not close published port 8080/tcp");
+    }
+
+    @Test void hostReachesItsOwnClosedPortAfterTheCorrection() throws IOException {
+        TestNetwork net = lab.cluster.net();
+        trial.works(FirewallTrial.GUIDE);
+        net.sh(1, "iptables -A DOCKER-USER -p tcp --syn -j DROP");
+        Lab.await("the status names it", () -> trial.command(1).contains("-s 240.0.0.0/8"));
+        net.sh(1, trial.command(1));
+        Lab.await("the port answers", () -> FirewallTrial.answers(net.on(0), "10.77.0.1:8080"));
+        Lab.await("the problem ends", () -> trial.command(1).isEmpty());
     }
 
     /// An engine with the nftables backend writes no jump.

@@ -42,6 +42,12 @@ record FilterChain(String name, Map<String, List<FilterRule>> chains) {
         return chains.values().stream().flatMap(List::stream);
     }
 
+    /// Returns a rule, and those of the chain that it jumps to.
+    Stream<FilterRule> withTarget(FilterRule rule) {
+        return Stream.concat(Stream.of(rule),
+                chains.getOrDefault(rule.target(), List.of()).stream());
+    }
+
     /// Returns the chain with only the rules for a client that has these traits.
     FilterChain forClient(List<FilterRule.Option> traits) {
         Map<String, List<FilterRule>> kept = new LinkedHashMap<>(chains);
@@ -57,6 +63,22 @@ record FilterChain(String name, Map<String, List<FilterRule>> chains) {
 
     boolean drops(FirstPacket packet) {
         return dropping(packet).isPresent();
+    }
+
+    /// Returns the last rule that names ports among the one that drops a packet and the jumps that
+    /// lead there. Empty if the packet passes, or is dropped whatever its port.
+    Optional<FilterRule> closingPort(FirstPacket packet) {
+        return drops(packet) ? closingPort(name, packet) : Optional.empty();
+    }
+
+    private Optional<FilterRule> closingPort(String chain, FirstPacket packet) {
+        for (FilterRule rule : chains.getOrDefault(chain, List.of())) {
+            if (endsChain(rule, packet)) {
+                Optional<FilterRule> later = closingPort(rule.target(), packet);
+                return later.isEmpty() && rule.namesPorts() ? Optional.of(rule) : later;
+            }
+        }
+        return Optional.empty();
     }
 
     /// Returns the rule that accepts or drops a packet; empty if the packet returns from the chain.

@@ -23,11 +23,18 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     private static final List<String> PLACE = List.of("-i", "-p", "-o", "-d");
     /// The remaining ones that are not traits.
     private static final List<String> DECIDED = List.of("-m", "--comment", "--ctorigdstport",
-            "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--dst-type");
+            "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--dst-type",
+            "--ctproto");
+    /// The traits that say who a client is, and not how it behaves.
+    private static final List<String> SOURCE = List.of("-s", "--src-range", "--match-set");
 
     record Option(boolean negated, String name, String value) {
         boolean isTrait() {
             return !PORT.contains(name) && !PLACE.contains(name) && !DECIDED.contains(name);
+        }
+
+        boolean isSource() {
+            return SOURCE.contains(name);
         }
 
         /// Whether a client with that trait has this one. Negations are ignored.
@@ -57,6 +64,13 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
 
     String target() {
         return action.isEmpty() ? "" : action.getFirst().value();
+    }
+
+    /// Returns the words of the first option with this name; empty if there is none.
+    String value(String name) {
+        return Stream.concat(conditions.stream(), action.stream())
+                .filter(option -> option.name().equals(name)).map(Option::value).findFirst()
+                .orElse("");
     }
 
     boolean isGoto() {
@@ -98,7 +112,10 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
             case "-d" -> contains(value, packet.to().address() + "/32");
             case "--dport", "--dports", "--ports" -> lists(value, packet.to().port());
             case "--ctorigdstport" -> lists(value, packet.originalPort());
-            case "--ctorigdst" -> !packet.in().equals(PortTunnel.DEVICE);
+            case "--ctorigdst" -> packet.originalAddress().isEmpty()
+                    || value.equals(packet.originalAddress())
+                    || contains(value, packet.originalAddress() + "/32");
+            case "--ctproto" -> value.matches(packet.protocol().equals("tcp") ? "6|tcp" : "17|udp");
             case "--ctdir" -> value.equals("ORIGINAL");
             case "--ctstate", "--state" ->
                 value.contains("NEW") || value.contains("DNAT") && packet.isForwarded();
@@ -129,14 +146,18 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     }
 
     /// Returns the arguments of a copy that finds the packet by its original port, wherever it is
-    /// forwarded. The copy names the interface, so that it spares what containers send.
+    /// forwarded. The copy names the interface, so that it spares what containers send. In INPUT,
+    /// `-d` means the original address.
     String forOriginalPort(FirstPacket packet) {
         String kept = text(conditions.stream().filter(
                 option -> !PORT.contains(option.name()) && !PLACE.contains(option.name())));
         String withoutUnusedModules = kept.replaceAll("-m (tcp|udp|multiport) (?=-m |$)", "");
+        String address = text(conditions.stream()
+                .filter(option -> option.name().equals("-d") && !packet.isForwarded())
+                .map(option -> new Option(option.negated(), "--ctorigdst", option.value())));
         return ("-i " + packet.in() + " -p " + packet.protocol() + " " + withoutUnusedModules
-                + "-m conntrack --ctorigdstport " + packet.originalPort() + " --ctdir ORIGINAL "
-                + text(action.stream())).strip();
+                + "-m conntrack " + address + "--ctorigdstport " + packet.originalPort()
+                + " --ctdir ORIGINAL " + text(action.stream())).strip();
     }
 
     /// Returns the arguments of a copy that leaves out the connections to an original port.

@@ -39,9 +39,13 @@ final class Interfaces {
     private Interfaces() { }
 
     static Interfaces read() throws IOException {
+        return parse(Command.run("link show\naddress show\n", "ip", "-d", "-o", "-batch", "-")
+                .orFail("cannot list the interfaces of this machine"));
+    }
+
+    static Interfaces parse(String listed) {
         Interfaces all = new Interfaces();
-        for (String line : Command.run("link show\naddress show\n", "ip", "-d", "-o", "-batch", "-")
-                .orFail("cannot list the interfaces of this machine").lines().toList()) {
+        for (String line : listed.lines().toList()) {
             Matcher words = LINK.matcher(line);
             if (words.lookingAt()) {
                 all.links.put(words.group(1), line + " ");
@@ -96,14 +100,26 @@ final class Interfaces {
     /// Returns the interfaces by which other machines reach this one. Link-local addresses do not
     /// count, because every interface has one.
     List<PortPath.Link> outward() {
-        TreeMap<String, Boolean> hasIpv6 = new TreeMap<>();
+        TreeMap<String, List<String>> byName = new TreeMap<>();
         addresses.forEach((address, name) -> {
-            if (!address.startsWith("fe80:") && isOutward(name)) {
-                hasIpv6.merge(name, !IpAddress.isV4(address), Boolean::logicalOr);
+            if (!address.startsWith("fe80:") && isOutward(name) && !bridgesOnlyContainers(name)) {
+                byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(address);
             }
         });
-        return hasIpv6.keySet().stream().map(name -> new PortPath.Link(name, hasIpv6.get(name)))
-                .toList();
+        List<PortPath.Link> outward = new ArrayList<>();
+        byName.forEach((name, all) -> {
+            List<String> ipv4 = all.stream().filter(IpAddress::isV4).toList();
+            for (String address : ipv4.isEmpty() ? List.of("") : ipv4) {
+                outward.add(new PortPath.Link(name, address, ipv4.size() < all.size()));
+            }
+        });
+        return outward;
+    }
+
+    /// The engine's bridges may have any name, and may be empty.
+    private boolean bridgesOnlyContainers(String name) {
+        return link(name).contains(" bridge forward_delay ")
+                && in(name).stream().allMatch(member -> member.startsWith("veth"));
     }
 
     /// Whether a name is not that of loopback, or of an interface of the engine or the swarm.

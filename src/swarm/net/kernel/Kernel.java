@@ -74,7 +74,9 @@ final class Kernel implements AutoCloseable {
         }
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
-            List<PortPath> paths = PortPath.all(tables, last.get().interfaces().outward());
+            List<PortPath.Link> links = last.get().interfaces().outward();
+            List<PortPath> paths = new ArrayList<>(PortPath.all(tables, links));
+            paths.addAll(firewall.user().enginePaths(links));
             failures.add(firewall.user().problem(paths));
         }
         return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");

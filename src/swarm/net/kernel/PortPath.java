@@ -21,12 +21,13 @@ record PortPath(FirstPacket inDocker, List<FirstPacket> forwarded, List<FirstPac
     /// The first address of `docker_gwbridge` on a new host.
     private static final String DOCKER_INGRESS = "172.18.0.2";
 
-    /// An interface by which other machines reach this one.
-    record Link(String name, boolean ipv6) { }
+    /// An interface by which other machines reach this one, with one of its IPv4 addresses. That is
+    /// empty if none is known.
+    record Link(String name, String address, boolean ipv6) { }
 
     /// Returns the path of a port whose tasks run on other nodes.
     static PortPath remote(RouteTables.Port port, String link) {
-        FirstPacket packet = inDocker(port, link);
+        FirstPacket packet = inDocker(port, new Link(link, "", false));
         return new PortPath(packet, List.of(packet.towards(REMOTE)), List.of(), false);
     }
 
@@ -41,8 +42,17 @@ record PortPath(FirstPacket inDocker, List<FirstPacket> forwarded, List<FirstPac
         return paths;
     }
 
+    /// Returns the path of a port that the engine forwards by this rule of the table `nat`.
+    static PortPath ofEngine(FilterRule rule, Link link) {
+        String[] container = rule.value("--to-destination").split(":");
+        FirstPacket packet = new FirstPacket(link.name(), rule.value("-p"), link.address(),
+                Long.parseLong(rule.value("--dport")),
+                new FirstPacket.Destination("docker0", container[0], Long.parseLong(container[1])));
+        return new PortPath(packet, List.of(), List.of(), link.ipv6());
+    }
+
     private static PortPath of(RouteTables.Port port, Link link, RouteTables tables) {
-        FirstPacket packet = inDocker(port, link.name());
+        FirstPacket packet = inDocker(port, link);
         List<FirstPacket> local = toLocalTasks(port, tables);
         boolean alone = tables.peers().size() == 1;
         List<FirstPacket> forwarded = new ArrayList<>();
@@ -54,8 +64,13 @@ record PortPath(FirstPacket inDocker, List<FirstPacket> forwarded, List<FirstPac
                 link.ipv6() && port.subnet().isEmpty());
     }
 
-    private static FirstPacket inDocker(RouteTables.Port port, String link) {
-        return new FirstPacket(link, port.protocol(), port.number(),
+    private static FirstPacket inDocker(RouteTables.Port port, Link link) {
+        String address = link.address();
+        if (port.subnet().isPresent() && !port.subnet().get().hasHost(address)) {
+            // The port is not open at the link's own address.
+            address = port.subnet().get().address(0);
+        }
+        return new FirstPacket(link.name(), port.protocol(), address, port.number(),
                 new FirstPacket.Destination("docker_gwbridge", DOCKER_INGRESS, port.number()));
     }
 
@@ -73,7 +88,8 @@ record PortPath(FirstPacket inDocker, List<FirstPacket> forwarded, List<FirstPac
                 if (numbers.contains(own.publishedPort())
                         && own.protocolOrTcp().equals(port.protocol())) {
                     packets.add(new FirstPacket(PortTunnel.DEVICE, port.protocol(),
-                            own.publishedPort(), container(task, own.targetPort(), tables)));
+                            REMOTE.address(), own.publishedPort(),
+                            container(task, own.targetPort(), tables)));
                 }
             }
         }

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.core.model.Peer;
 import swarm.core.routes.RouteTables;
 
 /// Finds the operator's firewall rules that do not have their effect on a published port, and the
@@ -18,19 +20,25 @@ import swarm.core.routes.RouteTables;
 /// are followed through the chain: for a stranger, and for each client that a rule names.
 public final class UserRules {
     private static final String CHAIN = "DOCKER-USER";
+    private static final String FOR_TUNNEL = "iptables -I " + CHAIN + " -i " + PortTunnel.DEVICE;
     /// More than a written list has. A program may ban thousands, all with the same kind of rule.
     private static final int CLIENTS_MAX = 32;
     private static final int NAMED_MAX = 3;
     private static final List<FilterRule.Option> STRANGER = List.of();
+    /// The source that another node gives to its own connections and those of its containers.
+    private static final FilterRule.Option OTHER_NODE =
+            new FilterRule.Option(false, "-s", Peer.PAIRS.toString());
+    /// The engine's rule for a port that it publishes at all addresses.
+    private static final Pattern ENGINE_PORT = Pattern.compile("-A DOCKER (! -i \\S+ )?"
+            + "-p (tcp|udp) -m \\2 --dport \\d+ -j DNAT --to-destination [\\d.]+:\\d+");
 
     private final FilterChain user;
     private final FilterChain input;
-    /// INPUT, with the rules for a stranger.
-    private final FilterChain inputIpv4;
+    private final List<FilterRule> enginePorts;
     /// Whether forwarded packets enter DOCKER-USER. An engine that uses nftables writes no jump.
     private final boolean entered;
     private final Supplier<String> listIpv6;
-    /// Like `inputIpv4`, for IPv6; empty until it is needed.
+    /// INPUT of IPv6, with the rules for a stranger; empty until it is needed.
     private Optional<FilterChain> inputIpv6 = Optional.empty();
     /// The last argument of [#problem], and its result.
     private List<PortPath> checked = List.of();
@@ -49,7 +57,8 @@ public final class UserRules {
                 .takeWhile(line -> !line.equals("COMMIT")).toList();
         this.user = FilterChain.parse(CHAIN, table);
         this.input = FilterChain.parse("INPUT", table);
-        this.inputIpv4 = input.forClient(STRANGER);
+        this.enginePorts = saved.lines().filter(ENGINE_PORT.asMatchPredicate())
+                .map(line -> FilterRule.parse(line, 1)).toList();
         this.entered = table.stream().anyMatch(line -> line.endsWith(" -j " + CHAIN));
         this.listIpv6 = listIpv6;
     }
@@ -71,27 +80,44 @@ public final class UserRules {
     /// Whether any rule may be meant to close a port. Most hosts have none.
     boolean mayClosePorts() {
         return user.rules().anyMatch(FilterRule::drops)
-                || inputIpv4.rules().anyMatch(rule -> rule.drops() && rule.namesPorts());
+                || input.rules().filter(FilterRule::namesPorts).flatMap(input::withTarget)
+                        .anyMatch(FilterRule::drops);
+    }
+
+    /// Returns the paths of the engine's own ports, such as those of mode host, that DOCKER-USER
+    /// names by their number.
+    List<PortPath> enginePaths(List<PortPath.Link> links) {
+        List<String> named =
+                user.rules().map(rule -> rule.value("--ctorigdstport")).distinct().toList();
+        return enginePorts.stream().filter(rule -> named.contains(rule.value("--dport")))
+                .flatMap(rule -> links.stream().map(link -> PortPath.ofEngine(rule, link)))
+                .toList();
     }
 
     /// Returns the first fault on these paths, and the remedy; empty if there is none.
     String problem(List<PortPath> paths) {
         if (!paths.equals(checked)) {
             checked = paths;
-            problem = firstProblem(checks(), paths);
+            problem = firstProblem(checks(paths), paths);
         }
         return problem;
     }
 
     /// The tunnel is opened only after the ports are closed where their clients arrive.
-    private List<Function<PortPath, Optional<Fault>>> checks() {
+    private List<Function<PortPath, Optional<Fault>>> checks(List<PortPath> paths) {
         List<FilterChain> clients = clients();
         FilterChain stranger = clients.getFirst();
         List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
         clients.forEach(client -> checks.add(path -> notEntered(client, path)));
         clients.forEach(client -> checks.add(path -> unlikeDocker(client, path)));
-        checks.add(path -> closedOnlyInInput(stranger, path));
+        for (List<FilterRule.Option> traits : clientsOfInput(paths)) {
+            FilterChain inInput = input.forClient(traits);
+            FilterChain inUser = user.forClient(traits);
+            checks.add(path -> closedOnlyInInput(inInput, inUser, path));
+        }
         clients.forEach(client -> checks.add(path -> tunnelBlocked(client, path)));
+        FilterChain otherNode = user.forClient(List.of(OTHER_NODE));
+        checks.add(path -> otherNodesBlocked(otherNode, path));
         checks.add(path -> openOverIpv6(stranger, path));
         return checks;
     }
@@ -100,6 +126,17 @@ public final class UserRules {
     private List<FilterChain> clients() {
         return Stream.concat(Stream.of(STRANGER), user.rules().map(FilterRule::traits)).distinct()
                 .limit(CLIENTS_MAX).map(user::forClient).toList();
+    }
+
+    /// Returns a stranger, and the sources that INPUT names for one of these ports.
+    private List<List<FilterRule.Option>> clientsOfInput(List<PortPath> paths) {
+        List<FirstPacket> packets =
+                paths.stream().map(path -> path.inDocker().untranslated()).toList();
+        Stream<List<FilterRule.Option>> named = input.rules()
+                .filter(rule -> rule.namesPorts() && packets.stream().anyMatch(rule::matches))
+                .flatMap(input::withTarget).map(FilterRule::traits)
+                .filter(traits -> traits.stream().allMatch(FilterRule.Option::isSource));
+        return Stream.concat(Stream.of(STRANGER), named).distinct().limit(CLIENTS_MAX).toList();
     }
 
     private Optional<Fault> notEntered(FilterChain client, PortPath path) {
@@ -128,32 +165,51 @@ public final class UserRules {
                 "iptables -R " + place + rule.exceptOriginalPort(meant.originalPort())));
     }
 
-    /// `ufw deny` writes such a rule. A port that DOCKER-USER closes needs no further one.
-    private Optional<Fault> closedOnlyInInput(FilterChain stranger, PortPath path) {
-        Optional<FilterRule> rule = inputIpv4.dropping(path.inDocker().untranslated());
-        if (rule.isEmpty() || !rule.get().namesPorts() || stranger.drops(path.inDocker())) {
+    /// `ufw deny` and fail2ban write such rules. A port that DOCKER-USER closes to the same client
+    /// needs no further one.
+    private Optional<Fault> closedOnlyInInput(FilterChain inInput, FilterChain inUser,
+            PortPath path) {
+        FirstPacket packet = path.inDocker().untranslated();
+        Optional<FilterRule> rule = inInput.closingPort(packet);
+        if (rule.isEmpty() || inUser.drops(path.inDocker())) {
             return Optional.empty();
         }
-        String commands = Stream.concat(rule.stream(), admitting(path.inDocker().untranslated()))
-                .map(each -> "iptables -I " + CHAIN + " " + each.forOriginalPort(path.inDocker()))
+        FilterRule drop = inInput.dropping(packet).orElseThrow();
+        String commands = Stream.concat(rule.stream(), exceptions(drop, packet))
+                .map(each -> "iptables -I " + CHAIN + " " + each.forOriginalPort(packet))
                 .collect(Collectors.joining("; "));
         return Optional.of(new Fault(rule.get(), "does not close", commands));
     }
 
-    /// Returns the rules by which INPUT accepts a packet from certain clients.
-    private Stream<FilterRule> admitting(FirstPacket packet) {
+    /// Returns the rules by which INPUT accepts a packet from clients that `drop` is for.
+    private Stream<FilterRule> exceptions(FilterRule drop, FirstPacket packet) {
         return input.rules().filter(rule -> rule.target().equals("ACCEPT") && rule.matches(packet))
-                .limit(CLIENTS_MAX).filter(rule -> !input.forClient(rule.traits()).drops(packet));
+                .filter(rule -> drop.appliesTo(rule.traits())).limit(CLIENTS_MAX)
+                .filter(rule -> !input.forClient(rule.traits()).drops(packet));
     }
 
     /// Unlike in Docker's swarm, a packet passes DOCKER-USER again on the node of its task.
     private Optional<Fault> tunnelBlocked(FilterChain client, PortPath path) {
-        if (!entered || client.drops(path.inDocker())) {
+        if (client.drops(path.inDocker())) {
+            return Optional.empty();
+        }
+        return droppingFromTunnel(client, path).map(rule -> new Fault(rule,
+                "blocks what other nodes forward for", FOR_TUNNEL + " -j RETURN"));
+    }
+
+    /// A host reaches its own port even if that is closed. The command admits no one else.
+    private Optional<Fault> otherNodesBlocked(FilterChain otherNode, PortPath path) {
+        return droppingFromTunnel(otherNode, path).map(rule -> new Fault(rule,
+                "keeps other nodes and their containers from",
+                FOR_TUNNEL + " " + OTHER_NODE + " -j RETURN"));
+    }
+
+    private Optional<FilterRule> droppingFromTunnel(FilterChain client, PortPath path) {
+        if (!entered) {
             return Optional.empty();
         }
         return path.fromTunnel().stream().flatMap(packet -> client.dropping(packet).stream())
-                .findFirst().map(rule -> new Fault(rule, "blocks what other nodes forward for",
-                        "iptables -I " + CHAIN + " -i " + PortTunnel.DEVICE + " -j RETURN"));
+                .findFirst();
     }
 
     private Optional<Fault> openOverIpv6(FilterChain stranger, PortPath path) {

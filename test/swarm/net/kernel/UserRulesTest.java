@@ -11,6 +11,10 @@ import swarm.core.routes.RouteTables;
 class UserRulesTest {
     private static final List<RouteTables.Port> PORTS = List.of(port(443, "tcp"),
             port(8_080, "tcp"), port(8_080, "udp"));
+    private static final FirstPacket ARRIVING = new FirstPacket("swarm0", "tcp", "240.0.32.1",
+            40_001, new FirstPacket.Destination("docker0", "172.17.0.2", 80));
+    private static final String CLOSE_IPV6 =
+            "ip6tables -I INPUT -i eth0 -p tcp --dport 8080 -j DROP";
     /// The rules of ufw-docker, shortened.
     private static final String UFW_DOCKER = """
             -A DOCKER-USER -j ufw-user-forward
@@ -38,6 +42,21 @@ class UserRulesTest {
 
     private static String command(String problem) {
         return problem.replaceFirst(".*`(.*)`.*", "$1");
+    }
+
+    /// Returns the command for port 8080 at 10.77.0.1, with a task on this node.
+    private static String commandAtHost(String ipv4, boolean ipv6) {
+        FirstPacket packet = new FirstPacket("eth0", "tcp", "10.77.0.1", 8_080,
+                new FirstPacket.Destination("docker_gwbridge", "172.18.0.2", 8_080));
+        PortPath path = new PortPath(packet, List.of(packet.towards(ARRIVING.to())),
+                List.of(ARRIVING), ipv6);
+        UserRules rules = rules(ipv4, "");
+        return rules.mayClosePorts() ? command(rules.problem(List.of(path))) : "";
+    }
+
+    private static void assertCorrectedBy(String rule, String rules) {
+        assertEquals("iptables -I DOCKER-USER " + rule, commandAtHost(rules, false));
+        assertEquals("", commandAtHost("-A DOCKER-USER " + rule + "\n" + rules, false));
     }
 
     private static String open(String rules) {
@@ -95,11 +114,82 @@ class UserRulesTest {
 
     @Test void ruleThatDropsTheTunnelIsNamed() {
         PortPath path = PortPath.remote(PORTS.getFirst(), "eth0");
-        FirstPacket arriving = new FirstPacket("swarm0", "tcp", 40_001,
-                new FirstPacket.Destination("docker0", "172.17.0.2", 80));
         UserRules rules = rules("-A DOCKER-USER -m conntrack ! --ctorigdstport 443 -j DROP", "");
         assertEquals("iptables -I DOCKER-USER -i swarm0 -j RETURN", command(rules.problem(List.of(
-                new PortPath(path.inDocker(), path.forwarded(), List.of(arriving), false)))));
+                new PortPath(path.inDocker(), path.forwarded(), List.of(ARRIVING), false)))));
+    }
+
+    @Test void closedPortMustStayOpenToTheOtherHostsAndTheirContainers() {
+        assertCorrectedBy("-i swarm0 -s 240.0.0.0/8 -j RETURN", UFW_DOCKER);
+    }
+
+    @Test void banInInputIsNamedOnlyIfItIsForThePort() {
+        StringBuilder others = new StringBuilder("""
+                -A INPUT -s 198.51.100.1/32 -j DROP
+                -A INPUT -p tcp -m multiport --dports 22 -j f2b-sshd
+                """);
+        for (int host = 0; host < 100; host++) {
+            others.append("-A f2b-sshd -s 192.0.2." + host + "/32 -j REJECT\n");
+        }
+        String allow = "-A INPUT -p tcp -m tcp --dport 8080 -j ACCEPT";
+        String port = "-m conntrack --ctorigdstport 8080 --ctdir ORIGINAL";
+        assertEquals("", commandAtHost(others + allow, true));
+        assertCorrectedBy("-i eth0 -p tcp -s 203.0.113.9/32 " + port + " -j DROP", others + """
+                -A INPUT -j ufw
+                -A ufw -s 203.0.113.9/32 -p tcp -m tcp --dport 8080 -j DROP
+                """ + allow);
+        assertCorrectedBy("-i eth0 -p tcp " + port + " -j f2b-web", others + """
+                -A INPUT -p tcp -m multiport --dports 443,8080 -j f2b-web
+                -A f2b-web -s 203.0.113.9/32 -j REJECT
+                -A f2b-web -j RETURN
+                """ + allow);
+    }
+
+    @Test void ruleInInputForAnAddressOfTheHostIsNamed() {
+        String rule = "-A INPUT -d %s -p tcp -m tcp --dport 8080 -j DROP";
+        assertCorrectedBy("-i eth0 -p tcp -m conntrack --ctorigdst 10.77.0.0/24 --ctorigdstport "
+                + "8080 --ctdir ORIGINAL -j DROP", rule.formatted("10.77.0.0/24"));
+        assertEquals("", commandAtHost(rule.formatted("10.78.0.0/24"), false));
+    }
+
+    @Test void originalProtocolIsComparedWithThatOfThePort() {
+        String rule = "-A DOCKER-USER -m conntrack --ctproto %s --ctorigdstport 8080 -j DROP";
+        assertEquals(CLOSE_IPV6, commandAtHost(rule.formatted("6"), true));
+        assertEquals("", commandAtHost(rule.formatted("17"), true));
+    }
+
+    @Test void originalAddressIsComparedWithThatOfTheHost() {
+        String rule = "-A DOCKER-USER -m conntrack --ctorigdst %s --ctorigdstport 8080 -j DROP";
+        assertEquals(CLOSE_IPV6, commandAtHost(rule.formatted("10.77.0.1"), true));
+        assertEquals("", commandAtHost(rule.formatted("10.77.0.99"), true));
+    }
+
+    @Test void portOfModeHostIsNamedIfItIsOpenOverIpv6() {
+        UserRules rules = rules("""
+                -A DOCKER-USER -i eth0 -m conntrack --ctorigdstport 8080 -j DROP
+                -A DOCKER-USER -i eth0 -j DROP
+                COMMIT
+                *nat
+                -A DOCKER -p tcp -m tcp --dport 40001 -j DNAT --to-destination 172.17.0.2:80
+                -A DOCKER -d 10.77.0.1/32 -p udp -m udp --dport 8080 -j DNAT \
+                --to-destination 172.17.0.3:80
+                -A DOCKER ! -i docker0 -p tcp -m tcp --dport 8080 -j DNAT \
+                --to-destination 172.17.0.4:80""", "");
+        assertEquals(CLOSE_IPV6, command(rules.problem(
+                rules.enginePaths(List.of(new PortPath.Link("eth0", "10.77.0.1", true))))));
+    }
+
+    @Test void bridgeIsOutwardOnlyIfItHasMoreThanContainers() {
+        assertEquals(List.of(new PortPath.Link("lan", "10.77.0.1", true)), Interfaces.parse("""
+                2: eth0: <UP> master lan bridge_slave state forwarding
+                3: lan: <UP> bridge forward_delay 1500
+                4: used: <UP> bridge forward_delay 1500
+                5: unused: <UP> bridge forward_delay 1500
+                6: veth1@if2: <UP> master used bridge_slave state forwarding
+                3: lan    inet 10.77.0.1/24
+                3: lan    inet6 2001:db8::1/64
+                4: used    inet 172.17.0.1/16
+                5: unused    inet 172.18.0.1/16""").outward());
     }
 
     @Test void closedPortIsNamedUnlessItIsClosedOverIpv6Too() {
