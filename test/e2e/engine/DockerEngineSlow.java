@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -46,6 +47,7 @@ class DockerEngineSlow {
 
     private final List<EngineEvent> events = new CopyOnWriteArrayList<>();
     private DockerEngine engine;
+    @TempDir Path state;
     private Engine.Watch watch = () -> { };
 
     @BeforeAll
@@ -63,7 +65,7 @@ class DockerEngineSlow {
     @BeforeEach
     void open() throws IOException {
         engine = new DockerEngine(Endpoint.parse(dockerd.host()), Specs.LABEL,
-                Path.of("test"), Path.of("s.sock"));
+                state.resolve("test"), Path.of("s.sock"));
     }
 
     @AfterEach

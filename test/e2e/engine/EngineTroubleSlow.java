@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import sim.TestObjects;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -37,12 +38,13 @@ class EngineTroubleSlow {
 
     private FakeEngine fake;
     private DockerEngine engine;
+    @TempDir Path state;
     private Engine.Watch watch = () -> { };
 
     @BeforeEach
     void open() throws IOException {
         fake = new FakeEngine();
-        engine = new DockerEngine(Endpoint.parse(fake.host()), Specs.LABEL, Path.of("test"),
+        engine = new DockerEngine(Endpoint.parse(fake.host()), Specs.LABEL, state.resolve("test"),
                 Path.of("s.sock"));
     }
 

@@ -32,6 +32,7 @@ import swarm.node.images.ImageReceiver;
 class ImageLoadSlow {
     private static final String NAME = "only.here:1";
 
+    @TempDir Path dir;
     private String host;
     private DockerEngine engine;
     private DockerImages images;
@@ -39,16 +40,20 @@ class ImageLoadSlow {
     private final List<byte[]> saved = new ArrayList<>();
 
     @BeforeEach
-    void saveAndRemove(@TempDir Path dir) throws IOException {
+    void saveAndRemove() throws IOException {
         host = TestEngine.address();
-        engine = new DockerEngine(Endpoint.parse(host), Specs.LABEL, dir.resolve("tasks"),
-                Path.of("s.sock"));
-        images = engine.images();
+        open();
         // The directory's name makes a layer that the engine does not have from another test.
         id = CommandResult.run("sh", "-euc", "tar -c /etc/passwd " + dir + " | docker -H " + host
                 + " import - " + NAME).ok().text();
         images.save(id, saved::add);
         docker("rmi", NAME).ok();
+    }
+
+    private void open() throws IOException {
+        engine = new DockerEngine(Endpoint.parse(host), Specs.LABEL, dir.resolve("tasks"),
+                Path.of("s.sock"));
+        images = engine.images();
     }
 
     @AfterEach
@@ -101,6 +106,17 @@ class ImageLoadSlow {
         }
         assertEquals(new EngineAnswer.Done(),
                 engine.perform(new EngineCall.EnsureImage(NAME, "", "", true)));
+    }
+
+    @Test
+    void aVersionThatHadItsImageNeedsNoLeaderAfterARestart() throws IOException {
+        images.load(NAME, id, parts());
+        EngineCall call = new EngineCall.EnsureImage(NAME, "", "web 1", false);
+        assertEquals(new EngineAnswer.Done(), engine.perform(call));
+        engine.close();
+        open();
+        images.from(new ImageReceiver(() -> null, List::of, images));
+        assertEquals(new EngineAnswer.Done(), engine.perform(call));
     }
 
     @Test

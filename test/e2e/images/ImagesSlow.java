@@ -1,6 +1,8 @@
 package e2e.images;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import e2e.Lab;
 import e2e.TestEngine;
@@ -49,6 +51,38 @@ class ImagesSlow extends ImageHosts {
         } finally {
             first.swarm("node", "demote", "node2").ok();
         }
+    }
+
+    /// The third host has named its image last, but has built it first.
+    @Test
+    void anUpdateNeitherWaitsForAStoppedManagerNorGoesBackToAnOlderBuild() throws IOException {
+        Lab first = cluster.node(0);
+        String id = cluster.engine(2).build("early", 1);
+        cluster.engine(0).build("back", 1);
+        cluster.engine(2).docker("tag", "early", "back").ok();
+        first.swarm("node", "promote", "node2", "node3").ok();
+        Lab.await("three managers", () ->
+                first.swarm("node", "ls").out().split("Reachable", -1).length == 3);
+        first.swarm("service", "create", "-d", "--name", "app", "--no-resolve-image",
+                "--constraint", "node.hostname==node2", "--stop-signal", "KILL",
+                "back", "sleep", "100000").ok();
+        Lab.await("the task runs", () -> cluster.runningTasks(0).size() == 1);
+        cluster.node(2).stop();
+        try {
+            force();
+            assertAll(() -> assertEquals(layers(2, id), layers(1, "back")),
+                    () -> assertNotEquals("down", stateOfThird()));
+        } finally {
+            cluster.start(2, SMALL);
+            Lab.await("the managers are back", () -> stateOfThird().equals("ready")
+                    && first.swarm("node", "ls").out().split("Reachable", -1).length == 3);
+            first.swarm("node", "demote", "node3", "node2").ok();
+        }
+    }
+
+    private static String stateOfThird() throws IOException {
+        return cluster.node(0).docker("node", "inspect", "-f", "{{.Status.State}}", "node3").ok()
+                .text();
     }
 
     private static void force() throws IOException {

@@ -59,6 +59,7 @@ public final class Agent {
     private final AttachedAddresses attached = new AttachedAddresses();
     private final TaskMachines machines = new TaskMachines(calls, held);
     private final SavedLines lines = new SavedLines(machines);
+    private final EarlierVersions versions = new EarlierVersions();
 
     /// True once this session has brought the full set of assignments. Nothing is removed before
     /// that.
@@ -88,6 +89,7 @@ public final class Agent {
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
             machines.add(new TaskMachine(config, savedTask, true, now));
             held.use.put(savedTask.task());
+            versions.onRestored(savedTask);
             lines.onChanged(savedTask.task().id());
         }
     }
@@ -265,6 +267,7 @@ public final class Agent {
     }
 
     private void onAll(AgentMessage.AssignAll all, long now, List<AgentOutput> out) {
+        versions.onAssigned(all.tasks());
         Set<TaskId> gone = new TreeSet<>(machines.ids());
         for (Task task : all.tasks()) {
             gone.remove(task.id());
@@ -467,7 +470,7 @@ public final class Agent {
         writers.observe(machine);
         routes.prepare(machine.task(), machine.starting());
         machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine, call))
-                .map(call -> routes.withPorts(machine.task(), call))
+                .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)
                 .ifPresent(call -> machine.onCallStarted(calls.start(
                         new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
     }

@@ -64,8 +64,7 @@ final class TaskRun {
             }
             return hasImage ? plan.map(EngineCall.Create::new)
                     : Optional.of(new EngineCall.EnsureImage(spec.image(), spec.registryAuth(),
-                            task.serviceId().text() + " " + task.specVersion().index(),
-                            status.run() > 0));
+                            EarlierVersions.of(task), status.run() > 0));
         }
         boolean started = container.alive() || container.ended() || container.leaving();
         return state == TaskState.STARTING && !started && boot.confirmed()

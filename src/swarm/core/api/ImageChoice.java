@@ -42,15 +42,14 @@ public record ImageChoice(Service service, Json.Obj spec) {
 
     /// An image that was built or pulled on a manager of this architecture, and when it got its
     /// name by that manager's clock.
-    public record Candidate(String id, long namedAtMs, String architecture) { }
+    public record Candidate(String id, String manager, long namedAtMs, String architecture) { }
 
-    /// Returns the id that a name without a digest stands for on a node: that of the image which
+    /// Returns the image that a name without a digest stands for on a node: the one which
     /// got the name last. Managers of the node's architecture come first.
-    public static Optional<String> latest(List<Candidate> candidates, String architecture) {
+    public static Optional<Candidate> latest(List<Candidate> candidates, String architecture) {
         Comparator<Candidate> alike =
                 Comparator.comparing(candidate -> candidate.architecture().equals(architecture));
-        return candidates.stream().max(alike.thenComparingLong(Candidate::namedAtMs))
-                .map(Candidate::id);
+        return candidates.stream().max(alike.thenComparingLong(Candidate::namedAtMs));
     }
 
     /// Returns the image that the service has.

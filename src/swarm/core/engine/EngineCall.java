@@ -40,8 +40,8 @@ public sealed interface EngineCall {
 
     /// Makes sure that the node has the image: pulls it if it is missing or has no digest.
     /// `registryAuth` is Docker's X-Registry-Auth, or empty. `version` is the same for all tasks of
-    /// one version of a service. A `restart` is the node's own, and must not need a manager for an
-    /// image that the node has. Returns `Done`, or `InProgress` every half minute.
+    /// one version of a service. A `restart` runs a version again, and must not need a manager for
+    /// an image that the node has. Returns `Done`, or `InProgress` every half minute.
     record EnsureImage(String image, String registryAuth, String version, boolean restart)
             implements EngineCall { }
 

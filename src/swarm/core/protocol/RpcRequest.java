@@ -81,7 +81,8 @@ public sealed interface RpcRequest {
     record PullImage(String image) implements RpcRequest { }
 
     /// Asks which of the managers' images a task's image without a digest stands for. A reply of
-    /// 200 has its `Id`, which the node may then use as the digest in `PullImage`.
+    /// 200 has its `Id`, which the node may then use as the digest in `PullImage`, the `Manager`
+    /// that has it, and `NamedAtMs`, when it got its name there.
     @Since(6)
     record FindImage(String image) implements RpcRequest { }
 

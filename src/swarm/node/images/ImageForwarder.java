@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.ImageChoice;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
@@ -62,26 +63,25 @@ public final class ImageForwarder {
         this.random = random;
     }
 
-    /// Returns the id that the image of a node's task stands for, which has no digest. Status 503
-    /// means that the node may ask again.
+    /// Returns the id that the image of a node's task stands for, which has no digest.
     public RpcReply find(View view, NodeId asker, String name) {
         if (!needs(view, asker, name)) {
             return RpcReply.error(403, "no task of this node has the image " + name);
         }
-        try {
-            Optional<String> id = new LatestImage(streams, view).find(asker, name);
-            return id.isEmpty() ? RpcReply.error(404, "no manager has built or pulled " + name)
-                    : new RpcReply.Result(ApiResponse.json(200, Json.obj().with("Id", id.get())));
-        } catch (IOException silent) {
-            return RpcReply.error(503, "cannot find image " + name + ": " + silent.getMessage());
+        Optional<ImageChoice.Candidate> latest = new LatestImage(streams, view).find(asker, name);
+        if (latest.isEmpty()) {
+            return RpcReply.error(404, "no manager has built or pulled " + name);
         }
+        return new RpcReply.Result(ApiResponse.json(200, Json.obj().with("Id", latest.get().id())
+                .with("Manager", latest.get().manager())
+                .with("NamedAtMs", latest.get().namedAtMs())));
     }
 
-    /// Whether the image is that of a node's task, with the id that [#find] returns as its digest.
-    private boolean isLatest(View view, NodeId asker, String image) throws IOException {
+    /// Whether the image is that of a node's task, with the id that a manager has as its digest.
+    private boolean isOffered(View view, NodeId asker, String image) {
         String name = DockerImages.name(image);
-        return needs(view, asker, name) && new LatestImage(streams, view).find(asker, name)
-                .filter(id -> image.equals(name + "@" + id)).isPresent();
+        return needs(view, asker, name) && new LatestImage(streams, view).candidates(asker, name, 0)
+                .stream().anyMatch(candidate -> image.equals(name + "@" + candidate.id()));
     }
 
     private static boolean needs(View view, NodeId node, String image) {
@@ -94,7 +94,7 @@ public final class ImageForwarder {
     /// @throws IOException if the image was cut short
     public RpcReply serve(View view, Link link, String image) throws IOException {
         NodeId asker = link.peerNode();
-        if (!needs(view, asker, image) && !isLatest(view, asker, image)) {
+        if (!needs(view, asker, image) && !isOffered(view, asker, image)) {
             return RpcReply.error(403, "no task of this node has the image " + image);
         }
         RpcReply missing = RpcReply.error(404, "no node has the image " + image);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.TaggedImage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.http.HttpException;
@@ -30,12 +31,14 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
     /// The status with which the leader asks to wait.
     private static final int BUSY = 503;
 
-    @Override public Optional<String> latest(String name) throws IOException {
+    @Override public Optional<TaggedImage> latest(String name) throws IOException {
         try {
             RpcReply.Result found = new LeaderRpc(dialers.get(), Protocol.ASK,
                     Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.FindImage(name),
                     RpcReply.Result.class).reply();
-            return Optional.of(Json.parseOrNull(found.response().body()).asObj().str("Id"));
+            Json.Obj image = Json.parseOrNull(found.response().body()).asObj();
+            return Optional.of(
+                    new TaggedImage(image.str("Id"), image.str("Manager"), image.num("NamedAtMs")));
         } catch (HttpException refused) {
             if (refused.status() == BUSY) {
                 throw refused;

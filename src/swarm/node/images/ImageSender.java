@@ -26,7 +26,6 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
                 absent));
     }
 
-    /// Sends no answer if the engine fails, so that the leader asks again.
     private void sendId(AgentMessage.SendImage request, Runnable absent) {
         try {
             Optional<ImageOrigins.Own> own = images.orElseThrow().origins().own(request.image());
@@ -39,6 +38,7 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
                     link -> link.send(frame.getBytes(StandardCharsets.US_ASCII)));
         } catch (IOException e) {
             log.warn("cannot ask the engine for image " + request.image(), e);
+            absent.run();
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import swarm.core.api.ImageChoice;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -15,41 +16,53 @@ import swarm.runtime.Time;
 
 /// Finds the image that a name without a digest stands for, on the leader. It asks each manager for
 /// the image that was built or pulled there. Received copies do not count: they may be outdated.
+/// Nor does a manager that is silent, because the task that is updated has already stopped.
 record LatestImage(StreamBroker streams, View view) {
-    /// Returns the image's id; empty if no other manager has such an image.
-    ///
-    /// @throws IOException if a manager is silent and not yet down; it may have the latest image
-    Optional<String> find(NodeId asker, String name) throws IOException {
-        List<ImageChoice.Candidate> candidates = new ArrayList<>();
+    /// How long a manager without a link is awaited. After an election all nodes connect again.
+    private static final long LINK_MS = 3_000;
+    private static final long POLL_MS = 50;
+
+    /// Returns the image; empty if no other manager answers that it has one.
+    Optional<ImageChoice.Candidate> find(NodeId asker, String name) {
+        return ImageChoice.latest(candidates(asker, name, LINK_MS),
+                ImageForwarder.platform(view, asker));
+    }
+
+    /// Asks all other managers at once, and waits `linkMs` for those that have no link.
+    List<ImageChoice.Candidate> candidates(NodeId asker, String name, long linkMs) {
+        List<CompletableFuture<List<ImageChoice.Candidate>>> answers = new ArrayList<>();
         for (Node node : view.nodes()) {
             boolean manages = node.spec().role() == Node.Role.MANAGER;
             if (manages && node.reports() && !node.id().equals(asker)) {
-                candidates.addAll(ask(node, name));
+                answers.add(CompletableFuture.supplyAsync(() -> ask(node, name, linkMs),
+                        work -> Thread.ofVirtual().name("image").start(work)));
             }
         }
-        return ImageChoice.latest(candidates, ImageForwarder.platform(view, asker));
+        return answers.stream().flatMap(answer -> answer.join().stream()).toList();
     }
 
     /// Returns the manager's image, if it has one. A manager of an earlier release sends no time,
     /// and may send the id of a copy.
-    private List<ImageChoice.Candidate> ask(Node manager, String name) throws IOException {
-        List<ImageChoice.Candidate> found = new ArrayList<>();
-        boolean connected = streams.reaches(manager.id());
-        long deadline = Time.now() + ImageForwarder.CONNECT_MS;
-        boolean delivered = streams.receive(List.of(manager.id()),
-                (stream, addr) -> new AgentMessage.SendImage(stream, addr, name, true),
-                ImageForwarder.CONNECT_MS, link -> {
-                    String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");
-                    if (words.length == 2) {
-                        found.add(new ImageChoice.Candidate(words[0], Long.parseLong(words[1]),
-                                manager.description().platform().architecture()));
-                    }
-                });
-        boolean refused = connected && Time.now() < deadline;
-        if (!delivered && !refused) {
-            throw new IOException("manager " + manager.description().hostname()
-                    + " does not answer whether it has the image " + name);
+    private List<ImageChoice.Candidate> ask(Node manager, String name, long linkMs) {
+        long deadline = Time.now() + linkMs;
+        while (!streams.reaches(manager.id()) && Time.now() < deadline) {
+            Time.pause(POLL_MS);
         }
-        return found;
+        List<ImageChoice.Candidate> found = new ArrayList<>();
+        StreamBroker.Handler reader = link -> {
+            String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");
+            if (words.length == 2) {
+                found.add(new ImageChoice.Candidate(words[0], manager.id().text(),
+                        Long.parseLong(words[1]), manager.description().platform().architecture()));
+            }
+        };
+        try {
+            streams.receive(List.of(manager.id()),
+                    (stream, addr) -> new AgentMessage.SendImage(stream, addr, name, true),
+                    ImageForwarder.CONNECT_MS, reader);
+            return found;
+        } catch (IOException silent) {
+            return List.of();
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.TaggedImage;
 import swarm.http.ClientResponse;
 import swarm.http.HttpClient;
 import swarm.http.Request;
@@ -38,8 +39,8 @@ public final class DockerImages {
         /// Returns empty if no node has the image.
         Optional<EngineAnswer> load(String image, Consumer<String> source) throws IOException;
 
-        /// Returns the id of the managers' image with this name; empty if they have none.
-        default Optional<String> latest(String name) throws IOException {
+        /// Returns the managers' image with this name; empty if they have none.
+        default Optional<TaggedImage> latest(String name) throws IOException {
             return Optional.empty();
         }
     }
@@ -67,6 +68,10 @@ public final class DockerImages {
     /// Returns where the engine's images come from.
     public ImageOrigins origins() {
         return new ImageOrigins(api, this, received);
+    }
+
+    ReceivedImages received() {
+        return received;
     }
 
     /// Gets missing images from these nodes from now on.
@@ -125,12 +130,25 @@ public final class DockerImages {
     }
 
     /// Gets an image from another node, unless this node has it. For a name without a digest that
-    /// is the managers' latest image. Returns empty if no node has the image.
+    /// is the managers' latest image, unless the node's copy is later. Returns empty if no node has
+    /// the image.
     Optional<EngineAnswer> receive(String image, Consumer<String> source) throws IOException {
         boolean exact = image.contains("@") || ID.matcher(image).matches();
-        Optional<String> latest = exact ? Optional.empty() : nodes.latest(image);
-        String wanted = latest.map(id -> image + "@" + id).orElse(image);
-        if (standsFor(image, wanted)) {
+        Optional<TaggedImage> latest = exact ? Optional.empty() : nodes.latest(image);
+        Optional<EngineAnswer> answer = receive(image, latest, source);
+        if (latest.isPresent() && !hasLater(image, latest.get())) {
+            Optional<String> id = id(image + "@" + latest.get().id());
+            if (id.isPresent()) {
+                received.addTag(ImagePulls.withTag(image), id.get(), latest.get());
+            }
+        }
+        return answer;
+    }
+
+    private Optional<EngineAnswer> receive(String image, Optional<TaggedImage> latest,
+            Consumer<String> source) throws IOException {
+        String wanted = latest.map(found -> image + "@" + found.id()).orElse(image);
+        if (isCurrent(image, latest)) {
             return Optional.of(new EngineAnswer.Done());
         }
         try {
@@ -139,7 +157,7 @@ public final class DockerImages {
             throw new InterruptedIOException("interrupted");
         }
         try {
-            Optional<EngineAnswer> loaded = standsFor(image, wanted)
+            Optional<EngineAnswer> loaded = isCurrent(image, latest)
                     ? Optional.of(new EngineAnswer.Done()) : nodes.load(wanted, source);
             if (loaded.isEmpty() && latest.isPresent()) {
                 throw new IOException("the managers' image " + image + " has just changed");
@@ -150,10 +168,25 @@ public final class DockerImages {
         }
     }
 
-    /// Whether the engine has the wanted image, and finds it by this name.
-    private boolean standsFor(String name, String wanted) throws IOException {
+    /// Whether the engine has an image with this name, and the managers have no better one.
+    private boolean isCurrent(String name, Optional<TaggedImage> latest) throws IOException {
         Optional<String> id = id(name);
-        return id.isPresent() && id.equals(id(wanted));
+        if (id.isEmpty() || latest.isEmpty()) {
+            return id.isPresent();
+        }
+        return id.equals(id(name + "@" + latest.get().id())) || hasLater(name, latest.get());
+    }
+
+    /// A copy whose origin is not recorded got its name no earlier than it was created.
+    private boolean hasLater(String name, TaggedImage offered) throws IOException {
+        Optional<Json.Obj> copy = inspect(name);
+        if (copy.isEmpty()) {
+            return false;
+        }
+        String id = copy.get().str("Id");
+        long createdMs = ImageOrigins.time(copy.get().str("Created")).toEpochMilli();
+        return !offered.replaces(received.tag(ImagePulls.withTag(name), id)
+                .orElse(new TaggedImage(id, "", createdMs)));
     }
 
     private Optional<String> id(String image) throws IOException {

@@ -105,7 +105,7 @@ public final class ImageOrigins {
         }
     }
 
-    private static Instant time(String text) {
+    static Instant time(String text) {
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException absent) {

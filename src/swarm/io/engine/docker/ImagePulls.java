@@ -36,8 +36,6 @@ final class ImagePulls {
     /// The engine sends the head of its response when the registry has answered.
     private static final Timeouts FIRST = new Timeouts(2_000, 4_000, 0);
     private static final Timeouts AGAIN = new Timeouts(2_000, 1_000, 5_000);
-    /// More services than run on one node.
-    private static final int SERVED_MAX = 10_000;
 
     private final DockerApi api;
     private final DockerImages images;
@@ -50,6 +48,11 @@ final class ImagePulls {
     ImagePulls(DockerApi api, DockerImages images) {
         this.api = api;
         this.images = images;
+        try {
+            served.addAll(images.received().versions().reversed());
+        } catch (IOException unreadable) {
+            // The agent still knows the versions of its saved tasks.
+        }
     }
 
     /// Waits for the image. Returns that it is done, failed (in Docker's words for a
@@ -80,14 +83,26 @@ final class ImagePulls {
         }
         synchronized (this) {
             pulls.remove(key, pull);
-            if (answer instanceof EngineAnswer.Done) {
-                served.addLast(wanted.version());
-            }
-            if (served.size() > SERVED_MAX) {
-                served.removeFirst();
+            if (answer instanceof EngineAnswer.Done && !wanted.image().contains("@")) {
+                remember(wanted.version());
             }
         }
         return (EngineAnswer) answer;
+    }
+
+    private void remember(String version) {
+        boolean known = served.contains(version);
+        served.addLast(version);
+        if (served.size() > ReceivedImages.SERVICES_MAX) {
+            served.removeFirst();
+        }
+        try {
+            if (!known) {
+                images.received().addVersion(version);
+            }
+        } catch (IOException unwritten) {
+            // A full disk must not keep a task from starting.
+        }
     }
 
     /// Cancels pulls that were not requested lately.
@@ -199,7 +214,7 @@ final class ImagePulls {
 
     /// Adds the tag `latest` if there is no tag or digest. Otherwise the
     /// engine would pull every tag.
-    private static String withTag(String image) {
+    static String withTag(String image) {
         String last = image.substring(image.lastIndexOf('/') + 1);
         return last.contains(":") || last.contains("@") ? image : image + ":latest";
     }

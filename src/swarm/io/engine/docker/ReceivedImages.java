@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.core.engine.TaggedImage;
 import swarm.io.disk.Directories;
 
 /// The images that came from other nodes. An engine with another kind of store than the sender's
@@ -18,10 +19,16 @@ import swarm.io.disk.Directories;
 ///
 /// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
 /// makes the node receive the image again. The file `builds` lists images that began here instead.
+/// `tags` has the origin of each copy that was received for a tag, and `versions` the versions of
+/// services that have got their image. These three files have their latest line first.
 record ReceivedImages(Path dir) {
     /// More than a manager builds between two deployments of one service.
     private static final int BUILDS_MAX = 1_000;
     private static final String BUILDS = "builds";
+    /// More services than run on one node.
+    static final int SERVICES_MAX = 10_000;
+    private static final String TAGS = "tags";
+    private static final String VERSIONS = "versions";
 
     /// An image by the digest in its service, and by its id in this node's engine.
     record Entry(String digest, String id) { }
@@ -56,14 +63,47 @@ record ReceivedImages(Path dir) {
     }
 
     List<String> builds() throws IOException {
-        Path file = dir.resolve(BUILDS);
+        return lines(BUILDS);
+    }
+
+    void addBuild(String id) throws IOException {
+        prepend(BUILDS, id, BUILDS_MAX);
+    }
+
+    List<String> versions() throws IOException {
+        return lines(VERSIONS);
+    }
+
+    void addVersion(String version) throws IOException {
+        prepend(VERSIONS, version, SERVICES_MAX);
+    }
+
+    /// Returns the origin of the copy with this name and this id in the node's engine.
+    Optional<TaggedImage> tag(String name, String id) throws IOException {
+        for (String line : lines(TAGS)) {
+            String[] words = line.split(" ");
+            if (words.length == 4 && words[0].equals(name) && words[1].equals(id)
+                    && words[3].matches("-?[0-9]{1,18}")) {
+                return Optional.of(new TaggedImage(id, words[2], Long.parseLong(words[3])));
+            }
+        }
+        return Optional.empty();
+    }
+
+    void addTag(String name, String id, TaggedImage origin) throws IOException {
+        prepend(TAGS, name + " " + id + " " + origin.manager() + " " + origin.namedAtMs(),
+                SERVICES_MAX);
+    }
+
+    private List<String> lines(String list) throws IOException {
+        Path file = dir.resolve(list);
         return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
                 : List.of();
     }
 
-    synchronized void addBuild(String id) throws IOException {
-        replace(dir.resolve(BUILDS), Stream.concat(Stream.of(id), builds().stream()).distinct()
-                .limit(BUILDS_MAX).collect(Collectors.joining("\n"))
+    private synchronized void prepend(String list, String line, int linesMax) throws IOException {
+        replace(dir.resolve(list), Stream.concat(Stream.of(line), lines(list).stream()).distinct()
+                .limit(linesMax).collect(Collectors.joining("\n"))
                 .getBytes(StandardCharsets.ISO_8859_1));
     }
 
