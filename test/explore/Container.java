@@ -1,9 +1,9 @@
 package explore;
 
 import java.util.Optional;
-import planner.Facts;
-import planner.Facts.Stage;
 import swarm.core.model.NodeId;
+import swarm.core.planner.Facts;
+import swarm.core.planner.Facts.Stage;
 
 /// A task as the leader knows it (`stage`), and as it really is (`program`). It `isNew` if it has
 /// another version than the slot. `node` is null before its placement. `restarts` were made by its

@@ -8,16 +8,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import planner.Action.Step;
-import planner.Facts.NodeState;
-import planner.Facts.Stage;
-import planner.Policy;
-import planner.Policy.Data;
-import planner.StoredSlot;
-import planner.Turn;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
-import swarm.core.model.TaskId;
+import swarm.core.model.Roles;
+import swarm.core.planner.Action.Step;
+import swarm.core.planner.Facts.NodeState;
+import swarm.core.planner.Facts.Stage;
+import swarm.core.planner.Policy;
+import swarm.core.planner.Policy.Data;
+import swarm.core.planner.StoredSlot;
+import swarm.core.planner.Turn;
 
 /// Lists all that can happen to a slot. Any possible event may be the next, so reports come late,
 /// timers end in any order, and much may change between two steps of the planner.
@@ -118,7 +118,7 @@ final class Events {
 
     private void timers() {
         add(Kind.TIME, "the restart delay ends",
-                w -> w.ledger.delayed || w.slot.phase() == StoredSlot.Phase.DELAYED, w -> {
+                w -> w.ledger.delayed || w.slot.phase() == Roles.Phase.DELAYED, w -> {
                     w.slot = w.slot.onDelayOver();
                     w.ledger.delayed = false;
                 });
@@ -191,10 +191,8 @@ final class Events {
                 w -> w.candidate.is(Stage.PENDING) && takes(node, w.slot, w),
                 w -> w.candidate = w.candidate.on(node).at(Stage.PREPARING));
         add(Kind.WORK, "the old task on " + node + " ends",
-                w -> w.leftover(node) != Stage.ABSENT && w.reports(node), w -> {
-                    w.setLeftover(node, Stage.ABSENT);
-                    w.slot = w.slot.onStopped(new TaskId(node.text()));
-                });
+                w -> w.leftover(node) != Stage.ABSENT && w.reports(node),
+                w -> w.setLeftover(node, Stage.ABSENT));
         add(Kind.SLOW_STOP, "the old task on " + node + " is overdue",
                 w -> w.leftover(node) == Stage.RUNNING, w -> w.setLeftover(node, Stage.OVERDUE));
     }

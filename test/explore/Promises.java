@@ -5,16 +5,16 @@ import explore.Ledger.Work;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import planner.Action.Wait;
-import planner.Facts.NodeState;
-import planner.Facts.Stage;
-import planner.Home;
-import planner.Policy;
-import planner.Policy.Data;
-import planner.StoredSlot;
-import planner.Turn;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.planner.Action.Wait;
+import swarm.core.planner.Facts.NodeState;
+import swarm.core.planner.Facts.Stage;
+import swarm.core.planner.Home;
+import swarm.core.planner.Policy;
+import swarm.core.planner.Policy.Data;
+import swarm.core.planner.StoredSlot;
+import swarm.core.planner.Turn;
 
 /// The promises of the manual, checked whenever a program starts or is shut down, and at rest.
 /// They call no method of the planner, and do not know which step it took. Of the stored slot they

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import planner.Action;
+import swarm.core.planner.Action;
 
 /// Visits every world that a setup can reach with some kinds of trouble, breadth first. So the
 /// first story that breaks a promise is a shortest one.

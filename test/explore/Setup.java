@@ -2,9 +2,9 @@ package explore;
 
 import java.util.List;
 import java.util.Locale;
-import planner.Policy;
-import planner.Policy.Data;
 import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.planner.Policy;
+import swarm.core.planner.Policy.Data;
 
 /// A service with two versions, on some nodes. The operator may set its data `label` once.
 record Setup(String name, boolean job, boolean global, boolean startFirst, int nodes, Policy first,

@@ -3,7 +3,7 @@ package explore;
 import static explore.Story.running;
 
 import org.junit.jupiter.api.Test;
-import planner.Action.Wait;
+import swarm.core.planner.Action.Wait;
 
 /// Stories of one slot, with the outcome that a user expects.
 class SlotStoriesTest {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import planner.Action;
+import swarm.core.planner.Action;
 
 /// Plays one story with the events of the search, and under its promises. The leader and the nodes
 /// work by themselves, and prefer node1. Time passes only by an event that the story names.

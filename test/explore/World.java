@@ -7,26 +7,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import planner.Action;
-import planner.Action.Step;
-import planner.Facts;
-import planner.Facts.NodeState;
-import planner.Facts.Stage;
-import planner.Home;
-import planner.Planner;
-import planner.Policy;
-import planner.StoredSlot;
-import planner.StoredSlot.Candidate;
-import planner.Transition;
 import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
 import swarm.core.model.Version;
+import swarm.core.planner.Action;
+import swarm.core.planner.Action.Step;
+import swarm.core.planner.Facts;
+import swarm.core.planner.Facts.NodeState;
+import swarm.core.planner.Facts.Stage;
+import swarm.core.planner.Home;
+import swarm.core.planner.Planner;
+import swarm.core.planner.Policy;
+import swarm.core.planner.StoredSlot;
+import swarm.core.planner.StoredSlot.Candidate;
+import swarm.core.planner.Transition;
 
 /// One slot with its nodes and containers. An [Event] changes a copy; the fields hold values.
 ///
 /// Renaming keeps the number of worlds finite. After each step the slot's version is called OWN,
-/// a task is named after its role, and the stopping tasks of a node are one, named after the node.
+/// a task is named after its role, and the stopping tasks of a node are one.
 final class World {
     static final Version OWN = new Version(1);
     static final Version OTHER = new Version(2);
@@ -134,9 +133,10 @@ final class World {
         Map<NodeId, NodeState> nodes = new TreeMap<>();
         nodes().forEach(node -> nodes.put(node, state(node)));
         List<Facts.Task> stopping = new ArrayList<>();
-        for (TaskId id : stored.stopping()) {
-            NodeId node = new NodeId(id.text());
-            stopping.add(new Facts.Task(leftover(node), Optional.of(node)));
+        for (NodeId node : nodes()) {
+            if (leftover(node) != Stage.ABSENT) {
+                stopping.add(new Facts.Task(leftover(node), Optional.of(node)));
+            }
         }
         Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
         return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
@@ -192,18 +192,13 @@ final class World {
     }
 
     private StoredSlot renamed(StoredSlot next) {
-        TreeSet<TaskId> stopping = new TreeSet<>();
-        for (TaskId id : next.stopping()) {
-            boolean hadRole = id.equals(CURRENT) || id.equals(CANDIDATE);
-            stopping.add(hadRole ? new TaskId(task(id, next).node().text()) : id);
-        }
         Optional<Home> home = next.home();
         if (next.current().isPresent() && home.flatMap(Home::claimant).equals(next.current())) {
             home = Optional.of(home.orElseThrow().withClaimant(Optional.of(CURRENT)));
         }
         return new StoredSlot(OWN, next.turn(), next.current().map(_ -> CURRENT),
                 next.candidate().map(task -> new Candidate(CANDIDATE, task.version())),
-                List.copyOf(stopping), next.phase(), next.attempts(), home);
+                next.phase(), next.attempts(), home);
     }
 
     private void exchangeVersions() {

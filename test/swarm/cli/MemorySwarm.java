@@ -19,7 +19,7 @@ import swarm.core.model.Version;
 import swarm.core.orchestrator.JobLoop;
 import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
 import swarm.core.scheduler.LeaderFixture;
@@ -36,9 +36,9 @@ import swarm.json.Json;
 final class MemorySwarm implements Api {
     final VolumeLoop volumes = new VolumeLoop();
     final LeaderFixture leader = new LeaderFixture(() -> {
-        Restarter restarter = new Restarter();
-        return List.of(volumes, new HomeLoop(), new ReplicatedLoop(restarter),
-                new JobLoop(restarter), new Updater(restarter), new Rebalancer(),
+        RestartRate rate = new RestartRate();
+        return List.of(volumes, new HomeLoop(), new ReplicatedLoop(rate),
+                new JobLoop(rate), new Updater(), new Rebalancer(),
                 new Scheduler(), new TaskReaper());
     });
     /// Answers that replace the swarm's, by `METHOD path`.

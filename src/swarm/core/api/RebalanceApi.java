@@ -13,7 +13,6 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.scheduler.RebalancePlan;
-import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -79,8 +78,8 @@ final class RebalanceApi {
                     + "rebalance: task " + move.task + " or its new node has changed; try again");
             Service service = latestView.service(task.get().serviceId()).orElseThrow();
             SlotState.of(service, Slot.of(task.get()), latestView)
-                    .after(new SlotEvent.Rebalanced(Optional.of(new SlotRecord.Transfer(move.order,
-                            latestView.index(), move.node, service.specVersion()))))
+                    .withTransfer(Optional.of(new SlotRecord.Transfer(move.order,
+                            latestView.index(), move.node, service.specVersion())))
                     .save().ifPresent(change -> changes.put(move.task, change));
         }
         return new WriteResult.Propose(List.copyOf(changes.values()), ApiResponse.empty(200));

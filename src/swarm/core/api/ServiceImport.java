@@ -11,9 +11,9 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
-import swarm.core.slots.NewTask;
-import swarm.core.slots.SlotEvent;
+import swarm.core.slots.SlotReconciler;
 import swarm.core.slots.SlotState;
+import swarm.core.slots.SlotTimers;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -64,14 +64,14 @@ final class ServiceImport {
     private static List<Change> changes(Wanted wanted, Service service, View latestView,
             Moment moment) {
         List<Change> changes = new ArrayList<>(List.of(new Change.Create(service)));
-        wanted.dataSlots().forEach(data -> SlotState
-                .of(service, Slot.numbered(service.id(), data.slot()), latestView)
-                .after(new SlotEvent.Moved(node(data, latestView).orElseThrow()))
-                .save().ifPresent(changes::add));
         List<DataSlot> running = running(wanted, service);
-        if (running.stream().anyMatch(data -> data.slot() > running.size())) {
-            running.forEach(data ->
-                    changes.add(NewTask.first(data.slot(), service, latestView, moment)));
+        boolean hasGaps = running.stream().anyMatch(data -> data.slot() > running.size());
+        for (DataSlot data : wanted.dataSlots()) {
+            SlotState slot =
+                    SlotState.of(service, Slot.numbered(service.id(), data.slot()), latestView)
+                            .withHome(node(data, latestView).orElseThrow());
+            changes.addAll(new SlotReconciler(slot, new SlotTimers(), moment)
+                    .decide(hasGaps && running.contains(data)));
         }
         return changes;
     }

@@ -14,7 +14,6 @@ import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.VolumeUse;
 import swarm.core.scheduler.MoveCheck;
-import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -88,7 +87,7 @@ final class SlotApi {
         Task next = slot.nextTask();
         List<Change> changes = new ArrayList<>();
         if (slot.storage(next) == Storage.LOCAL) {
-            slot.after(new SlotEvent.Moved(node)).save().ifPresent(changes::add);
+            slot.withHome(node).save().ifPresent(changes::add);
         }
         for (VolumeUse use : VolumeUse.of(next)) {
             Copy copy = new Copy(use.name(), node, slot.view());
@@ -127,7 +126,7 @@ final class SlotApi {
         if (!slot.service().spec().taskTemplate().allows(node)) {
             return Optional.of("the constraints of the service exclude the node; change them");
         }
-        if (slot.wanted().stream().anyMatch(task -> task.serves() && isOn(node, task))) {
+        if (slot.tasks().stream().anyMatch(task -> task.serves() && isOn(node, task))) {
             return Optional.empty();
         }
         if (!node.schedulableAsHome() || !node.reports()) {

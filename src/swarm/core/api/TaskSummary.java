@@ -13,6 +13,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
+import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
@@ -117,7 +118,7 @@ final class TaskSummary {
     private static long doneSlots(Service service, List<Task> tasks, View view) {
         return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
                 .distinct().map(slot -> SlotState.of(service, slot, view))
-                .filter(slot -> !slot.tasks().isEmpty() && isDone(slot.last())).count();
+                .filter(slot -> slot.roles().restarts().phase() == Roles.Phase.COMPLETED).count();
     }
 
     private static boolean isDone(Task task) {

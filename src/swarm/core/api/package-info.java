@@ -6,5 +6,5 @@
 /// It must not touch sockets, threads or a clock.
 ///
 /// Start with [swarm.core.api.ApiRouter].
-/// Next: `core.slots`.
+/// Next: `core.planner`.
 package swarm.core.api;

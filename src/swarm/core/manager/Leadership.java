@@ -16,7 +16,7 @@ import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
 import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.orchestrator.SlotReaper;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
@@ -66,6 +66,8 @@ final class Leadership {
     private View latestView;
     /// The results of the proposed entries that are not committed yet, oldest first.
     private final Deque<Proposed> proposed = new ArrayDeque<>();
+    /// Whether the latest view has [UnloggedRoles]. The committed view must then follow the log.
+    private boolean hasUnloggedRoles;
     /// Whether something has changed since the loops were last asked.
     private boolean unasked = true;
     /// The loops' decisions that raft has not accepted yet, in order. Nothing else may be proposed
@@ -86,11 +88,11 @@ final class Leadership {
         this.raft = raft;
         this.releases = releases;
         this.outputs = outputs;
-        Restarter restarter = new Restarter();
+        RestartRate rate = new RestartRate();
         this.loops = new ControlLoops(List.of(dispatcher.volumes(), new HomeLoop(),
                 new ConstraintEnforcer(),
-                new ReplicatedLoop(restarter), new GlobalLoop(restarter), new JobLoop(restarter),
-                new Updater(restarter), new Rebalancer(), new Scheduler(), new TaskReaper(),
+                new ReplicatedLoop(rate), new GlobalLoop(rate), new JobLoop(rate),
+                new Updater(), new Rebalancer(), new Scheduler(), new TaskReaper(),
                 new SlotReaper(), new DependencyReaper(), new RootRotation()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
@@ -169,7 +171,7 @@ final class Leadership {
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
         Optional<ApiResponse> refusal = WriteAnswers.tooLarge(encoded)
-                .or(() -> releases.refusal(latestView, transaction));
+                .or(() -> releases.refusal(latestView, UnloggedRoles.without(transaction)));
         if (refusal.isPresent()) {
             return refusal;
         }
@@ -224,11 +226,13 @@ final class Leadership {
     /// Proposes a command. Raft answers at once, so the request needs no token.
     private ProposalResult propose(EncodedCommand encoded, Moment moment) {
         ProposalResult result = ProposalResult.NOT_NOW;
+        EncodedCommand logged = releases.common(latestView) >= UnloggedRoles.SINCE ? encoded
+                : EncodedCommand.of(UnloggedRoles.without(encoded.command()));
         for (RaftOutput output : raft.step(moment.nowMs(),
-                new RaftInput.Propose(0, encoded.bytes()))) {
+                new RaftInput.Propose(0, logged.bytes()))) {
             switch (output) {
                 case RaftOutput.Accepted accepted -> {
-                    onAccepted(accepted, encoded.command());
+                    onAccepted(accepted, encoded.command(), logged.command());
                     result = ProposalResult.TAKEN;
                 }
                 case RaftOutput.Refused(long _, RaftOutput.Invalid _) ->
@@ -241,10 +245,13 @@ final class Leadership {
     }
 
     /// Applies a command that raft has appended to the log.
-    private void onAccepted(RaftOutput.Accepted accepted, Command command) {
-        Store.Applied applied = Store.apply(latestView, accepted.index(), command);
+    private void onAccepted(RaftOutput.Accepted accepted, Command command, Command logged) {
+        Store.Applied applied = Store.apply(latestView, accepted.index(), command, logged);
         latestView = applied.view();
-        proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
+        hasUnloggedRoles |= command != logged && !command.equals(logged);
+        if (!hasUnloggedRoles) {
+            proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
+        }
         loops.onApplied(applied);
         unasked = true;
     }

@@ -92,7 +92,7 @@ final class Releases {
                 || !(operation.decide(committed, moment) instanceof WriteResult.Propose decided)) {
             return Optional.empty();
         }
-        Transaction write = Transaction.of(decided.changes());
+        Transaction write = UnloggedRoles.without(Transaction.of(decided.changes()));
         return needed.applyAsInt(write) <= release(member) ? Optional.empty()
                 : Optional.of(refused(write, member, name(leader)));
     }
@@ -104,7 +104,8 @@ final class Releases {
             return wanted;
         }
         return wanted.stream().flatMap(whole -> readable(latestView, Transaction.class, whole)
-                .filter(rest -> rest.changes().size() == whole.changes().size()).stream()).toList();
+                .filter(rest -> rest.changes().size() == whole.changes().size())
+                .map(rest -> UnloggedRoles.restored(rest, whole)).stream()).toList();
     }
 
     /// Returns an agent's message without the stored fields that some manager cannot read.

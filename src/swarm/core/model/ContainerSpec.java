@@ -85,4 +85,9 @@ public record ContainerSpec(String image, SortedMap<String, String> labels, List
                 dnsConfig, secrets, configs, isolation, init, sysctls, capabilityAdd,
                 capabilityDrop, ulimits, registryAuth, privileges, oomScoreAdj);
     }
+
+    /// Returns whether a template gives the container the number of its slot.
+    public boolean namesSlot() {
+        return (hostname + env + mounts).contains(".Task.Slot");
+    }
 }

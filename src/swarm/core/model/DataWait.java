@@ -44,9 +44,10 @@ public record DataWait(String text, long ms) {
         return ms == Long.MAX_VALUE;
     }
 
-    /// Returns the end of a wait that began at this time; `Long.MAX_VALUE` if there is none.
-    public long endMs(long sinceMs) {
-        return forever() || sinceMs > Long.MAX_VALUE - ms ? Long.MAX_VALUE : sinceMs + ms;
+    /// Returns when the wait ends, for messages.
+    public String until() {
+        return (forever() ? "only" : "after " + text + ", or")
+                + " if the node is drained or removed (label " + LABEL + ")";
     }
 
     private static BigDecimal unitMs(String unit) {

@@ -1,6 +1,7 @@
 package swarm.core.model;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import swarm.json.JsonName;
 import swarm.json.Unsigned;
@@ -20,4 +21,23 @@ public record Placement(List<String> constraints, List<Preference> preferences,
 
     /// A kind of machine.
     public record Platform(String architecture, @JsonName("OS") String os) { }
+
+    /// Returns whether the image supports a platform. x86_64 is amd64, and aarch64 is arm64.
+    boolean supports(Platform own) {
+        return platforms.isEmpty() || platforms.stream().anyMatch(wanted -> fits(wanted, own));
+    }
+
+    private static boolean fits(Platform wanted, Platform own) {
+        boolean os = wanted.os().isEmpty() || wanted.os().equals(own.os());
+        return os && (wanted.architecture().isEmpty()
+                || common(wanted.architecture()).equals(common(own.architecture())));
+    }
+
+    private static String common(String architecture) {
+        return switch (architecture.toLowerCase(Locale.ROOT)) {
+            case "x86_64" -> "amd64";
+            case "aarch64" -> "arm64";
+            case String other -> other;
+        };
+    }
 }

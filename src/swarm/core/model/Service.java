@@ -89,6 +89,23 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return updateConfig().orderOrStopFirst() == UpdateConfig.Order.START_FIRST;
     }
 
+    /// Returns whether the service has a slot on each node.
+    public boolean isGlobal() {
+        return switch (spec.modeOrReplicated()) {
+            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> true;
+            case ServiceMode.Replicated _, ServiceMode.ReplicatedJob _ -> false;
+        };
+    }
+
+    public boolean isJob() {
+        return jobStatus.isPresent();
+    }
+
+    /// Returns whether an update or a rollback is in progress.
+    public boolean isUpdating() {
+        return rollingBack() || updateIs(UpdateStatus.State.UPDATING);
+    }
+
     public boolean rollingBack() {
         return updateIs(UpdateStatus.State.ROLLBACK_STARTED);
     }

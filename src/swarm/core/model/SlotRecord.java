@@ -12,13 +12,13 @@ import swarm.json.Since;
 /// `node` is the slot's home, with the local data that `service` wrote. Volumes outlive services,
 /// and so does the home: the key has the service's name. `sources` are the volumes and paths, with
 /// templates expanded. `hostname` names the home in messages, also after its removal. `move` is
-/// set if the slot has left data on another node.
+/// set if the slot has left data on another node. The `roles` end with their service.
 @Since(3) @JsonName("DataLocation")
 public record SlotRecord(String key, Version version, Instant createdAt, ServiceId service,
         NodeId node, String hostname, List<String> sources,
         Optional<Move> move, @Since(5) Optional<Holder> holder,
-        @Since(5) Optional<Restarts> restarts, @Since(5) Optional<Transfer> transfer)
-        implements StoredObject {
+        @Since(5) Optional<Restarts> restarts, @Since(5) Optional<Transfer> transfer,
+        @Since(6) Optional<Roles> roles) implements StoredObject {
     private static final NodeId NO_HOME = new NodeId("");
 
     /// The node that a slot has left, its data there, and the spec version and `ForceUpdate` of the
@@ -34,14 +34,14 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         }
     }
 
-    /// The last task that has had the slot's data, by the index of its [Task#firstVersion]. Later
-    /// tasks are on probation; `away` are the nodes besides the home on which one has run, the
-    /// latest first. They have what was written there, and are kept until the operator sets a home.
+    /// `away` are the nodes besides the home on which the slot may have written since the operator
+    /// last set a home. `task` is for version 0.6: by the index of its [Task#firstVersion], the
+    /// last task that had the data or was moved from it.
     public record Holder(long task, List<NodeId> away) { }
 
-    /// The restarts under one spec version. `attempts` tasks have ended by themselves, the last of
-    /// them being `lastTask`; `expired` of these are outside the policy's window. A slot that has
-    /// `finished` gets no further task. `delayLeftMs` is the rest of a long restart delay.
+    /// The restarts under one spec version, as version 0.6 has stored them. `attempts` tasks have
+    /// ended by themselves, the last of them being `lastTask`; `expired` of these are outside the
+    /// policy's window. `delayLeftMs` is the rest of a long restart delay.
     public record Restarts(Version specVersion, long attempts, long lastTask, long expired,
             boolean finished, long delayLeftMs) { }
 
@@ -52,7 +52,8 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     /// Returns a record without facts.
     public static SlotRecord empty(String key, ServiceId service) {
         return new SlotRecord(key, Version.NONE, Instant.EPOCH, service, NO_HOME, "",
-                List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
+                Optional.empty());
     }
 
     public Optional<NodeId> home() {
@@ -69,7 +70,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     public boolean isEmpty() {
-        return home().isEmpty() && holder.isEmpty() && restarts.isEmpty() && transfer.isEmpty();
+        return home().isEmpty() && roles.isEmpty() && transfer.isEmpty();
     }
 
     @Override public Kind kind() {
@@ -78,39 +79,45 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     @Override public SlotRecord withMeta(Version version, Instant createdAt, Instant updatedAt) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer);
+                holder, restarts, transfer, roles);
     }
 
     public SlotRecord withHome(ServiceId service, Node node, List<String> sources) {
         return new SlotRecord(key, version, createdAt, service, node.id(),
-                node.description().hostname(), sources, move, holder, restarts, transfer);
+                node.description().hostname(), sources, move, holder, restarts, transfer, roles);
+    }
+
+    public SlotRecord withRoles(Optional<Roles> roles) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts, transfer, roles);
     }
 
     /// Makes a task's node the home after its removal. Only its id is left to name it.
     public SlotRecord withRemovedHome(Task task) {
         NodeId home = task.nodeId().orElseThrow();
         return new SlotRecord(key, version, createdAt, task.serviceId(), home, home.text(),
-                sources(task, home, home.text()), Optional.empty(), holder, restarts, transfer);
+                sources(task, home, home.text()), Optional.empty(), holder, restarts, transfer,
+                roles);
     }
 
     public SlotRecord withoutHome(ServiceId service) {
         return new SlotRecord(key, version, createdAt, service, NO_HOME, "", List.of(),
-                Optional.empty(), holder, restarts, transfer);
+                Optional.empty(), holder, restarts, transfer, roles);
     }
 
     public SlotRecord withMove(Optional<Move> move) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer);
+                holder, restarts, transfer, roles);
     }
 
     public SlotRecord with(Optional<Holder> holder, Optional<Restarts> restarts) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer);
+                holder, restarts, transfer, roles);
     }
 
     public SlotRecord withTransfer(Optional<Transfer> transfer) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer);
+                holder, restarts, transfer, roles);
     }
 
     /// Returns the key of the record of a task's slot.
@@ -131,12 +138,18 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         return key.substring(0, key.lastIndexOf('/'));
     }
 
-    /// Returns whether the record has what only a numbered slot can have.
-    public boolean isNumbered() {
-        return home().isPresent() || transfer.isPresent();
+    /// Returns the slot of this key in a service; empty if the service has another mode.
+    public Optional<Slot> slotIn(Service owner) {
+        String place = key.substring(key.lastIndexOf('/') + 1);
+        boolean numbered = !Ids.isId(place) && place.chars().allMatch(Character::isDigit);
+        if (numbered == owner.isGlobal()) {
+            return Optional.empty();
+        }
+        return Optional.of(numbered ? Slot.numbered(owner.id(), slot())
+                : Slot.on(new NodeId(place), owner.id()));
     }
 
-    /// Returns the number of such a slot.
+    /// Returns the number of a slot with a home or a transfer.
     public long slot() {
         return Long.parseLong(key.substring(key.lastIndexOf('/') + 1));
     }

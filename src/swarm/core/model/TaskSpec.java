@@ -89,6 +89,11 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
         return Constraint.allMatch(constraints(), node);
     }
 
+    /// Returns whether the image supports the node's platform.
+    public boolean supports(Node node) {
+        return placementOrAnywhere().supports(node.description().platform());
+    }
+
     /// Returns a copy with other settings of the host.
     public TaskSpec withHost(HostSettings settings) {
         return new TaskSpec(containerSpec, resources, restartPolicy, placement, logDriver,

@@ -73,6 +73,17 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
         return withState(at, end, message).withErr(error);
     }
 
+    /// Returns the status of a task that no longer fits its node, in Docker's words.
+    public TaskStatus unfit() {
+        return withProblem(
+                Problem.Kind.INTERRUPTED.of("assigned node no longer meets constraints"));
+    }
+
+    /// The same for a task that counts as ended at once.
+    public TaskStatus rejectedAsUnfit(Instant at) {
+        return withState(at, TaskState.REJECTED, "task rejected by constraint enforcer").unfit();
+    }
+
     /// Returns a copy with an error, as `service ps` shows it.
     public TaskStatus withErr(String err) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,

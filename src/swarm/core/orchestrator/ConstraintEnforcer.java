@@ -14,27 +14,20 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
-import swarm.core.model.Slot;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.slots.SlotState;
-import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Rejects tasks whose node no longer satisfies their constraints or reservations, and marks the
-/// unfinished tasks of removed nodes ORPHANED. Replacing them is left to the loops that restart
-/// tasks. A node is checked when it changes. Only active nodes are checked: the other loops move
-/// the tasks away from a drained node, and a paused node keeps its tasks. So does a node
-/// without its engine, which cannot stop them.
+/// Reports what a node's agent cannot: that the node no longer has the resources that a task has
+/// reserved, or was removed. The planner then stops and replaces the task; it checks placement
+/// constraints itself. A node is checked when it changes, if it is active and has its engine.
 /// (swarmkit manager/orchestrator/constraintenforcer)
 public final class ConstraintEnforcer implements ControlLoop {
-    private static final String MESSAGE = "task rejected by constraint enforcer";
-    private static final String ERR = "assigned node no longer meets constraints";
     private static final String GONE = "Task belonged to a node that has been deleted";
 
     /// The nodes to check, in the order of their changes.
@@ -64,9 +57,7 @@ public final class ConstraintEnforcer implements ControlLoop {
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         List<Transaction> ended = new ArrayList<>();
-        // A transaction has up to two changes.
-        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty() && ended.size() < BATCH_CHANGES / 2;
-                i++) {
+        for (int i = 0; i < CHECKS_MAX && !dirty.isEmpty(); i++) {
             Optional<Node> node = view.node(dirty.getFirst());
             Check check = begun.orElseGet(() -> new Check(node.filter(found -> !checked(found))
                     .isPresent() ? Collections.emptyIterator()
@@ -74,7 +65,7 @@ public final class ConstraintEnforcer implements ControlLoop {
             begun = Optional.of(check);
             if (check.unread().hasNext()) {
                 view.task(check.unread().next().id()).flatMap(task -> node.isEmpty()
-                        ? orphan(task, view, moment)
+                        ? orphan(task, moment)
                         : check(task, node.get(), check, view, moment)).ifPresent(ended::add);
             } else if (ended.isEmpty()) {
                 node.ifPresent(found -> ended.addAll(overcommitted(found, check, view, moment)));
@@ -105,7 +96,7 @@ public final class ConstraintEnforcer implements ControlLoop {
         if (!placed(task)) {
             return Optional.empty();
         }
-        if (!fits(task, node, view) || !GenericResource.named(
+        if (!GenericResource.named(
                 node.description().resources().genericResources(), task.genericResources())) {
             return Optional.of(reject(task, view, moment));
         }
@@ -134,13 +125,11 @@ public final class ConstraintEnforcer implements ControlLoop {
         return rejected;
     }
 
-    /// A task with data is shut down instead. As a rejected one it would count as ended, and its
+    /// A task with data keeps its state. As a rejected one it would count as ended, and its
     /// replacement would start while it still writes.
     private static Transaction reject(Task task, View view, Moment moment) {
-        return Transaction.updateTask(hasData(task, view) ? task.withDesired(TaskState.SHUTDOWN)
-                : task.withStatus(task.status()
-                        .withState(moment.wallClock(), TaskState.REJECTED, MESSAGE)
-                        .withProblem(Problem.Kind.INTERRUPTED.of(ERR))));
+        return Transaction.updateTask(task.withStatus(hasData(task, view) ? task.status().unfit()
+                : task.status().rejectedAsUnfit(moment.wallClock())));
     }
 
     private static boolean hasData(Task task, View view) {
@@ -148,30 +137,15 @@ public final class ConstraintEnforcer implements ControlLoop {
                 .isPresent();
     }
 
-    /// ORPHANED hides that a task was starting, so the home that follows from that is saved too.
-    private static Optional<Transaction> orphan(Task task, View view, Moment moment) {
+    private static Optional<Transaction> orphan(Task task, Moment moment) {
         if (task.state().terminal()) {
             return Optional.empty();
         }
-        List<Change> changes = new ArrayList<>(List.of(new Change.TaskUpdate(task.withStatus(
-                task.status().withState(moment.wallClock(), TaskState.ORPHANED, GONE)))));
-        view.service(task.serviceId()).filter(_ -> task.state() == TaskState.STARTING)
-                .map(service -> SlotState.of(service, Slot.of(task), view))
-                .filter(slot -> slot.holder().equals(Optional.of(task)))
-                .flatMap(SlotState::save).ifPresent(changes::add);
-        return Optional.of(Transaction.of(changes));
+        return Optional.of(Transaction.updateTask(task.withStatus(
+                task.status().withState(moment.wallClock(), TaskState.ORPHANED, GONE))));
     }
 
     private static boolean placed(Task task) {
-        return !task.shouldStop() && !task.state().before(TaskState.ASSIGNED)
-                && !task.state().terminal();
-    }
-
-    /// Returns whether the node satisfies the constraints of the task or those of its service. New
-    /// constraints are left to the update, and a task with data to the [Handover]: both wait for a
-    /// replacement.
-    private static boolean fits(Task task, Node node, View view) {
-        return task.spec().allows(node) || hasData(task, view) || view.service(task.serviceId())
-                .filter(service -> service.spec().taskTemplate().allows(node)).isPresent();
+        return task.wanted() && task.occupiesNode() && !task.has(Problem.Kind.INTERRUPTED);
     }
 }

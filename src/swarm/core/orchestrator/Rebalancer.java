@@ -1,15 +1,14 @@
 package swarm.core.orchestrator;
 
+import static swarm.runtime.Deadline.NEVER;
+
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import swarm.core.model.Node;
+import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
-import swarm.core.model.Task;
-import swarm.core.model.TaskState;
-import swarm.core.model.UpdateConfig;
-import swarm.core.slots.NewTask;
-import swarm.core.slots.SlotEvent;
+import swarm.core.model.UpdateProgress;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -18,81 +17,59 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Takes the steps of a rebalance, which are in the slots' records: one service after another, and
-/// as many of its slots at a time as in an update. A step creates a task, and the [Handover] does
-/// the rest. The step is over when the task has run for the update's delay and monitoring time.
-///
-/// If a new task fails, all steps are dropped. An old task that still runs then keeps its slot.
+/// Gives the turns of a rebalance, whose steps are in the slots' records: one service after
+/// another, and as many of its slots at a time as in an update. A step is over when its new task
+/// has been monitored. If a new task fails, all steps are dropped.
 public final class Rebalancer implements ControlLoop {
-    private static final long NANOS_PER_MS = 1_000_000;
-    /// The most steps at a time. Each is checked after every change of its service's tasks.
+    /// The most steps at a time. Each is read after every change of one of them.
     private static final int PARALLEL_MAX = 25;
-    /// How long a new task may wait for its node. After an election no node is ready at first.
-    private static final long SCHEDULE_MS = 10_000;
 
-    /// Replaced after each rebalance.
-    private TaskTimers timers = new TaskTimers();
-    /// The name of the service whose turn it is; "" if there is no step.
-    private String turn = "";
-    /// Whether the steps have to be checked, and whether all are to be dropped.
+    /// Whether the steps have to be read again.
     private boolean changed = true;
-    private boolean failed;
 
     @Override public void onEvent(StoreEvent event, View view) {
-        changed |= !(event.object() instanceof Task task) || task.serviceName().equals(turn);
+        changed |= event.object() instanceof SlotRecord || event.object() instanceof Service;
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        changed |= !timers.takeDue(moment.nowMs()).isEmpty();
         if (!changed) {
             return List.of();
         }
         changed = false;
         List<SlotRecord> steps = view.transfers().limit(BATCH_CHANGES).toList();
-        if (steps.isEmpty()) {
-            timers = new TaskTimers();
-            turn = "";
-            failed = false;
-            return List.of();
-        }
-        turn = steps.getFirst().serviceName();
-        long parallel = view.serviceNamed(turn)
-                .map(service -> service.spec().update().parallelism()).filter(some -> some > 0)
-                .orElse(Long.MAX_VALUE);
-        List<Change> changes = steps.stream().limit(Math.min(parallel, PARALLEL_MAX))
-                .takeWhile(step -> step.serviceName().equals(turn))
-                .flatMap(step -> advance(step, view, moment).stream()).toList();
-        if (failed) {
-            changes = steps.stream().flatMap(step -> end(step, view, moment).stream()).toList();
+        List<Change> changes = new ArrayList<>();
+        for (SlotRecord step : active(steps, view)) {
+            Optional<SlotState> slot = slot(step, view);
+            if (slot.isEmpty() || slot.get().record().transfer().isEmpty()) {
+                changes.add(end(step, view));
+            } else if (slot.get().failure().isPresent()) {
+                return List.of(Transaction.of(cancel(steps, step, view)));
+            } else if (slot.get().roles().isAt(UpdateProgress.Stage.DONE)) {
+                changes.add(end(step, view));
+            } else if (slot.get().roles().progress().isEmpty()) {
+                slot.get().withStage(UpdateProgress.Stage.TURN).save().ifPresent(changes::add);
+            }
         }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
-    private Optional<Change> advance(SlotRecord step, View view, Moment moment) {
-        Optional<SlotState> planned =
-                slot(step, view).filter(slot -> slot.record().transfer().isPresent());
-        if (planned.isEmpty()) {
-            return end(step, view, moment);
+    /// Returns the first steps of the first service.
+    private static List<SlotRecord> active(List<SlotRecord> steps, View view) {
+        if (steps.isEmpty()) {
+            return steps;
         }
-        SlotState slot = planned.get();
-        SlotRecord.Transfer transfer = step.transfer().orElseThrow();
-        List<Task> fresh = slot.tasks().stream()
-                .filter(task -> !slot.isTransferred(task)).toList();
-        failed |= view.node(transfer.node()).map(Node::invalid).orElse(true);
-        if (fresh.isEmpty()) {
-            return Optional.of(NewTask.create(slot.slot(), slot.service(),
-                    slot.service().startsFirst() ? TaskState.RUNNING : TaskState.READY, view,
-                    moment));
-        }
-        Task next = fresh.getLast();
-        failed |= fresh.stream().anyMatch(task -> task.shouldStop() || task.state().terminal())
-                || next.state() == TaskState.PENDING && !next.status().err().isEmpty()
-                && timers.passed(next, slot, SCHEDULE_MS, moment.nowMs());
-        UpdateConfig config = slot.service().spec().update();
-        return next.serves() && timers.passed(next, slot,
-                Math.max(config.delay(), config.monitorNs()) / NANOS_PER_MS, moment.nowMs())
-                && slot.tasks().stream().allMatch(task -> task == next || task.shouldStop())
-                ? end(step, view, moment) : Optional.empty();
+        String name = steps.getFirst().serviceName();
+        long parallelism = view.serviceNamed(name)
+                .map(service -> service.spec().update().parallelism()).orElse(0L);
+        long most = parallelism <= 0 ? PARALLEL_MAX : Math.min(parallelism, PARALLEL_MAX);
+        return steps.stream().limit(most).takeWhile(step -> step.serviceName().equals(name))
+                .toList();
+    }
+
+    /// The failed step goes last, so that a new leader drops the rest too.
+    private static List<Change> cancel(List<SlotRecord> steps, SlotRecord failed, View view) {
+        return steps.stream().filter(step -> steps.size() == 1 || !step.equals(failed))
+                .map(step -> end(step, view)).toList();
     }
 
     private static Optional<SlotState> slot(SlotRecord step, View view) {
@@ -100,13 +77,12 @@ public final class Rebalancer implements ControlLoop {
                 SlotState.of(service, Slot.numbered(service.id(), step.slot()), view));
     }
 
-    private static Optional<Change> end(SlotRecord step, View view, Moment moment) {
-        return slot(step, view).map(slot -> slot.after(new SlotEvent.Rebalanced(Optional.empty())))
-                .flatMap(SlotState::save)
-                .or(() -> Optional.of(new Change.Update(step.withTransfer(Optional.empty()))));
+    private static Change end(SlotRecord step, View view) {
+        return slot(step, view).flatMap(slot -> slot.withTransfer(Optional.empty()).save())
+                .orElseGet(() -> new Change.Update(step.withTransfer(Optional.empty())));
     }
 
     @Override public long deadline() {
-        return changed ? 0 : timers.deadline();
+        return changed ? 0 : NEVER;
     }
 }

@@ -5,8 +5,6 @@ import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
 import swarm.core.model.Task;
-import swarm.core.model.TaskState;
-import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
@@ -20,22 +18,19 @@ import swarm.core.store.View;
 /// needs nothing but the store, so the loop of a new leader continues where the old one stopped.
 /// (swarmkit manager/orchestrator/replicated)
 public final class ReplicatedLoop extends ServiceLoop {
-    public ReplicatedLoop(Restarter restarter) {
-        super(restarter);
+    public ReplicatedLoop(RestartRate rate) {
+        super(rate);
     }
 
     @Override boolean mine(Service service) {
         return service.spec().modeOrReplicated() instanceof ServiceMode.Replicated;
     }
 
-    /// Replaces the slot's task if it has ended, or if its node is down or drained. Then notes
-    /// whether the slot is live, that is, counts as a replica: it has a task that should run, or
-    /// one that has ended and is not to be restarted. A rollback starts such a slot again.
+    /// Notes whether the slot is live, that is, counts as a replica: it has a task that should
+    /// run, or one that has ended and is not to be restarted. The planner does the rest.
     @Override List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment) {
-        boolean live = !slot.wanted().isEmpty() || slot.finished() && !(slot.service().rollingBack()
-                && !slot.last().specVersion().equals(slot.service().specVersion()));
-        slots.settle(slot.slot(), live, slot.tasks().isEmpty());
-        return keepRunning(slot, moment);
+        slots.settle(slot.slot(), slot.isLive(), slot.tasks().isEmpty());
+        return plan(slot, slot.isLive(), moment);
     }
 
     /// Creates a task for each missing slot, or removes the slots that are too many. Returns at
@@ -45,11 +40,9 @@ public final class ReplicatedLoop extends ServiceLoop {
         ServiceMode.Replicated mode = (ServiceMode.Replicated) service.spec().modeOrReplicated();
         long missing = mode.replicas().orElse(1L) - slots.liveCount();
         if (missing > 0) {
-            return slots.free(Math.min(missing, room)).stream()
-                    .map(slot -> NewTask.create(slot, service, TaskState.RUNNING, view, moment))
-                    .map(Transaction::of).toList();
+            return fill(service, slots.free(Math.min(missing, room)), room, view, moment);
         }
-        ScaleDown down = new ScaleDown(this, service, slots, view);
+        ScaleDown down = new ScaleDown(this, service, slots, view, moment);
         return missing < 0 ? down.removeLive(-missing, room) : down.removeDead(room);
     }
 
@@ -58,6 +51,5 @@ public final class ReplicatedLoop extends ServiceLoop {
         if (view.service(task.serviceId()).isEmpty()) {
             adopt(task.serviceId()).touch(Slot.of(task));
         }
-        super.onStart(task, view, moment);
     }
 }

@@ -2,7 +2,6 @@ package swarm.core.orchestrator;
 
 import java.util.TreeMap;
 import swarm.core.model.ServiceId;
-import swarm.core.model.Task;
 import swarm.core.store.Moment;
 
 /// Limits the rate of restarts of tasks that end soon after their restart, so that thousands of
@@ -11,7 +10,7 @@ import swarm.core.store.Moment;
 /// Bursts of up to [#BURST_MS] worth of restarts are not delayed.
 ///
 /// Departs: Docker restarts each task after its own delay, however many there are.
-final class RestartRate {
+public final class RestartRate {
     private static final long INTERVAL_MS = 10;
     private static final long BURST_MS = 5_000;
 
@@ -21,14 +20,14 @@ final class RestartRate {
     /// When they were last dropped. Once is enough for all tasks of a decision.
     private long droppedAt = Long.MIN_VALUE;
 
-    /// Returns when the replacement of this task starts: at `dueAt` or later.
-    long startAt(Task ended, long dueAt, Moment moment) {
+    /// Returns when a replacement in this service starts: at `dueAt` or later.
+    long startAt(ServiceId service, long dueAt, Moment moment) {
         if (droppedAt != moment.nowMs()) {
             droppedAt = moment.nowMs();
             usedUntil.values().removeIf(at -> at <= moment.nowMs());
         }
-        long at = usedUntil.computeIfAbsent(ended.serviceId(), _ -> moment.nowMs());
-        usedUntil.put(ended.serviceId(), at + INTERVAL_MS * usedUntil.size());
+        long at = usedUntil.computeIfAbsent(service, _ -> moment.nowMs());
+        usedUntil.put(service, at + INTERVAL_MS * usedUntil.size());
         return Math.max(dueAt, at - BURST_MS);
     }
 }

@@ -1,14 +1,10 @@
 package swarm.core.orchestrator;
 
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
-import swarm.core.model.Ids;
-import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
-import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.slots.NewTask;
 import swarm.core.store.Moment;
@@ -26,8 +22,7 @@ public final class Rollback {
     /// Returns why the service cannot return to its previous spec; empty if it can, or has none.
     public static Optional<String> obstacle(Service service, View view) {
         return service.previousSpec().flatMap(previous ->
-                removedFile(previous.taskTemplate(), view)
-                        .or(() -> removedNetwork(previous.taskTemplate(), service, view)))
+                NewTask.removedNeed(previous.taskTemplate(), service, view))
                 .map(what -> "cannot roll back: the previous spec needs " + what
                         + ", which was removed; update the service instead");
     }
@@ -50,20 +45,5 @@ public final class Rollback {
                         && (task.version().index() > moment.electedAt()
                                 ? !task.updatedAt().isAfter(since) : service.updatePaused())
                         && !NewTask.isOutdated(task, service, view));
-    }
-
-    private static Optional<String> removedFile(TaskSpec previous, View view) {
-        return previous.container().files().stream()
-                .filter(file -> view.dependency(file.id()).isEmpty()).findFirst()
-                .map(file -> file.kind().name().toLowerCase(Locale.ROOT) + " " + file.name());
-    }
-
-    /// A spec has a network of the swarm by its id, and a network of the nodes by its name.
-    private static Optional<String> removedNetwork(TaskSpec previous, Service service, View view) {
-        return previous.networks().stream()
-                .filter(network -> !service.spec().taskTemplate().networks().contains(network))
-                .map(NetworkAttachment::target)
-                .filter(target -> Ids.isId(target) && view.network(target).isEmpty()).findFirst()
-                .map(id -> "network " + id);
     }
 }

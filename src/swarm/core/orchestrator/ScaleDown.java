@@ -5,31 +5,35 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
+import swarm.core.slots.SlotState;
 import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// One step in removing the slots that a replicated service does not need. A large service takes
 /// many: first to put its slots into a [ScaleDownOrder], then to remove them.
-record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View view) {
-    /// Returns at most `room` changes that remove some of the `excess` slots. A slot's wanted tasks
-    /// go first, so that it no longer counts even if the room is too small for its history.
+record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View view, Moment moment) {
+    /// Returns at most `room` changes that remove some of the `excess` slots. Their history follows
+    /// with [#removeDead].
     List<Transaction> removeLive(long excess, int room) {
         loop.checkAgain(service.id());
         if (!completeOrder()) {
             return List.of();
         }
         ScaleDownOrder order = slots.leaving.orElseThrow();
-        List<Transaction> changes = new ArrayList<>();
-        for (long left = Math.min(excess, room); left > 0 && changes.size() < room / 2
-                && !order.isEmpty(); left--) {
+        List<Transaction> wanted = new ArrayList<>();
+        int changes = 0;
+        for (long left = Math.min(excess, room); left > 0 && changes < room / 2 && !order.isEmpty();
+                left--) {
             Slot slot = order.take();
             if (slots.isLive(slot)) {
-                ServiceLoop.remove(view.tasksIn(slot).reversed())
-                        .forEach(change -> changes.add(Transaction.of(change)));
+                SlotState state = SlotState.of(service, slot, view);
+                wanted.add(Transaction.of(loop.plan(state, false, moment)));
+                changes += wanted.getLast().changes().size();
             }
         }
-        return changes.subList(0, Math.min(changes.size(), room));
+        return wanted;
     }
 
     /// Returns at most `room` changes that remove the tasks of slots that do not count.

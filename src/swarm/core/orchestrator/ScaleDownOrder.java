@@ -17,9 +17,9 @@ import swarm.core.model.TaskState;
 /// 2. Slots on the nodes with most slots of this service.
 /// 3. Among equals, slots that do not run yet, then higher numbers.
 ///
-/// Slots with data go by their number alone, highest first. Otherwise a scale to 0 and back
-/// would create other slots than those that were left, with other data. Slots are added one at a
-/// time, so that a large service can be read in several steps.
+/// Slots with data of their own go by their number alone, highest first. Otherwise a scale to 0
+/// and back would create other slots than those that were left, with other data. Slots are added
+/// one at a time, so that a large service can be read in several steps.
 /// (swarmkit manager/orchestrator/replicated: slot sorting)
 final class ScaleDownOrder {
     private static final Comparator<Entry> BY_STATE =
@@ -44,7 +44,7 @@ final class ScaleDownOrder {
         Entry entry = new Entry(Slot.of(tasks.getFirst()),
                 tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING));
         slots.add(entry.slot());
-        withData |= Storage.of(tasks.getLast(), service).hasData();
+        withData |= hasOwnData(tasks.getLast(), service);
         List<Task> wanted = tasks.stream().filter(Task::wanted).toList();
         Optional<NodeId> node = wanted.size() == 1 ? wanted.getFirst().nodeId() : Optional.empty();
         if (node.isEmpty()) {
@@ -57,6 +57,15 @@ final class ScaleDownOrder {
         }
         here.add(entry);
         fullest.add(here);
+    }
+
+    /// On shared storage, only a template can give each slot data of its own.
+    private static boolean hasOwnData(Task task, Service service) {
+        return switch (Storage.of(task, service)) {
+            case NONE -> false;
+            case SHARED -> task.spec().container().namesSlot();
+            case LOCAL -> true;
+        };
     }
 
     boolean begun() {

@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
-import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.slots.SlotEvent;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -30,8 +31,7 @@ import swarm.core.store.View;
 /// small one does not wait for a large one. The slots of changed nodes are added only while few
 /// services wait, for the same reason. Also removes the tasks of deleted services.
 abstract class ServiceLoop implements ControlLoop {
-    private final Restarter restarter;
-    private final TaskTimers timers = new TaskTimers();
+    private final SlotChecker checker;
     /// The services of this loop. A deleted one stays until all its tasks are to be removed.
     private final TreeMap<ServiceId, ReplicaSlots> slotsByService = new TreeMap<>();
     /// Services to check, because they or their slots changed, in order.
@@ -48,8 +48,8 @@ abstract class ServiceLoop implements ControlLoop {
     /// Number of slots and services that the current decision has checked.
     int checks;
 
-    ServiceLoop(Restarter restarter) {
-        this.restarter = restarter;
+    ServiceLoop(RestartRate rate) {
+        this.checker = new SlotChecker(rate);
     }
 
     /// Returns whether this loop handles the service. A service never changes its mode.
@@ -58,9 +58,22 @@ abstract class ServiceLoop implements ControlLoop {
     /// Returns the changes that a slot needs now. It is checked again after them.
     abstract List<Change> reconcile(SlotState slot, ReplicaSlots slots, Moment moment);
 
-    /// Returns the changes that replace, stop and start the tasks of a slot in every mode.
-    List<Change> keepRunning(SlotState slot, Moment moment) {
-        return new SlotReconciler(slot, timers, restarter, moment).decide();
+    /// Returns the changes that the planner wants in a slot, in every mode.
+    List<Change> plan(SlotState slot, boolean wanted, Moment moment) {
+        return checker.check(slot, wanted, moment);
+    }
+
+    /// Returns the transactions that begin to use free slots, with at most `room` changes.
+    List<Transaction> fill(Service service, List<Slot> free, int room, View view, Moment moment) {
+        List<Transaction> wanted = new ArrayList<>();
+        int changes = 0;
+        // A slot gets a task, and perhaps a record.
+        for (int i = 0; i < free.size() && changes + 2 <= room; i++) {
+            SlotState slot = SlotState.of(service, free.get(i), view);
+            wanted.add(Transaction.of(plan(slot, true, moment)));
+            changes += wanted.getLast().changes().size();
+        }
+        return wanted;
     }
 
     /// Returns changes that add or remove numbered slots, at most `room`. Called when no slot of
@@ -74,29 +87,25 @@ abstract class ServiceLoop implements ControlLoop {
         onService(service, view);
     }
 
-    @Override public void onStart(Task task, View view, Moment moment) {
-        if (task.desiredState() == TaskState.READY && slotsOf(task.serviceId()).isPresent()) {
-            restarter.resume(task, view, moment);
-        }
-    }
-
     @Override public void onEvent(StoreEvent event, View view) {
         switch (event) {
             case StoreEvent.Created(Task task) -> touch(Slot.of(task));
-            case StoreEvent.Updated(Task before, Task task) -> onTask(before, task);
-            case StoreEvent.Deleted(Task task) -> onDeleted(task);
+            case StoreEvent.Updated(Task before, Task task) -> onTask(before, task, view);
+            case StoreEvent.Deleted(Task task) -> touch(task, view);
             case StoreEvent.Created(Node node) -> onNode(node, false);
             case StoreEvent.Updated(Node before, Node node) -> onNode(node, before.invalid()
-                    || before.status().state() != node.status().state()
+                    || !before.status().equals(node.status())
                     || !before.spec().equals(node.spec())
                     || !before.description().engine().equals(node.description().engine()));
             case StoreEvent.Deleted(Node node) -> onNode(node, true);
             case StoreEvent.Created(Service service) -> onService(service, view);
             case StoreEvent.Updated(Service _, Service service) -> onService(service, view);
             case StoreEvent.Deleted(Service service) -> onService(service, view);
+            case StoreEvent.Updated(Cluster before, Cluster cluster)
+                    when before.spec().pinsVolumes() != cluster.spec().pinsVolumes() ->
+                slotsByService.keySet().forEach(service -> adopt(service).touchAll(view));
             case StoreEvent.Created(SlotRecord record) -> touch(record, view);
-            case StoreEvent.Updated(SlotRecord before, SlotRecord record) ->
-                touch(before.isNumbered() ? before : record, view);
+            case StoreEvent.Updated(SlotRecord _, SlotRecord record) -> touch(record, view);
             case StoreEvent.Deleted(SlotRecord record) -> touch(record, view);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
@@ -124,9 +133,7 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     private void touch(SlotRecord record, View view) {
-        view.serviceNamed(record.serviceName())
-                .filter(service -> record.isNumbered() && !global.contains(service.id()))
-                .ifPresent(service -> touch(Slot.numbered(service.id(), record.slot())));
+        view.serviceNamed(record.serviceName()).flatMap(record::slotIn).ifPresent(this::touch);
     }
 
     private void onService(Service service, View view) {
@@ -136,28 +143,28 @@ abstract class ServiceLoop implements ControlLoop {
         ReplicaSlots slots = adopt(service.id());
         slots.leaving = Optional.empty();
         slots.touchAll(view);
-        boolean onEachNode = switch (service.spec().modeOrReplicated()) {
-            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> true;
-            case ServiceMode.Replicated _, ServiceMode.ReplicatedJob _ -> false;
-        };
-        if (onEachNode) {
+        if (service.isGlobal()) {
             global.add(service.id());
             changedGlobal.add(service.id());
         }
     }
 
-    private void onTask(Task before, Task task) {
+    private void onTask(Task before, Task task, View view) {
         boolean matters = task.desiredState() == TaskState.READY
-                || !task.state().before(TaskState.READY);
+                || !task.state().before(TaskState.RUNNING) || task.has(Problem.Kind.INTERRUPTED)
+                || before.state() == TaskState.RUNNING;
         if (matters || before.desiredState() != task.desiredState()) {
-            touch(Slot.of(task));
+            touch(task, view);
         }
     }
 
-    private void onDeleted(Task task) {
-        restarter.onDeleted(task);
-        timers.forget(task.id());
+    /// The slot of a later service with the same name may wait for a task with data.
+    private void touch(Task task, View view) {
         touch(Slot.of(task));
+        if (Storage.concerns(task) && task.desiredState() == TaskState.REMOVE) {
+            view.serviceNamed(task.serviceName()).filter(heir -> !heir.isGlobal())
+                    .ifPresent(heir -> touch(Slot.numbered(heir.id(), task.slot())));
+        }
     }
 
     /// `affectsTasks` is false for a change such as a new certificate.
@@ -172,7 +179,7 @@ abstract class ServiceLoop implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        timers.takeDue(moment.nowMs()).forEach(this::touch);
+        checker.takeDue(moment.nowMs()).forEach(this::touch);
         if (dirty.size() < CHECKS_MAX) {
             touchSlotsOfNodes(view);
         }
@@ -190,7 +197,7 @@ abstract class ServiceLoop implements ControlLoop {
 
     @Override public long deadline() {
         return dirty.isEmpty() && sweep.isEmpty() && homes.isEmpty() && changedNodes.isEmpty()
-                ? timers.deadline() : 0;
+                ? checker.deadline() : 0;
     }
 
     /// A task that is only history does not count, or its presence would decide the order.
@@ -226,7 +233,7 @@ abstract class ServiceLoop implements ControlLoop {
         int before = wanted.size();
         for (; slots.hasDirty() && hasRoom(wanted); checks++) {
             List<Change> changes =
-                    check(SlotState.of(service, slots.takeDirty(view), view), slots, moment);
+                    reconcile(SlotState.of(service, slots.takeDirty(view), view), slots, moment);
             if (!changes.isEmpty()) {
                 wanted.add(Transaction.of(changes));
             }
@@ -236,16 +243,6 @@ abstract class ServiceLoop implements ControlLoop {
         } else {
             wanted.addAll(scale(service, slots, BATCH_CHANGES - changes(wanted), view, moment));
         }
-    }
-
-    /// Returns the changes of a slot's tasks and of its record, which are stored together.
-    private List<Change> check(SlotState seen, ReplicaSlots slots, Moment moment) {
-        timers.observe(seen, moment.nowMs());
-        SlotState slot = restarter.observe(new Handover(seen, timers, moment.nowMs()).proved()
-                .map(task -> seen.after(new SlotEvent.Proved(task))).orElse(seen), timers, moment);
-        List<Change> changes = new ArrayList<>(reconcile(slot, slots, moment));
-        slot.save().ifPresent(changes::add);
-        return changes;
     }
 
     /// Adds changes that remove the tasks of a deleted service to `wanted`. Each change touches its
@@ -260,7 +257,7 @@ abstract class ServiceLoop implements ControlLoop {
         if (slots.hasDirty() || wanted.size() > before) {
             dirty.add(id);
         } else {
-            restarter.forget(id);
+            checker.forget(id);
             slotsByService.remove(id);
             global.remove(id);
             changedGlobal.remove(id);
@@ -273,12 +270,6 @@ abstract class ServiceLoop implements ControlLoop {
         return tasks.stream().filter(task -> task.desiredState() != TaskState.REMOVE)
                 .limit(BATCH_CHANGES / 2)
                 .<Change>map(task -> new Change.TaskUpdate(task.withDesired(TaskState.REMOVE)))
-                .toList();
-    }
-
-    static List<Change> shutDown(List<Task> tasks) {
-        return tasks.stream()
-                .<Change>map(task -> new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)))
                 .toList();
     }
 }

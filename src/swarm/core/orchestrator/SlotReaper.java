@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
@@ -55,7 +56,8 @@ public final class SlotReaper implements ControlLoop {
             Optional<SlotRecord> next = view.slotRecordTable().after(scans.remove(prefix)).stream()
                     .findFirst().filter(record -> record.key().startsWith(prefix));
             next.ifPresent(record -> scans.put(prefix, record.key()));
-            next.filter(record -> view.service(record.service()).isEmpty())
+            next.filter(record -> view.service(record.service()).isEmpty()
+                            && record.roles().map(Roles::service).flatMap(view::service).isEmpty())
                     .flatMap(record -> disown(record,
                             prefix.isEmpty() ? record.version().index() : view.index()))
                     .ifPresent(gone::add);

@@ -24,8 +24,8 @@ import swarm.core.store.View;
 
 /// Deletes tasks from the store. Tasks with desired state REMOVE are deleted once they have
 /// stopped. Of the others, the oldest ended tasks of a slot beyond the history limit are deleted.
-/// History is only for people. The holder and the task whose restart policy counts are not history,
-/// nor is a task whose effect on the slot's record has not been stored.
+/// History is only for people. A task with a role is not history, nor is the one that has the
+/// slot's own spec.
 ///
 /// Departs: Docker keeps every task that was shut down on a node that is down, until the node is
 /// back or removed. Here a slot keeps two; otherwise tasks would pile up while nodes disconnect and
@@ -65,8 +65,8 @@ public final class TaskReaper implements ControlLoop {
                 check(task, view);
             }
             case StoreEvent.Updated(Task _, Task task) -> check(task, view);
-            case StoreEvent.Updated(SlotRecord _, SlotRecord record) ->
-                view.tasksWithData(record.key()).forEach(task -> check(task, view));
+            case StoreEvent.Created(SlotRecord record) -> check(record, view);
+            case StoreEvent.Updated(SlotRecord _, SlotRecord record) -> check(record, view);
             case StoreEvent.Updated(Cluster before, Cluster cluster)
                     when before.spec().taskHistory() != cluster.spec().taskHistory() ->
                 rechecked = Optional.of("");
@@ -74,6 +74,11 @@ public final class TaskReaper implements ControlLoop {
             case StoreEvent.Updated(Node _, Node node) when node.down() -> sweep.add(node.id());
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
+    }
+
+    private void check(SlotRecord record, View view) {
+        view.serviceNamed(record.serviceName()).flatMap(record::slotIn)
+                .ifPresent(slot -> fresh |= dirty.add(slot));
     }
 
     private void check(Task task, View view) {
@@ -121,7 +126,7 @@ public final class TaskReaper implements ControlLoop {
         return sweep.isEmpty() && rechecked.isEmpty() ? tickAt : 0;
     }
 
-    /// An update must see a failed task before it is deleted.
+    /// A slot must see the end of a task before that is deleted.
     @Override public boolean cleansUp() {
         return true;
     }
@@ -137,17 +142,9 @@ public final class TaskReaper implements ControlLoop {
     /// Returns the oldest dead tasks of a slot beyond the limit. Tasks with desired state REMOVE
     /// are not part of the history: they are deleted separately, and never twice in a transaction.
     private static List<Task> excess(Service service, Slot slot, View view) {
-        List<Task> all = view.tasksIn(slot).stream()
-                .filter(task -> task.desiredState() != TaskState.REMOVE).toList();
-        SlotState state = SlotState.of(service, slot, all, view);
-        Optional<TaskId> holder = state.holder().map(Task::id);
-        // Beside a task that has outlasted its replacements, one of them is enough.
-        boolean outlasted = state.holder()
-                .filter(task -> Task.BY_AGE.compare(state.last(), task) < 0).isPresent();
-        List<Task> old = all.stream().filter(task -> dead(task, view)
-                && (outlasted || task != all.getLast())
-                && !holder.equals(Optional.of(task.id()))
-                && (!state.tasks().contains(task) || task.shouldStop() && task != state.last()))
+        SlotState state = SlotState.of(service, slot, view);
+        List<Task> all = state.tasks();
+        List<Task> old = all.stream().filter(task -> dead(task, view) && !isNeeded(task, state))
                 .toList();
         List<Task> gone = new ArrayList<>(old.reversed().stream()
                 .filter(TaskReaper::unreported).skip(UNREPORTED_MAX).toList());
@@ -155,11 +152,13 @@ public final class TaskReaper implements ControlLoop {
         old.stream().filter(task -> !unreported(task))
                 .limit(limit < 0 ? 0 : Math.max(0, all.size() - gone.size() - limit))
                 .forEach(gone::add);
-        TreeSet<Task> kept = new TreeSet<>(Task.BY_AGE);
-        kept.addAll(all);
-        gone.forEach(kept::remove);
-        return gone.isEmpty() || SlotState.of(service, slot, List.copyOf(kept), view).record()
-                .equals(state.record()) ? gone : List.of();
+        return gone;
+    }
+
+    /// The newest task shows why a slot waits or has failed.
+    private static boolean isNeeded(Task task, SlotState slot) {
+        boolean hasOwnSpec = slot.roles().own().task().equals(Optional.of(task.id()));
+        return slot.hasRole(task) || hasOwnSpec || task == slot.tasks().getLast();
     }
 
     private static boolean unreported(Task task) {

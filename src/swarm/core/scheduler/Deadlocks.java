@@ -8,14 +8,13 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import swarm.core.model.NodeId;
+import swarm.core.model.Roles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskState;
-import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// Finds replacements that wait for each other's old tasks, as when two services exchange their
-/// host ports. They cannot be prepared, so their old tasks stop first.
+/// host ports. They cannot be prepared, so they are reported as BLOCKED.
 final class Deadlocks {
     /// The most tasks that are tried together. The time of a search grows with their square.
     private static final int GROUP_MAX = 50;
@@ -30,9 +29,9 @@ final class Deadlocks {
         this.nodes = nodes;
     }
 
-    void add(Task task, Optional<NodeId> home, View view) {
-        if (!Replacements.replacedBy(task, view).isEmpty()) {
-            waiting.putLast(task.id(), home.or(task::nodeId));
+    void add(Replacement refused, Optional<NodeId> awaited) {
+        if (refused.stopsFirst().isPresent()) {
+            waiting.putLast(refused.task().id(), awaited.or(refused::required));
             changed = true;
         }
     }
@@ -45,20 +44,19 @@ final class Deadlocks {
         return changed;
     }
 
-    /// Stops the old tasks of the replacements that all fit once these have ended.
+    /// Reports the replacements that all fit once their old tasks have ended.
     void resolve(Batch batch) {
         changed = false;
-        List<Task> group = waiting.reversed().keySet().stream().limit(GROUP_MAX).map(batch::read)
-                .toList();
-        while (group.stream().map(Task::serviceId).distinct().count() > 1) {
-            List<Task> old = group.stream()
-                    .flatMap(task -> Replacements.replacedBy(task, batch.view).stream()).toList();
+        List<Replacement> group = waiting.reversed().keySet().stream().limit(GROUP_MAX)
+                .flatMap(id -> Replacement.of(batch.read(id), batch.view).stream()).toList();
+        while (group.stream().map(next -> next.task().serviceId()).distinct().count() > 1) {
+            List<Task> old = group.stream().flatMap(next -> next.replaced().stream()).toList();
             old.forEach(task -> nodeOf(task).remove(task));
-            List<Task> fitting = fitting(group, batch.view);
+            List<Replacement> fitting = fitting(group, batch.view);
             old.forEach(task -> nodeOf(task).add(task));
             if (fitting.size() == group.size()) {
-                old.stream().distinct().map(task -> task.withDesired(TaskState.SHUTDOWN))
-                        .map(Change.TaskUpdate::new).forEach(batch.changes::add);
+                group.forEach(next -> next.slot().withFit(Roles.Fit.BLOCKED).save()
+                        .ifPresent(batch.changes::add));
                 return;
             }
             group = fitting;
@@ -66,16 +64,17 @@ final class Deadlocks {
     }
 
     /// Returns the tasks that find a node, one after another.
-    private List<Task> fitting(List<Task> group, View view) {
-        List<Task> fitting = new ArrayList<>();
+    private List<Replacement> fitting(List<Replacement> group, View view) {
+        List<Replacement> fitting = new ArrayList<>();
         List<Task> counted = new ArrayList<>();
-        for (Task task : group) {
+        for (Replacement next : group) {
+            Task task = next.task();
             List<Filter> filters = Filter.of(task, view);
             waiting.get(task.id()).map(node -> Stream.ofNullable(nodes.get(node)))
                     .orElseGet(nodes.values()::stream)
                     .filter(node -> Filter.allAdmit(filters, node, task)).findFirst()
                     .ifPresent(node -> {
-                        fitting.add(task);
+                        fitting.add(next);
                         counted.add(node.reserve(task));
                     });
         }

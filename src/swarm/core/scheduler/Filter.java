@@ -1,7 +1,6 @@
 package swarm.core.scheduler;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import swarm.core.model.Constraint;
@@ -10,7 +9,6 @@ import swarm.core.model.IpAddress;
 import swarm.core.model.Mount;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
-import swarm.core.model.Placement;
 import swarm.core.model.Resources;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
@@ -35,7 +33,7 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
             new Filter("insufficient resources on NODES", Filter::hasResources);
 
     private static final Filter PLATFORM = new Filter("unsupported platform on NODES",
-            (node, task) -> supportsPlatform(task, node.node()));
+            (node, task) -> task.spec().supports(node.node()));
     private static final Filter HOST_PORTS = new Filter("host-mode port already in use on NODES",
             (node, task) -> !node.portTaken(task));
 
@@ -146,27 +144,6 @@ record Filter(String reason, BiPredicate<NodeInfo, Task> condition) {
                 (node, _) -> constraints.isEmpty()
                         || constraints.stream()
                                 .allMatch(constraint -> constraint.matches(node.node())));
-    }
-
-    /// The image supports the node's platform. x86_64 equals amd64, and aarch64 equals arm64.
-    static boolean supportsPlatform(Task task, Node node) {
-        List<Placement.Platform> platforms = task.spec().placementOrAnywhere().platforms();
-        return platforms.isEmpty()
-                || platforms.stream().anyMatch(p -> fits(p, node.description().platform()));
-    }
-
-    private static boolean fits(Placement.Platform wanted, Placement.Platform own) {
-        boolean os = wanted.os().isEmpty() || wanted.os().equals(own.os());
-        return os && (wanted.architecture().isEmpty()
-                || common(wanted.architecture()).equals(common(own.architecture())));
-    }
-
-    private static String common(String architecture) {
-        return switch (architecture.toLowerCase(Locale.ROOT)) {
-            case "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case String other -> other;
-        };
     }
 
     /// The service has not reached its maximum number of replicas per node. 0 means no limit.

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import swarm.core.model.Constraint;
 import swarm.core.model.Mount;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
@@ -23,7 +24,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.UpdateStatus;
+import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
 /// Finds the fewest moves that spread services as the [PlacementTree] would spread new tasks.
@@ -99,12 +100,13 @@ public final class RebalancePlan {
 
     /// Returns whether a task runs alone in its slot, and no update has yet to replace it.
     public static boolean isMovable(Task task, View view) {
-        return task.serves() && view.nodeOf(task).filter(node -> !node.invalid()).isPresent()
-                && view.tasksIn(Slot.of(task)).stream().filter(Task::wanted).count() == 1
-                && view.service(task.serviceId()).filter(service -> obstacle(service).isEmpty()
-                        && (task.specVersion().equals(service.specVersion()) || !service
-                                .updateIs(UpdateStatus.State.UPDATING) && !service.rollingBack()))
-                        .isPresent();
+        Optional<Service> service = view.service(task.serviceId());
+        if (service.isEmpty() || obstacle(service.get()).isPresent()) {
+            return false;
+        }
+        SlotState slot = SlotState.of(service.get(), Slot.of(task), view);
+        boolean runs = task.serves() && view.nodeOf(task).filter(Node::invalid).isEmpty();
+        return runs && slot.isServed() && slot.candidate().isEmpty() && !slot.isOutdated();
     }
 
     /// Returns a task with the placement of its service, which may have changed without a new task.

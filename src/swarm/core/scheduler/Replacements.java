@@ -5,23 +5,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import swarm.core.model.DataWait;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
+import swarm.core.model.Roles;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.TaskState;
 import swarm.core.slots.SlotState;
-import swarm.core.store.Change;
 import swarm.core.store.View;
+import swarm.core.volumes.VolumeChoice;
 
-/// Places the tasks of stop-first updates, which are prepared while the old tasks still run. The
-/// two never run together, so the new task may have the old one's resources and host ports, and
-/// only the new one counts for the spread of the service.
+/// Places each [Replacement]. If no node takes it, the slot learns why, as a [Roles.Fit].
+///
+/// Departs: Docker places a task with data like any other, and it finds an empty volume.
 final class Replacements {
     private final Placer placer;
     private final VolumePlacer byVolumes;
     private final SortedMap<NodeId, NodeInfo> nodes;
-    /// For each slot whose replacement is being prepared, the node of the old task.
+    /// For each slot whose replacement is being prepared, the node of the old task. Only the new
+    /// one counts for the spread of the service.
     private final TreeMap<Slot, NodeInfo> leaving = new TreeMap<>();
 
     Replacements(Placer placer, SortedMap<NodeId, NodeInfo> nodes) {
@@ -30,55 +35,136 @@ final class Replacements {
         this.nodes = nodes;
     }
 
-    /// Returns whether a pending task replaces one that still runs, or is a step of a rebalance.
-    static boolean concerns(Task task, View view) {
-        return !replacedBy(task, view).isEmpty() || target(task, view).isPresent();
-    }
-
-    /// Returns the node that a rebalance has chosen for a task.
-    static Optional<NodeId> target(Task task, View view) {
-        return view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::transfer)
-                .map(SlotRecord.Transfer::node)
-                .filter(_ -> view.tasksIn(Slot.of(task)).stream().anyMatch(old -> old.serves()
-                        && view.nodeOf(old).filter(node -> !node.invalid()).isPresent()));
-    }
-
-    /// Returns the tasks that will stop once a pending one is prepared.
-    static List<Task> replacedBy(Task task, View view) {
-        if (task.desiredState() != TaskState.READY || view.service(task.serviceId())
-                .map(service -> SlotState.of(service, Slot.of(task), view).startsFirst())
-                .orElse(true)) {
-            return List.of();
-        }
-        return view.tasksIn(Slot.of(task)).stream().filter(old -> old.wanted()
-                && old.state().after(TaskState.PENDING) && !old.state().terminal()
-                && view.nodeOf(old).isPresent()).toList();
-    }
-
-    /// Places a task, on `home` if given. An address cannot be shared for the time of the
-    /// preparation: if only that is missing, an old task with one on each network stops first.
-    Optional<Refusal> place(Task task, Optional<NodeInfo> home, Batch batch) {
-        List<Task> old = replacedBy(task, batch.view);
-        List<Filter> filters = new ArrayList<>(Filter.of(task, batch.view));
-        target(task, batch.view).ifPresent(target -> filters.addFirst(new Filter(
-                "NODES not chosen to rebalance", (node, _) -> node.node().id().equals(target))));
-        old.forEach(other -> nodeOf(other).remove(other));
-        Optional<Refusal> refusal = home.isPresent() ? placer.assign(task, home.get(), batch)
-                : byVolumes.place(task, filters, batch);
+    Optional<Refusal> place(Replacement next, Batch batch) {
+        next.replaced().forEach(old -> nodeOf(old).remove(old));
+        Optional<Refusal> refusal =
+                next.goesHome() ? placeAtHome(next, batch) : choose(next, batch);
+        Optional<Roles.Fit> fit = refusal.map(found -> fit(next, found));
+        next.replaced().forEach(old -> nodeOf(old).add(old));
         placer.dropRanking();
-        for (Task other : old) {
-            nodeOf(other).add(other);
-            if (refusal.isEmpty() && leaving.putIfAbsent(Slot.of(task), nodeOf(other)) == null) {
-                nodeOf(other).countLeaving(task.serviceId(), 1);
-            }
-        }
-        if (refusal.filter(Refusal::lacksAddress).isPresent()) {
-            old.stream().filter(other -> Need.addresses(other.spec(), batch.view)
-                            .containsAll(Need.addresses(task.spec(), batch.view)))
-                    .map(other -> new Change.TaskUpdate(other.withDesired(TaskState.SHUTDOWN)))
-                    .forEach(batch.changes::add);
+        if (fit.isEmpty()) {
+            next.stopsFirst().ifPresent(this::countAsLeaving);
+        } else if (fit.get() != next.slot().fit()) {
+            next.slot().withFit(fit.get()).save().ifPresent(batch.changes::add);
         }
         return refusal;
+    }
+
+    private Optional<Refusal> placeAtHome(Replacement next, Batch batch) {
+        NodeId home = next.required().orElseThrow();
+        Optional<String> obstacle = obstacle(next, home);
+        if (obstacle.isEmpty()) {
+            return placer.assign(next.task(), nodes.get(home), batch);
+        }
+        return Optional.of(
+                Refusal.awaits(home, awaitedHome(next, obstacle.get()), List.of(Need.SETTINGS)));
+    }
+
+    private Optional<Refusal> choose(Replacement next, Batch batch) {
+        Task task = next.task();
+        for (NodeId node : preferred(next)) {
+            if (obstacle(next, node).isEmpty()) {
+                return placer.assign(task, nodes.get(node), batch);
+            }
+        }
+        List<Filter> filters = new ArrayList<>(Filter.of(task, batch.view));
+        next.required().ifPresent(target -> filters.addFirst(new Filter(
+                "NODES not chosen to rebalance", (node, _) -> node.node().id().equals(target))));
+        return byVolumes.place(task, filters, batch);
+    }
+
+    /// A slot with new volumes stays at its home, unless another node has them. One that cannot go
+    /// home stays where it has last run, because clients have written there.
+    private static List<NodeId> preferred(Replacement next) {
+        SlotState slot = next.slot();
+        Optional<NodeId> home = slot.home(next.task());
+        if (home.isEmpty()) {
+            return List.of();
+        }
+        if (slot.record().lacksVolumesOf(next.task())) {
+            VolumeChoice choice = VolumePlacer.choice(next.task(), slot.service(), slot.view());
+            boolean isBest = choice.best().isEmpty()
+                    || choice.best().stream().anyMatch(node -> node.id().equals(home.get()));
+            return isBest && !choice.taken().contains(home.get()) ? List.of(home.get()) : List.of();
+        }
+        List<NodeId> visited = new ArrayList<>(slot.record().away());
+        Optional<NodeId> last = slot.last().flatMap(Task::nodeId).filter(visited::contains);
+        if (last.isPresent()) {
+            visited.remove(last.get());
+            if (!slot.last().get().couldNotStart()) {
+                visited.addFirst(last.get());
+            }
+        }
+        return visited;
+    }
+
+    private Optional<String> obstacle(Replacement next, NodeId node) {
+        if (!nodes.containsKey(node)) {
+            return Optional.of("the node was removed");
+        }
+        return Filter.obstacleAtHome(Filter.of(next.task(), next.slot().view()), nodes.get(node),
+                next.task());
+    }
+
+    /// An address cannot be shared for the time of the preparation, so the old task must free its
+    /// own. A blocked candidate stays so while the tasks in its way stop.
+    private Roles.Fit fit(Replacement next, Refusal refusal) {
+        View view = next.slot().view();
+        if (next.slot().fit() == Roles.Fit.BLOCKED) {
+            return Roles.Fit.BLOCKED;
+        }
+        if (refusal.lacksAddress()) {
+            List<Need> needed = Need.addresses(next.task().spec(), view);
+            boolean freesAddresses = next.stopsFirst().stream()
+                    .anyMatch(old -> Need.addresses(old.spec(), view).containsAll(needed));
+            return freesAddresses ? Roles.Fit.BLOCKED : Roles.Fit.UNKNOWN;
+        }
+        return fitsWithoutTurn(next, refusal.pin().map(Refusal.Pin::node)) ? Roles.Fit.REFUSED
+                : Roles.Fit.UNKNOWN;
+    }
+
+    private boolean fitsWithoutTurn(Replacement next, Optional<NodeId> awaited) {
+        if (!next.hasTurn()) {
+            return false;
+        }
+        Replacement own = next.withoutTurn();
+        Optional<NodeId> only = own.required().or(() -> awaited);
+        if (only.isPresent()) {
+            return obstacle(own, only.get()).isEmpty();
+        }
+        List<Filter> filters = Filter.of(own.task(), own.slot().view());
+        return nodes.values().stream().anyMatch(node -> Filter.allAdmit(filters, node, own.task()));
+    }
+
+    private Problem awaitedHome(Replacement next, String obstacle) {
+        SlotRecord record = next.slot().record();
+        String data = SlotRecord.describe(record.hostname(), record.sources());
+        Problem problem = Problem.Kind.DATA_AWAITED.about(record.hostname(),
+                Phrases.dataAwaited(data) + ": " + obstacle + "; " + outlook(next),
+                SlotRecord.name(next.task()));
+        if (!fitsWithoutTurn(next, record.home())) {
+            return problem;
+        }
+        return problem.withRemedy("Run `swarm service rollback " + next.task().serviceName()
+                + "`, or make the update fit.");
+    }
+
+    private static String outlook(Replacement next) {
+        SlotState slot = next.slot();
+        if (Storage.isPinned(next.task(), slot.service(), slot.view().settings())) {
+            return "the slot is pinned";
+        }
+        if (slot.isServed()) {
+            return "the old task stays until the node can take this one, or is drained";
+        }
+        return "the task moves without its data "
+                + DataWait.of(slot.service().spec(), Storage.LOCAL).until();
+    }
+
+    private void countAsLeaving(Task old) {
+        if (leaving.putIfAbsent(Slot.of(old), nodeOf(old)) == null) {
+            nodeOf(old).countLeaving(old.serviceId(), 1);
+        }
     }
 
     /// Receives a task as it was before it stopped. Its slot no longer counts twice.

@@ -1,5 +1,7 @@
 package swarm.core.scheduler;
 
+import static swarm.runtime.Deadline.NEVER;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,8 +11,8 @@ import swarm.core.model.Cluster;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Problem;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
@@ -30,7 +32,7 @@ import swarm.core.store.View;
 /// groups take turns. A task that fits on no node stays pending with the reason in its status, and
 /// is tried again after a change that it [Need]s. New tasks do not wait for such retries. The
 /// [Placer] chooses the node. Single tasks come first: those whose place depends on their slot,
-/// because they replace a task that still runs, or have data ([DataAffinity]).
+/// because it has a turn or data ([Replacement]).
 /// (swarmkit design/scheduler.md, manager/scheduler)
 public final class Scheduler implements ControlLoop {
     private final TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
@@ -38,8 +40,6 @@ public final class Scheduler implements ControlLoop {
     private final VolumePlacer byVolumes = new VolumePlacer(placer, nodes);
     private final Replacements replacements = new Replacements(placer, nodes);
     private final Deadlocks deadlocks = new Deadlocks(nodes);
-    private final DataWaits waits = new DataWaits();
-    private final DataAffinity affinity = new DataAffinity(waits, nodes);
     /// Single tasks to schedule. Those that may go to any node are passed on to `groups`.
     private final TreeSet<TaskId> singles = new TreeSet<>();
     /// Single tasks that have a verdict and no node yet.
@@ -80,14 +80,11 @@ public final class Scheduler implements ControlLoop {
                 onNode(node.id(), true);
             }
             case StoreEvent.Created(Node node) -> changed(node, view);
-            case StoreEvent.Updated(Node before, Node node) -> {
-                waits.onNode(before, node);
-                changed(node, view);
-            }
+            case StoreEvent.Updated(Node _, Node node) -> changed(node, view);
             case StoreEvent.Updated(Service before, Service _) -> onService(before, view);
             case StoreEvent.Deleted(Service service) -> onService(service, view);
             case StoreEvent.Updated(Network _, Network network) -> wake(Need.address(network));
-            case StoreEvent.Updated(Cluster _, Cluster _) -> wake(Need.TIME);
+            case StoreEvent.Updated(Cluster _, Cluster _) -> wake(Need.SETTINGS);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
         switch (event.object()) {
@@ -129,7 +126,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     private void add(Task task, View view) {
-        if (pending(task) && (Storage.concerns(task) || Replacements.concerns(task, view))) {
+        if (pending(task) && Replacement.concerns(task, view)) {
             singles.add(task.id());
         } else if (pending(task)) {
             groups.add(task);
@@ -159,9 +156,6 @@ public final class Scheduler implements ControlLoop {
                 cancelled.add(task.id());
             }
         }
-        if (Storage.concerns(task)) {
-            waits.onTask(before, task);
-        }
         boolean ended = task.state().terminal() && !before.state().terminal();
         if (ended && task.state().failure()) {
             info(task).ifPresent(node -> node.failed(task, lastNow));
@@ -174,7 +168,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     /// Wakes the tasks that may need what a task releases when it is told to stop, ends or is
-    /// deleted. A pending task with data may have held room on the node with its data.
+    /// deleted.
     private void onStopped(Task before) {
         placer.dropRanking();
         replacements.onStopped(before);
@@ -182,7 +176,7 @@ public final class Scheduler implements ControlLoop {
         if (Storage.concerns(before) && !before.isHistory()) {
             wake(Need.slot(before));
         }
-        Optional<NodeInfo> host = affinity.release(before).or(() -> info(before));
+        Optional<NodeInfo> host = info(before);
         if (host.isPresent() && !before.state().terminal()) {
             NodeInfo node = host.get();
             wake(Need.service(before.serviceId()));
@@ -201,9 +195,6 @@ public final class Scheduler implements ControlLoop {
 
     @Override public List<Transaction> decide(View view, Moment moment) {
         lastNow = moment.nowMs();
-        if (waits.takeDue(moment.nowMs())) {
-            wake(Need.TIME);
-        }
         if (roomReleased) {
             roomReleased = false;
             groups.waiting.wake(Need.Kind.ROOM);
@@ -228,7 +219,7 @@ public final class Scheduler implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return busy() ? 0 : waits.deadline();
+        return busy() ? 0 : NEVER;
     }
 
     private boolean busy() {
@@ -239,7 +230,7 @@ public final class Scheduler implements ControlLoop {
         return !singles.isEmpty() || waitingSingles.anyDue();
     }
 
-    /// Sets tasks without a node to SHUTDOWN.
+    /// Sets tasks without a node to SHUTDOWN. They still show why they had none.
     private void endCancelled(Batch batch) {
         for (int i = 0; i < BATCH_CHANGES && !cancelled.isEmpty(); i++) {
             batch.view.task(cancelled.pollFirst()).filter(task ->
@@ -247,7 +238,7 @@ public final class Scheduler implements ControlLoop {
                     && task.desiredState() != TaskState.REMOVE).ifPresent(task ->
                     batch.changes.add(new Change.TaskUpdate(task.withStatus(task.status()
                             .withState(batch.moment.wallClock(), TaskState.SHUTDOWN,
-                                    "shutdown")))));
+                                    "shutdown").withErr(task.status().err())))));
         }
     }
 
@@ -282,29 +273,19 @@ public final class Scheduler implements ControlLoop {
     }
 
     private void placeSingle(Task task, Batch batch) {
-        switch (affinity.decide(task, batch.view, batch.moment.nowMs())) {
-            case DataAffinity.Verdict.Free _ when !Replacements.concerns(task, batch.view) -> {
-                groups.add(task);
-                awaitSingle(task, task.status(), List.of(), batch);
-            }
-            case DataAffinity.Verdict.Free _ -> replace(task, Optional.empty(), batch);
-            case DataAffinity.Verdict.Return(NodeInfo node) ->
-                replace(task, Optional.of(node), batch);
-            case DataAffinity.Verdict.Wait _ ->
-                awaitSingle(task, task.status().withErr(""), List.of(), batch);
-            case DataAffinity.Verdict.WaitForData(Problem problem) -> {
-                awaitSingle(task, task.status().withProblem(problem), List.of(Need.TIME), batch);
-                home(task, batch).ifPresent(id -> deadlocks.add(task, Optional.of(id), batch.view));
-            }
+        Optional<Replacement> next = Replacement.of(task, batch.view);
+        if (next.isEmpty()) {
+            return;
         }
-    }
-
-    private void replace(Task task, Optional<NodeInfo> node, Batch batch) {
-        replacements.place(task, node, batch).ifPresent(refusal -> {
+        if (next.get().isOrdinary()) {
+            groups.add(task);
+            awaitSingle(task, task.status(), List.of(), batch);
+            return;
+        }
+        replacements.place(next.get(), batch).ifPresent(refusal -> {
             awaitSingle(task, refusal.statusOf(task), refusal.needs(), batch);
             if (!refusal.lacksAddress()) {
-                deadlocks.add(task, refusal.pin().map(Refusal.Pin::node)
-                        .or(() -> Replacements.target(task, batch.view)), batch.view);
+                deadlocks.add(next.get(), refusal.pin().map(Refusal.Pin::node));
             }
         });
     }
@@ -319,7 +300,7 @@ public final class Scheduler implements ControlLoop {
         List<Need> needs = new ArrayList<>(more);
         needs.addAll(List.of(Need.slot(task), Need.service(task.serviceId())));
         home(task, batch).map(Need::node).ifPresent(needs::add);
-        DataAffinity.others(task, batch.view).stream().filter(other -> !other.isHistory())
+        batch.view.tasksIn(Slot.of(task)).stream().filter(other -> !other.isHistory())
                 .forEach(other -> other.nodeId().map(Need::node).ifPresent(needs::add));
         waitingSingles.await(task.id(), needs);
         batch.explain(task, status);

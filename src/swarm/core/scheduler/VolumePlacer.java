@@ -35,7 +35,7 @@ final class VolumePlacer {
                 .filter(own -> Storage.of(task, service) == Storage.LOCAL && own.isMountedBy(task))
                 .flatMap(SlotRecord::home);
         return VolumeChoice.of(task, service, node -> !left.equals(Optional.of(node.id()))
-                && task.spec().allows(node) && Filter.supportsPlatform(task, node), view);
+                && task.spec().allows(node) && task.spec().supports(node), view);
     }
 
     /// Does what [Placer#place] does, with regard to volumes.
@@ -83,7 +83,7 @@ final class VolumePlacer {
         Node node = best.getFirst();
         String obstacle =
                 Filter.obstacleAtHome(filters, nodes.get(node.id()), task).orElseThrow();
-        List<Need> needs = new ArrayList<>(List.of(Need.NODES, Need.TIME));
+        List<Need> needs = new ArrayList<>(List.of(Need.NODES, Need.SETTINGS));
         needs.addAll(Need.volumes(task));
         best.forEach(each -> needs.add(Need.node(each.id())));
         return Optional.of(Refusal.awaits(node.id(), problem(task, node, obstacle, batch), needs));

@@ -1,77 +1,97 @@
 package swarm.core.slots;
 
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.model.EndpointSpec;
+import swarm.core.model.FileReference;
 import swarm.core.model.Ids;
+import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
-import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
-import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
 
-/// Creates tasks from a service. They start in PENDING and skip NEW, because nothing has to be
-/// allocated in between. Docker shows the same state and message.
+/// Makes tasks. They start in PENDING and skip NEW, because nothing has to be allocated in between.
+/// Docker shows the same state and message. Their desired state is READY until they may start.
 public final class NewTask {
     private static final String MESSAGE = "pending task scheduling";
 
     private NewTask() { }
 
-    /// Creates the first task of a numbered slot.
-    public static Change.Create first(long slot, Service service, View view, Moment moment) {
-        return create(Slot.numbered(service.id(), slot), service, TaskState.RUNNING, view, moment);
+    /// Returns a task of the service's present spec that is not to be stored.
+    public static Task sample(Slot slot, Service service, View view) {
+        return sample(slot, service, template(service, view),
+                Optional.of(service.spec().endpoint()), service.specVersion());
     }
 
-    /// Creates a task in a slot of the service. The scheduler assigns a node
-    /// unless the slot has one.
-    public static Change.Create create(Slot slot, Service service, TaskState desired, View view,
-            Moment moment) {
-        TaskId id = new TaskId(Ids.random(moment.random()));
-        return new Change.Create(
-                task(id, slot, service, view, moment.wallClock()).withDesired(desired));
-    }
-
-    /// Returns a task that is not to be stored, for questions about the slot's next one.
-    static Task sample(Slot slot, Service service, View view) {
-        return task(new TaskId(service.key()), slot, service, view, Instant.EPOCH);
-    }
-
-    private static Task task(TaskId id, Slot slot, Service service, View view, Instant now) {
-        return new Task(id, Version.NONE, now, now, new TreeMap<>(), template(service, view),
-                service.id(), slot.slot(), slot.node(),
-                TaskStatus.of(now, TaskState.PENDING, MESSAGE), TaskState.RUNNING,
+    static Task sample(Slot slot, Service service, TaskSpec spec, Optional<EndpointSpec> endpoint,
+            Version version) {
+        Instant never = Instant.EPOCH;
+        return new Task(new TaskId(service.key()), Version.NONE, never, never, new TreeMap<>(),
+                spec, service.id(), slot.slot(), slot.node(),
+                TaskStatus.of(never, TaskState.PENDING, MESSAGE), TaskState.READY,
                 service.jobStatus().map(Service.JobStatus::jobIteration), service.spec().name(),
-                service.spec().labels(), Optional.of(service.spec().endpoint()),
-                service.specVersion(), Version.NONE);
+                service.spec().labels(), endpoint, version, Version.NONE);
     }
 
-    /// Returns whether the service would now create a different task. Tasks of the current spec
-    /// version are up to date without a comparison. For other versions, registry credentials
-    /// count only before the task is prepared or after it ended, and placement only if the
-    /// task's node violates the constraints, or if a rollback returns it to its data. A
-    /// job's task of another iteration is outdated. (swarmkit orchestrator/task.go)
+    /// Returns a task like a sample, with an id and times of its own.
+    public static Task like(Task sample, Moment moment) {
+        Instant now = moment.wallClock();
+        return new Task(new TaskId(Ids.random(moment.random())), Version.NONE, now, now,
+                sample.labels(), sample.spec(), sample.serviceId(), sample.slot(), sample.nodeId(),
+                TaskStatus.of(now, TaskState.PENDING, MESSAGE), sample.desiredState(),
+                sample.jobIteration(), sample.serviceName(), sample.serviceLabels(),
+                sample.endpoint(), sample.specVersion(), Version.NONE);
+    }
+
+    /// Returns whether the service would now create a different task. Registry credentials count
+    /// only before the task is prepared or after it ended, and placement only if the task's node
+    /// violates the constraints. (swarmkit orchestrator/task.go)
     public static boolean isOutdated(Task task, Service service, View view) {
         if (task.specVersion().equals(service.specVersion())) {
             return false;
         }
-        TaskSpec wanted = template(service, view);
+        Task next = sample(Slot.of(task), service, view);
+        TaskSpec own = task.spec();
         boolean prepared = !task.state().before(TaskState.READY) && !task.state().terminal();
-        TaskSpec own = prepared ? task.spec().withContainer(task.spec().container()
-                .withRegistryAuth(wanted.container().registryAuth())) : task.spec();
-        boolean fits = view.nodeOf(task).filter(wanted::allows).isPresent()
-                && !(service.rollingBack() && Storage.of(task, service) == Storage.LOCAL
-                        && SlotState.of(service, Slot.of(task), view).isAway(task));
-        return !(fits ? own.withPlacement(wanted.placement()) : own).equals(wanted)
-                || !task.endpoint().equals(Optional.of(service.spec().endpoint()))
-                || !task.jobIteration().equals(
-                        service.jobStatus().map(Service.JobStatus::jobIteration));
+        if (prepared) {
+            own = withLoginOf(next.spec(), own);
+        }
+        if (view.nodeOf(task).filter(next.spec()::allows).isPresent()) {
+            own = own.withPlacement(next.spec().placement());
+        }
+        return !own.equals(next.spec()) || !task.endpoint().equals(next.endpoint())
+                || !task.jobIteration().equals(next.jobIteration());
+    }
+
+    static TaskSpec withLoginOf(TaskSpec other, TaskSpec spec) {
+        return spec.withContainer(
+                spec.container().withRegistryAuth(other.container().registryAuth()));
+    }
+
+    /// Returns a secret, config or network that an earlier spec of a service needs, and that was
+    /// removed. A spec has a network of the swarm by its id, and one of the nodes by its name.
+    public static Optional<String> removedNeed(TaskSpec earlier, Service service, View view) {
+        for (FileReference file : earlier.container().files()) {
+            if (view.dependency(file.id()).isEmpty()) {
+                return Optional.of(file.kind().name().toLowerCase(Locale.ROOT) + " " + file.name());
+            }
+        }
+        for (NetworkAttachment network : earlier.networks()) {
+            boolean inUse = service.spec().taskTemplate().networks().contains(network);
+            if (!inUse && Ids.isId(network.target()) && view.network(network.target()).isEmpty()) {
+                return Optional.of("network " + network.target());
+            }
+        }
+        return Optional.empty();
     }
 
     /// Returns the service's template, with the swarm's default log driver

@@ -2,88 +2,161 @@ package swarm.core.slots;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Resources;
+import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
-import swarm.core.model.Version;
+import swarm.core.model.UpdateProgress;
+import swarm.core.model.UpdateStatus;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
-/// A slot as of one view: its tasks, oldest first, and its record.
-///
-/// The record is the stored one, advanced by what the tasks have done since ([SlotTransition]).
-/// So every loop sees the same facts, whether or not they are saved yet, and the state of an
-/// earlier release needs no conversion.
-///
-/// Invariant: a task is deleted as history only if the record is the same without it.
+/// A slot as of one view: its tasks, oldest first, its record and its roles. Tasks that are being
+/// removed do not count. The methods `withX` return changed copies, which [#save] can store.
 public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord record,
-        View view) {
+        Roles roles, View view) {
 
+    /// Reads a slot, and applies the changes of its service that are not stored in it yet.
     public static SlotState of(Service service, Slot slot, View view) {
-        return of(service, slot, view.tasksIn(slot), view);
-    }
-
-    /// Returns the state that the slot would have with these tasks. Those that are being removed
-    /// do not count, nor those of a job's earlier iterations.
-    public static SlotState of(Service service, Slot slot, List<Task> all, View view) {
-        Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
-        List<Task> tasks = all.stream().filter(task -> task.desiredState() != TaskState.REMOVE
-                && task.jobIteration().equals(iteration)).toList();
+        List<Task> tasks = view.tasksIn(slot).stream()
+                .filter(task -> task.desiredState() != TaskState.REMOVE).toList();
         String key = SlotRecord.key(service.spec().name(), slot);
-        SlotRecord stored =
+        SlotRecord record =
                 view.slotRecord(key).orElseGet(() -> SlotRecord.empty(key, service.id()));
-        return new SlotState(service, slot, tasks, stored, view).after(new SlotEvent.Observed());
-    }
-
-    public SlotState after(SlotEvent event) {
-        return new SlotState(service, slot, tasks, SlotTransition.next(this, event), view);
+        Roles roles = record.roles()
+                .filter(stored -> stored.service().equals(service.id()) && !tasks.isEmpty())
+                .orElseGet(() -> new DerivedRoles(service, tasks, record, view).roles());
+        return SpecChange.apply(new SlotState(service, slot, tasks, record, roles, view));
     }
 
     /// Returns the change that stores the record; empty if it is stored already.
     public Optional<Change> save() {
+        SlotRecord next = record.with(record.holder(), Optional.empty());
+        if (next.home().isEmpty()) {
+            next = next.withoutHome(service.id()).with(Optional.empty(), Optional.empty());
+        }
+        next = next.withRoles(rolesAreEvident(next) ? Optional.empty() : Optional.of(roles));
         Optional<SlotRecord> stored = view.slotRecord(record.key());
-        if (record.isEmpty()) {
+        if (next.isEmpty()) {
             return stored.map(Change.Delete::of);
         }
-        return stored.isEmpty() ? Optional.of(new Change.Create(record))
-                : stored.filter(old -> !old.equals(record)).map(_ -> new Change.Update(record));
+        if (stored.isEmpty()) {
+            return Optional.of(new Change.Create(next));
+        }
+        return stored.get().equals(next) ? Optional.empty() : Optional.of(new Change.Update(next));
     }
 
-    /// Returns a task like the one that the service would create next.
-    public Task nextTask() {
-        return NewTask.sample(slot, service, view);
+    /// Most slots of a large deployment have only their first task. They need no record.
+    private boolean rolesAreEvident(SlotRecord next) {
+        if (tasks.isEmpty()) {
+            return true;
+        }
+        boolean onlyFirstTask = next.home().isEmpty() && next.transfer().isEmpty()
+                && tasks.size() == 1 && tasks.getFirst().wanted();
+        return onlyFirstTask && roles.equals(DerivedRoles.ofOnly(tasks.getFirst()));
+    }
+
+    public Optional<Task> current() {
+        return task(roles.current());
+    }
+
+    public Optional<Task> candidate() {
+        return task(roles.candidate().map(Roles.Candidate::task));
+    }
+
+    /// Returns the current task, or else the last one that was current in the slot's version.
+    public Optional<Task> last() {
+        return task(roles.own().task());
+    }
+
+    private Optional<Task> task(Optional<TaskId> id) {
+        for (Task task : tasks.reversed()) {
+            if (id.isPresent() && task.id().equals(id.get())) {
+                return Optional.of(task);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public boolean hasRole(Task task) {
+        Optional<TaskId> id = Optional.of(task.id());
+        return roles.current().equals(id)
+                || roles.candidate().map(Roles.Candidate::task).equals(id);
     }
 
     /// Returns the task that serves, or else the newest one that has a node.
     public Optional<Task> lastPlaced() {
-        Predicate<Task> placed = task -> view.nodeOf(task).isPresent();
-        return newest(placed.and(Task::serves)).or(() -> newest(placed));
+        if (isServed()) {
+            return current();
+        }
+        return tasks.reversed().stream().filter(task -> view.nodeOf(task).isPresent()).findFirst();
     }
 
-    /// Returns the tasks that should still run or complete.
-    public List<Task> wanted() {
-        return tasks.stream().filter(Task::wanted).toList();
+    /// Returns whether the current task runs, on a node that is not down.
+    public boolean isServed() {
+        return current().filter(Task::serves).flatMap(view::nodeOf).filter(node -> !node.down())
+                .isPresent();
     }
 
-    /// Returns the task whose restart policy counts, in a slot with tasks. It is the newest, except
-    /// that a task which has outlasted a failed update goes before the replacements of that update.
-    /// After its end the record names its spec version.
-    public Task last() {
-        Optional<Version> counted = record.restarts().map(SlotRecord.Restarts::specVersion);
-        return newest(task -> task.wanted() || task.specVersion().equals(service.specVersion()))
-                .or(() -> counted.flatMap(spec -> newest(task -> task.specVersion().equals(spec))))
-                .orElse(tasks.getLast());
+    /// Returns whether the scheduler has found no node for the candidate.
+    public boolean lacksNode() {
+        return candidate().filter(task -> task.state().before(TaskState.ASSIGNED)
+                && !task.status().err().isEmpty()).isPresent();
     }
 
-    private Optional<Task> newest(Predicate<Task> matches) {
-        return tasks.reversed().stream().filter(matches).findFirst();
+    public Roles.Fit fit() {
+        return roles.candidate().map(Roles.Candidate::fit).orElse(Roles.Fit.UNKNOWN);
+    }
+
+    /// Returns whether the slot gets no further task until its service changes.
+    public boolean finished() {
+        return roles.restarts().phase().isFinished();
+    }
+
+    /// Returns whether the slot counts as a replica.
+    public boolean isLive() {
+        return finished() || tasks.stream().anyMatch(task -> task.wanted() && !isDoneJob(task));
+    }
+
+    /// As in Docker, a job's task keeps the desired state COMPLETE after it has reached it.
+    boolean isDoneJob(Task task) {
+        return task.state() == TaskState.COMPLETE && service.isJob() && !hasRole(task);
+    }
+
+    public boolean isOutdated() {
+        return !roles.own().version().equals(service.specVersion());
+    }
+
+    /// Returns the slot's failure in the present update or rebalance.
+    public Optional<UpdateProgress.Failure> failure() {
+        return roles.progress().flatMap(UpdateProgress::failure);
+    }
+
+    /// Returns a task like those of the service's present spec.
+    public Task nextTask() {
+        return NewTask.sample(slot, service, view);
+    }
+
+    /// Returns a task like those of the slot's own version. A registry login may have expired, so
+    /// the same program gets the present one.
+    public Task ownTask() {
+        if (!isOutdated() || last().isEmpty()) {
+            return nextTask();
+        }
+        Task last = last().get();
+        TaskSpec spec =
+                last.spec().withPlacement(roles.own().placement().or(last.spec()::placement));
+        if (spec.runsSameAs(service.spec().taskTemplate())) {
+            spec = NewTask.withLoginOf(service.spec().taskTemplate(), spec);
+        }
+        return NewTask.sample(slot, service, spec, last.endpoint(), roles.own().version());
     }
 
     public Storage storage(Task task) {
@@ -101,70 +174,49 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 && home(task).isPresent();
     }
 
-    /// Returns whether a rebalance is to replace a task.
-    public boolean isTransferred(Task task) {
-        return record.transfer().filter(step -> task.firstVersion().index() <= step.plannedAt())
-                .isPresent();
+    public SlotState withRoles(Roles next) {
+        return new SlotState(service, slot, tasks, record, next, view);
     }
 
-    /// Returns the last task that has had the slot's data, unless it was removed.
-    public Optional<Task> holder() {
-        return record.holder().flatMap(holder -> tasks.reversed().stream()
-                .filter(task -> task.firstVersion().index() == holder.task()).findFirst());
+    SlotState withRecord(SlotRecord next) {
+        return new SlotState(service, slot, tasks, next, roles, view);
     }
 
-    /// Returns whether a new task starts before the old one stops. With local data both need room
-    /// on the same node for that.
-    public boolean startsFirst() {
-        return service.startsFirst() && tasks.stream().noneMatch(old -> old.serves()
-                && keepsItsNode(old) && !old.specVersion().equals(service.specVersion())
-                && view.nodeOf(old).filter(service.spec().taskTemplate()::allows)
-                        .filter(node -> !hasRoomBeside(old, node)).isPresent());
+    SlotState withTasks(List<Task> next) {
+        return new SlotState(service, slot, next, record, roles, view);
     }
 
-    private boolean keepsItsNode(Task task) {
-        return storage(task) == Storage.LOCAL
-                || Storage.isPinnedToVolumes(task, service, view.settings());
+    public SlotState withFit(Roles.Fit fit) {
+        return withRoles(roles.withTasks(roles.current(),
+                roles.candidate().map(candidate -> new Roles.Candidate(candidate.task(), fit))));
     }
 
-    private boolean hasRoomBeside(Task old, Node node) {
-        Resources wanted = service.spec().taskTemplate().reservations();
-        List<String> ports = service.spec().endpoint().boundPorts();
-        return old.endpoint().stream().flatMap(its -> its.boundPorts().stream())
-                .noneMatch(ports::contains) && wanted.genericResources().isEmpty()
-                && (wanted.equals(Resources.NONE) || view.tasksOn(node.id()).stream()
-                        .filter(task -> !task.state().terminal()
-                                && (task.id().equals(old.id()) || !Slot.of(task).equals(slot)))
-                        .map(task -> task.spec().reservations())
-                        .reduce(node.description().resources(), Resources::minus).holds(wanted));
+    /// Returns the slot at another stage of its update or rebalance. TURN gives it its turn.
+    public SlotState withStage(UpdateProgress.Stage stage) {
+        return withRoles(roles.withProgress(
+                Optional.of(new UpdateProgress(service.specVersion(), stage, failure()))));
     }
 
-    /// Returns whether a task may still write to shared data although its node cannot report that.
-    /// It is given up by a drain, and when it was shut down and the data has had a later holder.
-    public boolean mayWriteUnseen(Task old) {
-        return (!old.state().terminal() || old.state() == TaskState.ORPHANED)
-                && view.nodeOf(old).filter(node -> !node.reports() && !node.drained()).isPresent()
-                && (old.wanted() || record.holder()
-                        .filter(holder -> holder.task() > old.firstVersion().index()).isEmpty());
+    /// Returns the slot after a new task has failed in its update or rebalance.
+    public SlotState withFailure(TaskId task) {
+        UpdateProgress.Failure failure = new UpdateProgress.Failure(task,
+                failure().map(UpdateProgress.Failure::count).orElse(0L) + 1,
+                service.updateStatus().flatMap(UpdateStatus::startedAt));
+        return withRoles(roles.withProgress(Optional.of(new UpdateProgress(service.specVersion(),
+                UpdateProgress.Stage.DELAY_AFTER_FAILURE, Optional.of(failure)))));
     }
 
-    /// Returns whether the slot's first task may have run unreported on a node that was lost. Its
-    /// replacement is then on probation, although the slot has no home yet.
-    public boolean mayHaveRunBefore(Task old, Task next) {
-        return old.wanted() && old.state().before(TaskState.RUNNING) && old.nodeId().isPresent()
-                && !old.nodeId().equals(next.nodeId()) && Task.BY_AGE.compare(old, next) < 0
-                && old.specVersion().equals(next.specVersion()) && next.serves()
-                && storage(next) == Storage.LOCAL && home(next).isEmpty();
+    public SlotState withoutProgress() {
+        return withRoles(roles.withProgress(Optional.empty()));
     }
 
-    /// Returns whether the slot gets no further task until its service changes.
-    public boolean finished() {
-        return record.restarts().filter(SlotRecord.Restarts::finished).isPresent();
+    /// Plans a step of a rebalance, or ends it.
+    public SlotState withTransfer(Optional<SlotRecord.Transfer> step) {
+        return withoutProgress().withRecord(record.withTransfer(step));
     }
 
-    /// Returns whether the restart policy allows a task after this one.
-    public boolean mayRestart(Task task) {
-        return task.spec().restart().allowsAfter(task, record.restarts()
-                .map(restarts -> restarts.attempts() - restarts.expired()).orElse(0L));
+    /// Sets the home that the operator has chosen.
+    public SlotState withHome(Node node) {
+        return new SlotHome(this).movedTo(node);
     }
 }

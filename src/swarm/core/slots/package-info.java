@@ -1,7 +1,7 @@
-/// The facts about a slot: its home, its holder, its attempts, and whether it has finished. They
-/// are in one stored record, and one function derives the next record from the last.
+/// Connects the planner with the store. It reads a slot's roles and facts from a view, and turns
+/// the planner's steps into changes of the slot's tasks and record.
 ///
-/// Tasks are created and stopped by `orchestrator`, and placed by `scheduler`. Both read the facts.
+/// When a slot is checked is left to `orchestrator`, and the choice of a node to `scheduler`.
 ///
 /// Start with [swarm.core.slots.SlotState].
 /// Next: `core.volumes`.

@@ -15,7 +15,6 @@ import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
-import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 
@@ -189,7 +188,7 @@ final class GlobalLoopTest {
 
     private void second(ServiceId all) {
         leader.now++;
-        leader.apply(NewTask.create(Slot.on(n1, all), leader.view.service(all).orElseThrow(),
+        leader.apply(LeaderFixtures.task(Slot.on(n1, all), leader.view.service(all).orElseThrow(),
                 TaskState.RUNNING,
                 leader.view, new Moment(leader.now, leader.wallClock(), new Random(3))));
         leader.elect();

@@ -8,10 +8,16 @@ import swarm.core.api.ApiResponse;
 import swarm.core.api.MemoryApi;
 import swarm.core.api.QuorumStatus;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
+import swarm.core.slots.NewTask;
+import swarm.core.store.Change;
+import swarm.core.store.Moment;
+import swarm.core.store.View;
 import swarm.core.volumes.HomeLoop;
 
 /// Leaders with all control loops, in the order in which a leader runs them.
@@ -20,10 +26,10 @@ final class LeaderFixtures {
 
     static LeaderFixture all() {
         return new LeaderFixture(() -> {
-            Restarter restarter = new Restarter();
-            return List.of(new HomeLoop(), new ConstraintEnforcer(), new ReplicatedLoop(restarter),
-                    new GlobalLoop(restarter),
-                    new JobLoop(restarter), new Updater(restarter), new Rebalancer(),
+            RestartRate rate = new RestartRate();
+            return List.of(new HomeLoop(), new ConstraintEnforcer(), new ReplicatedLoop(rate),
+                    new GlobalLoop(rate),
+                    new JobLoop(rate), new Updater(), new Rebalancer(),
                     new Scheduler(), new TaskReaper(), new SlotReaper(), new DependencyReaper());
         });
     }
@@ -47,5 +53,12 @@ final class LeaderFixtures {
     /// Returns the JSON of a container's task template with an image and a restart policy.
     static String template(String image, String restart) {
         return "'ContainerSpec':{'Image':'" + image + "'},'RestartPolicy':{" + restart + "}";
+    }
+
+    /// Creates a task without the planner, as an earlier release may have left it.
+    static Change.Create task(Slot slot, Service service, TaskState desired, View view,
+            Moment moment) {
+        return new Change.Create(
+                NewTask.like(NewTask.sample(slot, service, view), moment).withDesired(desired));
     }
 }

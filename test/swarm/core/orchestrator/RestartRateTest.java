@@ -27,9 +27,9 @@ final class RestartRateTest {
     private long wait(Task task, int restarts) {
         Moment moment = new Moment(leader.now, leader.wallClock(), new Random(1));
         for (int i = 1; i < restarts; i++) {
-            rate.startAt(task, leader.now + DELAY_MS, moment);
+            rate.startAt(task.serviceId(), leader.now + DELAY_MS, moment);
         }
-        return rate.startAt(task, leader.now + DELAY_MS, moment) - leader.now;
+        return rate.startAt(task.serviceId(), leader.now + DELAY_MS, moment) - leader.now;
     }
 
     @Test void thousandFailuresAreRestartedAfterTheirDelay() {

@@ -14,7 +14,6 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
-import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 
@@ -30,8 +29,8 @@ final class TaskReaperTest {
     private TaskId task(ServiceId service, long slot, TaskState state, TaskState desired) {
         leader.now++;
         Service of = leader.view.service(service).orElseThrow();
-        Change.Create made = NewTask.create(Slot.numbered(of.id(), slot), of, desired, leader.view,
-                new Moment(leader.now, leader.wallClock(), new Random(leader.now)));
+        Change.Create made = LeaderFixtures.task(Slot.numbered(of.id(), slot), of, desired,
+                leader.view, new Moment(leader.now, leader.wallClock(), new Random(leader.now)));
         if (made.object() instanceof Task task) {
             Task placed = state.before(TaskState.ASSIGNED) ? task : task.withNode(new NodeId("n1"));
             leader.write(new Change.Create(placed.withStatus(

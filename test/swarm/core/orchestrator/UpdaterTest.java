@@ -486,8 +486,8 @@ final class UpdaterTest {
         Task first = leader.tasks(web).getFirst();
         Service service = leader.view.service(web).orElseThrow();
         leader.now++;
-        leader.apply(NewTask.create(Slot.numbered(web, 1), service, TaskState.RUNNING, leader.view,
-                new Moment(leader.now, leader.wallClock(), new Random(3))));
+        leader.apply(LeaderFixtures.task(Slot.numbered(web, 1), service, TaskState.RUNNING,
+                leader.view, new Moment(leader.now, leader.wallClock(), new Random(3))));
         leader.elect();
         leader.runAgents();
         assertEquals(List.of(first.id()), leader.desired(web).stream().map(Task::id).toList());

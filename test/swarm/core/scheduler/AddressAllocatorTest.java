@@ -27,7 +27,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.PortAllocator;
 import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.store.Change;
 
 /// No subnet, tunnel number or address is in use twice, whatever ends and begins at once.
@@ -37,7 +37,7 @@ final class AddressAllocatorTest {
             "'ContainerSpec':{'Image':'i'},'Networks':[{'Target':'net'}]";
 
     private final LeaderFixture leader =
-            new LeaderFixture(() -> List.of(new ReplicatedLoop(new Restarter()),
+            new LeaderFixture(() -> List.of(new ReplicatedLoop(new RestartRate()),
                     new Scheduler()));
 
     private Network network(String id, String subnet) {

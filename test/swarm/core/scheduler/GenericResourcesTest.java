@@ -14,14 +14,14 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.orchestrator.ConstraintEnforcer;
 import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.store.Change;
 
 /// Resources that the operators of the nodes have defined, and the tasks that reserve them.
 /// (swarmkit api/genericresource)
 final class GenericResourcesTest {
     private final LeaderFixture leader = new LeaderFixture(() ->
-            List.of(new ConstraintEnforcer(), new ReplicatedLoop(new Restarter()),
+            List.of(new ConstraintEnforcer(), new ReplicatedLoop(new RestartRate()),
                     new Scheduler()));
 
     private NodeId node(String name, GenericResource... resources) {

@@ -10,7 +10,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.Restarter;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Change;
@@ -20,7 +20,7 @@ import swarm.http.Request;
 /// Which task a client means by a container's name.
 final class ContainerCallTest {
     private final LeaderFixture leader = new LeaderFixture(() ->
-            List.of(new ReplicatedLoop(new Restarter()), new Scheduler()));
+            List.of(new ReplicatedLoop(new RestartRate()), new Scheduler()));
     private final ServiceId web;
 
     ContainerCallTest() {

@@ -1,4 +1,4 @@
-package planner;
+package swarm.core.planner;
 
 /// The planner's decision: a step that changes the slot, or the name of what the slot waits for.
 public sealed interface Action {

@@ -1,9 +1,8 @@
-package planner;
+package swarm.core.planner;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import swarm.core.model.NodeId;
+import swarm.core.model.Roles.Phase;
 import swarm.core.model.TaskId;
 import swarm.core.model.Version;
 
@@ -13,22 +12,18 @@ import swarm.core.model.Version;
 /// - `version`: the spec of the current task, and of its restarts.
 /// - `current`: the task that does the work.
 /// - `candidate`: the task that is to take its place.
-/// - `stopping`: the former tasks that may still run.
 /// - `attempts`: the restarts of this version within the policy's window; 0 without a limit.
 ///
-/// Invariants: a task has at most one role. A finished slot has no current task.
+/// Invariants: a task has at most one role. A finished slot has no current task. A task that
+/// loses its role is shut down, and is among the stopping tasks of the [Facts] until it ends.
 public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
-        Optional<Candidate> candidate, List<TaskId> stopping, Phase phase, long attempts,
-        Optional<Home> home) {
+        Optional<Candidate> candidate, Phase phase, long attempts, Optional<Home> home) {
 
     public record Candidate(TaskId id, Version version) { }
 
-    /// Whether a further task of the slot's version may start: now, after the delay, or never.
-    public enum Phase { OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED }
-
     public static StoredSlot empty(Version version) {
         return new StoredSlot(version, new Turn.None(), Optional.empty(), Optional.empty(),
-                List.of(), Phase.OPEN, 0, Optional.empty());
+                Phase.OPEN, 0, Optional.empty());
     }
 
     /// Returns the version that a candidate must have.
@@ -49,13 +44,12 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
     }
 
     boolean isFinished() {
-        return phase != Phase.OPEN && phase != Phase.DELAYED;
+        return phase.isFinished();
     }
 
-    /// Returns whether nothing is left but the home and the tasks that stop.
+    /// Returns whether nothing is left but the home.
     boolean isReset() {
-        return equals(empty(version).withHome(home).withRoles(Optional.empty(), Optional.empty(),
-                stopping));
+        return equals(empty(version).withHome(home).withRoles(Optional.empty(), Optional.empty()));
     }
 
     /// Returns how often an agent without a manager may restart the current task, under a limit.
@@ -65,19 +59,12 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
 
     /// Gives a turn, replaces it, or takes it back.
     public StoredSlot onTurn(Turn next) {
-        return new StoredSlot(version, next, current, candidate, stopping, phase, attempts, home);
+        return new StoredSlot(version, next, current, candidate, phase, attempts, home);
     }
 
     /// Handles `service move`, which also accepts the data that was left on other nodes.
     public StoredSlot onMove(NodeId node) {
         return withHome(Optional.of(Home.at(node).withMoved(true)));
-    }
-
-    /// Handles the end or the deletion of a former task.
-    public StoredSlot onStopped(TaskId task) {
-        List<TaskId> rest = new ArrayList<>(stopping);
-        rest.remove(task);
-        return withRoles(current, candidate, List.copyOf(rest));
     }
 
     public StoredSlot onDelayOver() {
@@ -95,23 +82,22 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
     }
 
     StoredSlot withVersion(Version next) {
-        return new StoredSlot(next, turn, current, candidate, stopping, phase, attempts, home);
+        return new StoredSlot(next, turn, current, candidate, phase, attempts, home);
     }
 
-    StoredSlot withRoles(Optional<TaskId> current, Optional<Candidate> candidate,
-            List<TaskId> stopping) {
-        return new StoredSlot(version, turn, current, candidate, stopping, phase, attempts, home);
+    StoredSlot withRoles(Optional<TaskId> current, Optional<Candidate> candidate) {
+        return new StoredSlot(version, turn, current, candidate, phase, attempts, home);
     }
 
     StoredSlot withPhase(Phase next) {
-        return new StoredSlot(version, turn, current, candidate, stopping, next, attempts, home);
+        return new StoredSlot(version, turn, current, candidate, next, attempts, home);
     }
 
     StoredSlot withAttempts(long next) {
-        return new StoredSlot(version, turn, current, candidate, stopping, phase, next, home);
+        return new StoredSlot(version, turn, current, candidate, phase, next, home);
     }
 
     StoredSlot withHome(Optional<Home> next) {
-        return new StoredSlot(version, turn, current, candidate, stopping, phase, attempts, next);
+        return new StoredSlot(version, turn, current, candidate, phase, attempts, next);
     }
 }

@@ -1,4 +1,4 @@
-package planner;
+package swarm.core.planner;
 
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;

@@ -1,4 +1,4 @@
-package planner;
+package swarm.core.planner;
 
 import java.util.List;
 import java.util.Map;

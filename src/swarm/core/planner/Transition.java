@@ -1,18 +1,14 @@
-package planner;
+package swarm.core.planner;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import planner.StoredSlot.Candidate;
-import planner.StoredSlot.Phase;
 import swarm.core.model.NodeId;
+import swarm.core.model.Roles.Phase;
 import swarm.core.model.TaskId;
+import swarm.core.planner.StoredSlot.Candidate;
 
 /// Applies a step of the [Planner] to a slot, under the facts from which it was decided. `newId`
 /// names the task that a step creates.
-///
-/// Invariant: a task that loses its role while it may run is added to `stopping`.
 public record Transition(Facts facts, Supplier<TaskId> newId) {
     public StoredSlot apply(StoredSlot slot, Action.Step step) {
         return switch (step) {
@@ -36,7 +32,7 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
 
     private StoredSlot create(StoredSlot slot) {
         Candidate candidate = new Candidate(newId.get(), slot.nextVersion());
-        return slot.withRoles(slot.current(), Optional.of(candidate), slot.stopping());
+        return slot.withRoles(slot.current(), Optional.of(candidate));
     }
 
     private StoredSlot start(StoredSlot slot) {
@@ -56,8 +52,7 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         Candidate candidate = slot.candidate().orElseThrow();
         StoredSlot vacant = stop(slot).withPhase(Phase.OPEN);
         vacant = vacant.withHome(vacant.home().map(home -> home.withMoved(false)));
-        StoredSlot filled =
-                vacant.withRoles(Optional.of(candidate.id()), Optional.empty(), vacant.stopping());
+        StoredSlot filled = vacant.withRoles(Optional.of(candidate.id()), Optional.empty());
         return candidate.version().equals(slot.nextVersion()) ? endTurn(filled) : filled;
     }
 
@@ -85,8 +80,8 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         if (slot.current().isEmpty()) {
             return slot;
         }
-        StoredSlot rest = slot.withRoles(Optional.empty(), slot.candidate(), slot.stopping());
-        return retire(rest, slot.current().orElseThrow(), facts.current());
+        StoredSlot rest = slot.withRoles(Optional.empty(), slot.candidate());
+        return endClaim(rest, slot.current().orElseThrow());
     }
 
     /// Beside a current task, a restart delay is the candidate's, and ends with it.
@@ -94,19 +89,14 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         if (slot.candidate().isEmpty()) {
             return slot;
         }
-        StoredSlot rest = slot.withRoles(slot.current(), Optional.empty(), slot.stopping());
-        StoredSlot dropped = retire(rest, slot.candidate().orElseThrow().id(), facts.candidate());
+        StoredSlot rest = slot.withRoles(slot.current(), Optional.empty());
+        StoredSlot dropped = endClaim(rest, slot.candidate().orElseThrow().id());
         return slot.current().isPresent() ? dropped.onDelayOver() : dropped;
     }
 
-    private static StoredSlot retire(StoredSlot slot, TaskId id, Facts.Task task) {
-        List<TaskId> stopping = new ArrayList<>(slot.stopping());
-        if (task.stage().mayRun()) {
-            stopping.add(id);
-        }
-        StoredSlot rest = slot.withRoles(slot.current(), slot.candidate(), List.copyOf(stopping));
+    private static StoredSlot endClaim(StoredSlot slot, TaskId id) {
         boolean claims = slot.home().isPresent() && home(slot).claimant().equals(Optional.of(id));
-        return claims ? with(rest, home(slot).withClaimant(Optional.empty())) : rest;
+        return claims ? with(slot, home(slot).withClaimant(Optional.empty())) : slot;
     }
 
     private static StoredSlot settle(StoredSlot slot, NodeId node) {

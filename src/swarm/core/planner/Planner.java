@@ -1,13 +1,15 @@
-package planner;
+package swarm.core.planner;
 
-import planner.Action.Step;
-import planner.Action.Wait;
-import planner.Facts.NodeState;
-import planner.Facts.Stage;
-import planner.Facts.Task;
+import java.util.Optional;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.model.Roles;
 import swarm.core.model.Version;
+import swarm.core.planner.Action.Step;
+import swarm.core.planner.Action.Wait;
+import swarm.core.planner.Facts.NodeState;
+import swarm.core.planner.Facts.Stage;
+import swarm.core.planner.Facts.Task;
 
 /// Decides the next action for one slot. It has no store, no history and no clock.
 ///
@@ -201,16 +203,21 @@ public final class Planner {
         if (!stateOf(node).keepsTasks() || next.excludes(node)) {
             return false;
         }
+        return node.equals(requiredNode().orElse(node));
+    }
+
+    /// Returns the only node for the candidate; empty if the scheduler has a choice.
+    public Optional<NodeId> requiredNode() {
         if (service.isGlobal()) {
-            return node.equals(fixedNode());
+            return service.fixedNode();
         }
         if (isBoundToHome(next)) {
-            return node.equals(home().node());
+            return Optional.of(home().node());
         }
         if (slot.turn() instanceof Turn.Rebalance(NodeId target)) {
-            return node.equals(target);
+            return Optional.of(target);
         }
-        return true;
+        return Optional.empty();
     }
 
     /// A turn that no node takes may wait, but not while the slot needs a task for another reason.
@@ -269,7 +276,7 @@ public final class Planner {
     }
 
     private boolean isDelayed() {
-        return slot.phase() == StoredSlot.Phase.DELAYED && !slot.changesVersion();
+        return slot.phase() == Roles.Phase.DELAYED && !slot.changesVersion();
     }
 
     // From the current task to the candidate
@@ -310,7 +317,8 @@ public final class Planner {
         return next.hasData() || !service.startsFirst() && !old.is(Stage.OVERDUE);
     }
 
-    private boolean currentStopsFirst() {
+    /// Returns whether the current task ends before the candidate starts, which may have its room.
+    public boolean currentStopsFirst() {
         return candidate.is(Stage.BLOCKED) || switch (reason()) {
             case NONE, EMPTY, DRAIN -> false;
             case LOST -> isExclusive();

@@ -1,0 +1,98 @@
+package swarm.core.model;
+
+import java.util.Optional;
+
+/// The decisions about one slot of `service`, as its [SlotRecord] stores them.
+///
+/// The `current` task does the work, and the `candidate` is to take its place. A task that loses
+/// its role is shut down in the same transaction, so the other tasks have ended or are stopping.
+public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
+        Optional<Candidate> candidate, Restarts restarts, HomeState home,
+        Optional<UpdateProgress> progress) {
+
+    /// The spec in which the slot restarts. It is that of `task`, the last current task, which is
+    /// therefore never deleted as history. `placement` is set if a later `version` has kept the
+    /// task.
+    public record OwnSpec(Version version, Optional<TaskId> task, Optional<Placement> placement) {
+        /// Returns the spec of a slot that has had no current task.
+        public static OwnSpec of(Version version) {
+            return new OwnSpec(version, Optional.empty(), Optional.empty());
+        }
+    }
+
+    public record Candidate(TaskId task, Fit fit) { }
+
+    /// The scheduler's report on a candidate without a node.
+    public enum Fit {
+        UNKNOWN,
+        /// No node takes it, but one would take a task of the slot without its turn.
+        REFUSED,
+        /// It lacks only what the current task holds, and cannot be prepared beside that.
+        BLOCKED
+    }
+
+    /// `attempts` are within the restart policy's window, and `expired` have left it. `waitedMs` is
+    /// the part of the restart delay that is over.
+    public record Restarts(Phase phase, long attempts, long expired, long waitedMs) {
+        public static final Restarts NONE = new Restarts(Phase.OPEN, 0, 0, 0);
+    }
+
+    /// Whether a further task of the slot's version may start: now, after the delay, or never.
+    public enum Phase {
+        OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED;
+
+        public boolean isFinished() {
+            return this != OPEN && this != DELAYED;
+        }
+    }
+
+    /// The parts of [swarm.core.planner.Home] that do not outlive the service.
+    public record HomeState(boolean moved, Optional<TaskId> claimant,
+            Optional<NodeId> beforeUpdate, HomeWait waited) {
+        public static final HomeState NONE =
+                new HomeState(false, Optional.empty(), Optional.empty(), HomeWait.NOT_OVER);
+
+        public HomeState withWaited(HomeWait next) {
+            return new HomeState(moved, claimant, beforeUpdate, next);
+        }
+    }
+
+    /// Whether the slot has waited long enough for its home, and why the home has failed it.
+    public enum HomeWait {
+        NOT_OVER,
+        /// The node is down, paused, or without its engine.
+        UNAVAILABLE,
+        /// The node has no room for the task, or cannot start it.
+        UNSUITABLE
+    }
+
+    /// Returns the roles of a slot without tasks.
+    public static Roles empty(ServiceId service, Version version) {
+        return new Roles(service, OwnSpec.of(version), Optional.empty(), Optional.empty(),
+                Restarts.NONE, HomeState.NONE, Optional.empty());
+    }
+
+    public boolean isAt(UpdateProgress.Stage stage) {
+        return progress.isPresent() && progress.get().stage() == stage;
+    }
+
+    public Roles withOwn(OwnSpec next) {
+        return new Roles(service, next, current, candidate, restarts, home, progress);
+    }
+
+    public Roles withTasks(Optional<TaskId> current, Optional<Candidate> candidate) {
+        return new Roles(service, own, current, candidate, restarts, home, progress);
+    }
+
+    public Roles withRestarts(Restarts next) {
+        return new Roles(service, own, current, candidate, next, home, progress);
+    }
+
+    public Roles withHome(HomeState next) {
+        return new Roles(service, own, current, candidate, restarts, next, progress);
+    }
+
+    public Roles withProgress(Optional<UpdateProgress> next) {
+        return new Roles(service, own, current, candidate, restarts, home, next);
+    }
+}

@@ -1,0 +1,22 @@
+package swarm.core.model;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/// How far one slot has come in the update to `specVersion`, or in its step of a rebalance.
+public record UpdateProgress(Version specVersion, Stage stage, Optional<Failure> failure) {
+    public enum Stage {
+        /// The slot has its turn, and the new task has not taken over.
+        TURN,
+        /// The new task has not yet run for the update's delay. The next slot waits.
+        DELAY,
+        /// The new task has not yet run for the monitoring time.
+        MONITOR,
+        /// The same two waits, counted from a failure.
+        DELAY_AFTER_FAILURE, MONITOR_AFTER_FAILURE,
+        DONE
+    }
+
+    /// The last of `count` new tasks that have failed, in the update that began at `updateStart`.
+    public record Failure(TaskId task, long count, Optional<Instant> updateStart) { }
+}

@@ -1,0 +1,72 @@
+package swarm.core.orchestrator;
+
+import java.util.Optional;
+import swarm.core.model.DataWait;
+import swarm.core.model.Node;
+import swarm.core.model.Roles;
+import swarm.core.model.Roles.HomeWait;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.UpdateProgress;
+import swarm.core.slots.SlotState;
+import swarm.core.slots.SlotTimers;
+
+/// Stores whether a slot with local data has waited for its home for the service's [DataWait].
+///
+/// The time counts while the home is down, and while it cannot take or start a task that the slot
+/// needs. It begins again with each sign that the home is coming back.
+record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
+    static SlotState apply(SlotState slot, SlotTimers timers) {
+        Optional<Node> home = slot.record().home().flatMap(slot.view()::node);
+        HomeWait waited = home.isEmpty() ? HomeWait.NOT_OVER
+                : new HomeWaiter(slot, home.get(), timers).next();
+        return slot.withRoles(slot.roles().withHome(slot.roles().home().withWaited(waited)));
+    }
+
+    private HomeWait next() {
+        boolean available = home.schedulableAsHome() && home.reports();
+        HomeWait cause = available ? HomeWait.UNSUITABLE : HomeWait.UNAVAILABLE;
+        HomeWait before = slot.roles().home().waited();
+        if (!home.down() && (runsAtHome() || available && failsElsewhereToo())) {
+            return HomeWait.NOT_OVER;
+        }
+        if (before == cause || before == HomeWait.UNSUITABLE) {
+            return cause;
+        }
+        String timer = "home " + home.id() + " " + home.down() + " " + available + " "
+                + slot.roles().own().version();
+        if (!home.down() && !failsTask()) {
+            // The time goes on counting during a further attempt.
+            timers.keep(timer);
+            return HomeWait.NOT_OVER;
+        }
+        long waitMs = DataWait.of(slot.service().spec(), Storage.LOCAL).ms();
+        return timers.passed(timer, waitMs) ? cause : HomeWait.NOT_OVER;
+    }
+
+    private boolean runsAtHome() {
+        return slot.current().filter(task -> isAtHome(task) && task.hasRun()).isPresent();
+    }
+
+    /// The fault is then the task's, and not the home's.
+    private boolean failsElsewhereToo() {
+        return unstartable().filter(task -> !isAtHome(task)).isPresent();
+    }
+
+    /// An update that does not fit the home is no reason to leave it.
+    private boolean failsTask() {
+        boolean refused = slot.lacksNode() && slot.fit() == Roles.Fit.UNKNOWN;
+        return refused || unstartable().isPresent();
+    }
+
+    /// Returns the task of the slot's own version that its node could not start.
+    private Optional<Task> unstartable() {
+        boolean hasTurn = slot.roles().isAt(UpdateProgress.Stage.TURN);
+        return slot.candidate().filter(task -> !hasTurn).or(slot::current)
+                .filter(Task::couldNotStart);
+    }
+
+    private boolean isAtHome(Task task) {
+        return task.nodeId().equals(Optional.of(home.id()));
+    }
+}

@@ -1,0 +1,72 @@
+package swarm.core.orchestrator;
+
+import java.util.Optional;
+import swarm.core.model.Task;
+import swarm.core.model.UpdateProgress.Stage;
+import swarm.core.slots.NewTask;
+import swarm.core.slots.SlotState;
+import swarm.core.slots.SlotTimers;
+
+/// Moves a slot through the stages of its [UpdateProgress], and stores the failure of a new task.
+/// A new leader counts the time of the present stage again.
+record UpdateMonitor(SlotState slot, SlotTimers timers) {
+    private static final long NANOS_PER_MS = 1_000_000;
+    /// Minimum monitoring time after the delay.
+    private static final long BEYOND_DELAY_MS = 1_000;
+    /// How long a task of a rebalance may wait for its node, whose daemon may be restarting.
+    private static final long SCHEDULE_MS = 10_000;
+
+    SlotState apply() {
+        if (slot.roles().progress().isEmpty()) {
+            return slot;
+        }
+        return switch (slot.roles().progress().get().stage()) {
+            case TURN -> rebalanceIsStuck() ? slot.withFailure(slot.candidate().get().id()) : slot;
+            case DELAY -> afterRunning(delayMs(), Stage.MONITOR);
+            case MONITOR -> afterRunning(monitorMs(), Stage.DONE);
+            case DELAY_AFTER_FAILURE -> afterFailure(delayMs(), Stage.MONITOR_AFTER_FAILURE);
+            case MONITOR_AFTER_FAILURE -> afterFailure(retryMs(), Stage.DONE);
+            case DONE -> slot;
+        };
+    }
+
+    private boolean rebalanceIsStuck() {
+        return slot.record().transfer().isPresent() && slot.lacksNode()
+                && timers.passed("unplaced", SCHEDULE_MS);
+    }
+
+    /// A host's fault is no failure of the new version. The slot's next task is monitored instead.
+    private SlotState afterRunning(long ms, Stage next) {
+        Optional<Task> task = slot.current().or(slot::candidate);
+        if (task.isEmpty()) {
+            return slot.withStage(Stage.DONE);
+        }
+        boolean isNew = !NewTask.isOutdated(task.get(), slot.service(), slot.view());
+        if (isNew && task.get().endedByItself()) {
+            return slot.withFailure(task.get().id());
+        }
+        boolean over = slot.isServed() && timers.passed("runs " + task.get().id(), ms);
+        return over ? slot.withStage(next) : slot;
+    }
+
+    private SlotState afterFailure(long ms, Stage next) {
+        return timers.passed("failed " + slot.failure().orElseThrow().task(), ms)
+                ? slot.withStage(next) : slot;
+    }
+
+    private long delayMs() {
+        return slot.service().updateConfig().delay() / NANOS_PER_MS;
+    }
+
+    /// It is longer than the delay, or the next slot would start before a failure could count.
+    private long monitorMs() {
+        long monitorMs = slot.service().updateConfig().monitorNs() / NANOS_PER_MS;
+        return delayMs() >= monitorMs ? delayMs() + BEYOND_DELAY_MS : monitorMs;
+    }
+
+    /// A slot that has returned its turn gets the next one after the new version's restart delay.
+    private long retryMs() {
+        long restartMs = slot.service().spec().taskTemplate().restart().delayNs() / NANOS_PER_MS;
+        return slot.isOutdated() ? Math.max(restartMs, BEYOND_DELAY_MS) : monitorMs();
+    }
+}

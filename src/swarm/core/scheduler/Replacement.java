@@ -1,0 +1,69 @@
+package swarm.core.scheduler;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.NodeId;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.UpdateProgress;
+import swarm.core.planner.Planner;
+import swarm.core.slots.SlotFacts;
+import swarm.core.slots.SlotState;
+import swarm.core.store.View;
+
+/// The candidate of a slot, with what the planner demands of its place. `required` is the only node
+/// that it may have. The `replaced` tasks end before it starts, so it may have their resources and
+/// host ports. The current task `stopsFirst` if it will stop once the candidate is prepared.
+record Replacement(Task task, SlotState slot, Optional<NodeId> required, List<Task> replaced,
+        Optional<Task> stopsFirst) {
+    /// Returns whether the place of a pending task may depend on its slot.
+    static boolean concerns(Task task, View view) {
+        return Storage.concerns(task) || view.slotRecord(SlotRecord.key(task))
+                .flatMap(SlotRecord::roles).filter(roles -> roles.isAt(UpdateProgress.Stage.TURN))
+                .isPresent();
+    }
+
+    /// Empty if the task is about to be dropped.
+    static Optional<Replacement> of(Task task, View view) {
+        return view.service(task.serviceId())
+                .map(service -> SlotState.of(service, Slot.of(task), view))
+                .filter(slot -> slot.hasRole(task)).map(slot -> of(task, slot));
+    }
+
+    private static Replacement of(Task task, SlotState slot) {
+        SlotFacts facts = SlotFacts.untimed(slot);
+        Planner planner = facts.planner();
+        Optional<Task> stopsFirst = slot.current().filter(_ -> planner.currentStopsFirst());
+        // At home the limit of replicas per node must not prevent start-first.
+        boolean goesHome = planner.requiredNode().isPresent() && slot.home(task).isPresent();
+        List<Task> replaced = new ArrayList<>();
+        (goesHome ? slot.current() : stopsFirst).ifPresent(replaced::add);
+        if (slot.storage(task).hasData() || !facts.startsFirst()) {
+            replaced.addAll(facts.stopping());
+        }
+        replaced.removeIf(old -> !old.occupiesNode() || slot.view().nodeOf(old).isEmpty());
+        return new Replacement(task, slot, planner.requiredNode(), replaced,
+                stopsFirst.filter(replaced::contains));
+    }
+
+    /// Returns the replacement that the slot would need without its turn.
+    Replacement withoutTurn() {
+        return of(slot.ownTask(), slot.withoutProgress());
+    }
+
+    boolean hasTurn() {
+        return slot.roles().isAt(UpdateProgress.Stage.TURN);
+    }
+
+    /// Returns whether the task can be placed like the first task of a slot.
+    boolean isOrdinary() {
+        return !hasTurn() && replaced.isEmpty() && slot.home(task).isEmpty();
+    }
+
+    boolean goesHome() {
+        return required.isPresent() && required.equals(slot.home(task));
+    }
+}

@@ -1,0 +1,120 @@
+package swarm.core.slots;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import swarm.core.model.DataWait;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
+import swarm.core.model.TaskState;
+import swarm.core.planner.Facts.NodeState;
+
+/// The nodes as one slot sees them. `next` is a sample of its next task.
+record NodeStates(SlotState slot, Task next, SlotTimers timers) {
+    /// How long a task on a drained node waits for a replacement that does not get to run.
+    private static final long DRAIN_MS = 60_000;
+    /// How long it waits for one that no node can take. Another node's daemon may be restarting.
+    private static final long SCHEDULE_MS = 10_000;
+    /// How long a lost task with local data delays one that has another node, and other volumes.
+    private static final long LOCAL_WRITER_MS = 60_000;
+
+    /// Returns the states of all nodes that the slot or one of its tasks names.
+    TreeMap<NodeId, NodeState> of(List<Task> stopping) {
+        TreeSet<NodeId> named = new TreeSet<>();
+        stopping.forEach(task -> task.nodeId().ifPresent(named::add));
+        slot.current().flatMap(Task::nodeId).ifPresent(named::add);
+        slot.candidate().flatMap(Task::nodeId).ifPresent(named::add);
+        slot.slot().node().ifPresent(named::add);
+        slot.record().home().ifPresent(named::add);
+        slot.record().transfer().ifPresent(step -> named.add(step.node()));
+        slot.roles().home().beforeUpdate().ifPresent(named::add);
+        TreeMap<NodeId, NodeState> states = new TreeMap<>();
+        named.forEach(id -> states.put(id, isGivenUp(id) ? NodeState.GONE : state(node(id))));
+        return states;
+    }
+
+    /// Returns whether the operator has said that a lost node's tasks need not be awaited. A job
+    /// that is never repeated gains nothing by that.
+    boolean isGivenUp(NodeId id) {
+        if (slot.view().node(id).isEmpty()) {
+            return true;
+        }
+        return node(id).drained() && isLost(node(id)) && !(slot.service().isJob() && runsOnce());
+    }
+
+    /// Returns whether a version may not run on a node. The current task stays for its turn on a
+    /// node that the service allows by now.
+    boolean excludes(TaskSpec spec, NodeId id) {
+        if (isGivenUp(id) || slot.service().isGlobal() && node(id).drained()) {
+            return true;
+        }
+        Node node = node(id);
+        if (hasCurrent(node) && slot.service().spec().taskTemplate().allows(node)) {
+            return false;
+        }
+        boolean platformCounts = !hasCurrent(node) && !slot.service().isGlobal();
+        return !spec.allows(node) || platformCounts && !spec.supports(node);
+    }
+
+    private NodeState state(Node node) {
+        if (isLost(node)) {
+            return timers.passed("lost " + node.id(), lostMs()) ? NodeState.GONE : NodeState.DOWN;
+        }
+        if (node.drained()) {
+            return hasCurrent(node) && !drainIsOver(node) ? NodeState.DRAINING : NodeState.DRAINED;
+        }
+        if (isUnstableAndReplaced(node)) {
+            return NodeState.DOWN;
+        }
+        // A global task is created also without an engine, so that it can show the cause.
+        boolean works = node.reports() || slot.service().isGlobal();
+        return node.schedulableAsHome() && works ? NodeState.UP : NodeState.PAUSED;
+    }
+
+    /// A node without its engine keeps the current task, but cannot stop a former writer.
+    private boolean isLost(Node node) {
+        return node.down() || !node.reports() && slot.storage(next).hasData() && !hasCurrent(node);
+    }
+
+    /// A node that comes and goes must not cancel a started replacement with each return.
+    private boolean isUnstableAndReplaced(Node node) {
+        boolean unstable = node.status().state() == Node.State.UNKNOWN;
+        boolean startedElsewhere = slot.candidate().filter(task ->
+                task.desiredState() != TaskState.READY && !isOn(node, task)).isPresent();
+        return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
+    }
+
+    private long lostMs() {
+        if (slot.storage(next) != Storage.LOCAL) {
+            return DataWait.of(slot.service().spec(), Storage.SHARED).ms();
+        }
+        long waitMs = DataWait.of(slot.service().spec(), Storage.LOCAL).ms();
+        boolean endsWithWait = runsOnce() && slot.current().isPresent();
+        return endsWithWait ? waitMs : Math.min(waitMs, LOCAL_WRITER_MS);
+    }
+
+    private boolean drainIsOver(Node node) {
+        return timers.passed("drained " + node.id(), slot.lacksNode() ? SCHEDULE_MS : DRAIN_MS);
+    }
+
+    private boolean runsOnce() {
+        return next.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+    }
+
+    private boolean hasCurrent(Node node) {
+        return slot.current().filter(task -> isOn(node, task)).isPresent();
+    }
+
+    private static boolean isOn(Node node, Task task) {
+        return task.nodeId().equals(Optional.of(node.id()));
+    }
+
+    private Node node(NodeId id) {
+        return slot.view().node(id).orElseThrow();
+    }
+}

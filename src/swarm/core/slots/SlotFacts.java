@@ -1,0 +1,259 @@
+package swarm.core.slots;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.model.EndpointSpec;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
+import swarm.core.model.Resources;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.model.Roles;
+import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateProgress;
+import swarm.core.model.Version;
+import swarm.core.planner.Facts;
+import swarm.core.planner.Facts.Stage;
+import swarm.core.planner.Planner;
+import swarm.core.planner.Policy;
+import swarm.core.planner.StoredSlot;
+import swarm.core.planner.Turn;
+
+/// Collects the input of the [Planner] from a slot, its nodes and its timers.
+public final class SlotFacts {
+    private static final long NANOS_PER_MS = 1_000_000;
+    /// How long a task must run to prove itself: longer than most programs need to find that their
+    /// data is missing. A slower one needs a health check, which delays the state RUNNING.
+    private static final long PROOF_MS = 30_000;
+    /// How long a task without data waits for an old one beyond that one's grace period.
+    private static final long STOP_MS = 60_000;
+    /// The longest time for which a failure in an update holds a restart back.
+    private static final long HOLD_MS = 60_000;
+
+    private final SlotState slot;
+    private final Service service;
+    private final SlotTimers timers;
+    private final Turn turn;
+    /// Samples of the slot's version, and of that of its next task.
+    private final Task own;
+    private final Task next;
+    private final NodeStates nodes;
+
+    public SlotFacts(SlotState slot, SlotTimers timers) {
+        this.slot = slot;
+        this.service = slot.service();
+        this.timers = timers;
+        this.turn = turn();
+        this.own = slot.ownTask();
+        this.next = turn instanceof Turn.None ? own : slot.nextTask();
+        this.nodes = new NodeStates(slot, next, timers);
+    }
+
+    /// Returns the facts for a caller that keeps no timers.
+    public static SlotFacts untimed(SlotState slot) {
+        return new SlotFacts(slot, new SlotTimers());
+    }
+
+    /// Returns the planner of a slot that its service wants.
+    public Planner planner() {
+        return new Planner(stored(), facts(true));
+    }
+
+    /// Returns a task like the slot's next candidate.
+    public Task next() {
+        return next;
+    }
+
+    StoredSlot stored() {
+        Roles roles = slot.roles();
+        return new StoredSlot(roles.own().version(), turn, slot.current().map(Task::id),
+                slot.candidate().map(task -> new StoredSlot.Candidate(task.id(), versionOf(task))),
+                roles.restarts().phase(), roles.restarts().attempts(), new SlotHome(slot).read());
+    }
+
+    Facts facts(boolean wanted) {
+        List<Task> stopping = stopping();
+        TreeMap<NodeId, Facts.NodeState> states = nodes.of(stopping);
+        Facts.Service demands = new Facts.Service(wanted, service.isJob(), slot.slot().node(),
+                startsFirst(), holdsRestarts());
+        return new Facts(demands, policy(own, data(own), states.keySet()),
+                policy(next, nextData(), states.keySet()),
+                slot.current().map(this::inRole).orElse(Facts.Task.ABSENT),
+                slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT),
+                stopping.stream().map(this::asStopping).toList(), states,
+                slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
+    }
+
+    /// A job needs no updater for its next iteration, nor a global service to leave a node.
+    private Turn turn() {
+        boolean given = slot.roles().isAt(UpdateProgress.Stage.TURN);
+        if (given && slot.record().transfer().isPresent()) {
+            return new Turn.Rebalance(slot.record().transfer().get().node());
+        }
+        if (!slot.isOutdated() || !(given || service.isJob() || leavesFixedNode())) {
+            return new Turn.None();
+        }
+        return service.isRolledBack() ? new Turn.Rollback(service.specVersion())
+                : new Turn.Update(service.specVersion());
+    }
+
+    private boolean leavesFixedNode() {
+        return slot.slot().node().flatMap(slot.view()::node)
+                .filter(node -> node.drained() || !service.spec().taskTemplate().allows(node))
+                .isPresent();
+    }
+
+    /// A candidate also serves for a later version that would create the same task.
+    private Version versionOf(Task candidate) {
+        boolean servesForNext = next.specVersion().equals(service.specVersion())
+                && !NewTask.isOutdated(candidate, service, slot.view());
+        return servesForNext ? next.specVersion() : candidate.specVersion();
+    }
+
+    // The tasks
+
+    private Facts.Task inRole(Task task) {
+        return new Facts.Task(stage(task), task.nodeId());
+    }
+
+    private Stage stage(Task task) {
+        boolean givenUp = !task.state().terminal()
+                && task.nodeId().filter(nodes::isGivenUp).isPresent();
+        if (givenUp || task.has(Problem.Kind.INTERRUPTED)) {
+            return Stage.INTERRUPTED;
+        }
+        boolean mayStart = task.desiredState() != TaskState.READY;
+        boolean neverRan = task.couldNotStart() && task.status().run() == 0;
+        return switch (task.state()) {
+            case NEW, PENDING -> switch (slot.fit()) {
+                case UNKNOWN -> Stage.PENDING;
+                case REFUSED -> Stage.REFUSED;
+                case BLOCKED -> Stage.BLOCKED;
+            };
+            case ASSIGNED, ACCEPTED, PREPARING -> mayStart ? Stage.STARTING : Stage.PREPARING;
+            case READY -> mayStart ? Stage.STARTING : Stage.PREPARED;
+            case STARTING -> Stage.STARTING;
+            case RUNNING -> hasProved(task) ? Stage.PROVED : Stage.RUNNING;
+            case COMPLETE -> Stage.COMPLETE;
+            case FAILED, REJECTED -> neverRan ? Stage.REJECTED : Stage.FAILED;
+            case SHUTDOWN, REMOVE, ORPHANED -> Stage.INTERRUPTED;
+        };
+    }
+
+    private boolean hasProved(Task task) {
+        return slot.isAway(task) && reports(task)
+                && timers.passed("proves " + task.id() + " " + task.status().run(), PROOF_MS);
+    }
+
+    /// Returns the tasks without a role that may still run. With data, that includes those which
+    /// are being removed, also with an earlier service of the same name.
+    public List<Task> stopping() {
+        TreeMap<TaskId, Task> all = new TreeMap<>();
+        if (slot.storage(next).hasData()) {
+            slot.view().tasksWithData(slot.record().key()).forEach(old -> all.put(old.id(), old));
+            all.values().removeIf(old -> old.desiredState() == TaskState.READY);
+        }
+        slot.tasks().forEach(task -> all.put(task.id(), task));
+        return all.values().stream().filter(task -> !slot.hasRole(task) && mayRun(task)).toList();
+    }
+
+    /// The slot does not wait again for a lost task after which it has started another.
+    private boolean mayRun(Task old) {
+        if (reports(old)) {
+            return old.occupiesNode();
+        }
+        boolean unreported = old.occupiesNode() || old.state() == TaskState.ORPHANED;
+        boolean succeeded =
+                slot.last().filter(last -> Task.BY_AGE.compare(old, last) < 0).isPresent();
+        return unreported && slot.view().nodeOf(old).isPresent() && !succeeded;
+    }
+
+    private Facts.Task asStopping(Task old) {
+        long graceMs = Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS;
+        boolean overdue = timers.passed("stops " + old.id(), graceMs + STOP_MS);
+        return new Facts.Task(overdue ? Stage.OVERDUE : Stage.RUNNING, old.nodeId());
+    }
+
+    private boolean reports(Task task) {
+        return slot.view().nodeOf(task).filter(Node::reports).isPresent();
+    }
+
+    // The service
+
+    private Policy policy(Task sample, Policy.Data data, Collection<NodeId> named) {
+        RestartPolicy restart = sample.spec().restart();
+        Condition condition = restart.conditionOrAny();
+        if (service.isJob() && condition == Condition.ANY) {
+            condition = Condition.ON_FAILURE;
+        }
+        return new Policy(data, condition, restart.attempts(),
+                named.stream().filter(node -> nodes.excludes(sample.spec(), node)).toList());
+    }
+
+    private Policy.Data data(Task sample) {
+        return switch (slot.storage(sample)) {
+            case NONE -> Policy.Data.NONE;
+            case SHARED -> Policy.Data.SHARED;
+            case LOCAL -> Storage.isPinned(sample, service, slot.view().settings())
+                    ? Policy.Data.PINNED : Policy.Data.LOCAL;
+        };
+    }
+
+    /// A home does not bind a task with other volumes. That task's node becomes the home.
+    private Policy.Data nextData() {
+        boolean changesVolumes = slot.home(next).isPresent() && slot.record().lacksVolumesOf(next);
+        return changesVolumes ? Policy.Data.SHARED : data(next);
+    }
+
+    /// Returns whether a new task starts before the old one stops. With local data both need room
+    /// on the same node for that.
+    public boolean startsFirst() {
+        if (!service.startsFirst() || !slot.isOutdated() || slot.current().isEmpty()) {
+            return service.startsFirst();
+        }
+        Task old = slot.current().get();
+        boolean keepsItsNode = slot.storage(old) == Storage.LOCAL
+                || Storage.isPinnedToVolumes(old, service, slot.view().settings());
+        Optional<Node> node = slot.view().nodeOf(old).filter(next.spec()::allows);
+        return !keepsItsNode || node.isEmpty() || hasRoomBeside(old, node.get());
+    }
+
+    private boolean hasRoomBeside(Task old, Node node) {
+        List<String> ports = old.endpoint().map(EndpointSpec::boundPorts).orElse(List.of());
+        Resources wanted = next.spec().reservations();
+        boolean samePort =
+                service.spec().endpoint().boundPorts().stream().anyMatch(ports::contains);
+        if (samePort || !wanted.genericResources().isEmpty()) {
+            return false;
+        }
+        if (wanted.equals(Resources.NONE)) {
+            return true;
+        }
+        Resources free = node.description().resources().minus(old.spec().reservations());
+        for (Task other : slot.view().tasksOn(node.id())) {
+            if (!other.state().terminal() && !Slot.of(other).equals(slot.slot())) {
+                free = free.minus(other.spec().reservations());
+            }
+        }
+        return free.holds(wanted);
+    }
+
+    /// A start that a node has received cannot be taken back in time for a rollback.
+    private boolean holdsRestarts() {
+        if (service.rollingBack()) {
+            return slot.isOutdated() && slot.failure().isEmpty() && !slot.isServed();
+        }
+        boolean justFailed = slot.roles().isAt(UpdateProgress.Stage.DELAY_AFTER_FAILURE)
+                || slot.roles().isAt(UpdateProgress.Stage.MONITOR_AFTER_FAILURE);
+        boolean mayRollBack = service.isUpdating() && service.rollbackTarget().isPresent();
+        return justFailed && mayRollBack && !slot.isOutdated() && !timers.passed("held", HOLD_MS);
+    }
+}

@@ -1,0 +1,151 @@
+package swarm.core.slots;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import swarm.core.model.Node;
+import swarm.core.model.Roles;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateProgress;
+import swarm.core.model.Version;
+import swarm.core.planner.Action.Step;
+import swarm.core.planner.Facts;
+import swarm.core.planner.Planner;
+import swarm.core.planner.StoredSlot;
+import swarm.core.planner.Transition;
+import swarm.core.store.Change;
+import swarm.core.store.Moment;
+
+/// Takes the steps of the [Planner] for one slot, and returns them as one transaction. No other
+/// class creates, starts or stops a task of an existing service.
+public final class SlotReconciler {
+    /// More steps than follow each other without news. The slot is checked again after them.
+    private static final int STEPS_MAX = 8;
+
+    private final SlotTimers timers;
+    private final Moment moment;
+    /// The slot after the steps so far.
+    private SlotState slot;
+    /// The tasks that these steps have created or changed.
+    private final SequencedMap<TaskId, Task> changed = new LinkedHashMap<>();
+
+    public SlotReconciler(SlotState slot, SlotTimers timers, Moment moment) {
+        this.slot = new SlotHome(slot).confirmed();
+        this.timers = timers;
+        this.moment = moment;
+    }
+
+    /// Returns the changes that the slot needs now. A slot that is not `wanted` stops its tasks.
+    public List<Change> decide(boolean wanted) {
+        retireTasksWithoutRole(Step.DROP);
+        for (int i = 0; i < STEPS_MAX; i++) {
+            SlotFacts input = new SlotFacts(slot, timers);
+            StoredSlot stored = input.stored();
+            Facts facts = input.facts(wanted);
+            if (!(new Planner(stored, facts).decide() instanceof Step step)) {
+                break;
+            }
+            take(step, stored,
+                    new Transition(facts, () -> create(input.next())).apply(stored, step));
+        }
+        List<Change> changes = new ArrayList<>();
+        for (Task task : changed.values()) {
+            boolean isNew = task.version().equals(Version.NONE);
+            changes.add(isNew ? new Change.Create(task) : new Change.TaskUpdate(task));
+        }
+        slot.save().ifPresent(changes::add);
+        return changes;
+    }
+
+    private TaskId create(Task sample) {
+        Task task = NewTask.like(sample, moment);
+        put(task);
+        return task.id();
+    }
+
+    private void take(Step step, StoredSlot before, StoredSlot after) {
+        Optional<Task> candidate = slot.candidate();
+        if (step == Step.START) {
+            put(candidate.orElseThrow()
+                    .withDesired(slot.service().isJob() ? TaskState.COMPLETE : TaskState.RUNNING));
+        }
+        slot = slot.withRoles(roles(before, after));
+        slot = new SlotHome(slot).write(before.home(), after.home(), step);
+        if (step == Step.RETURN_TURN) {
+            slot = slot.withFailure(candidate.or(slot::last).orElseThrow().id());
+        } else if (step == Step.RESET) {
+            slot = slot.withTransfer(Optional.empty());
+            slot = slot.withRoles(slot.roles().withOwn(Roles.OwnSpec.of(after.version())));
+        } else if (before.hasTurn() && !after.hasTurn()) {
+            slot = slot.withStage(UpdateProgress.Stage.DELAY);
+        }
+        retireTasksWithoutRole(step);
+    }
+
+    private Roles roles(StoredSlot before, StoredSlot after) {
+        Roles roles = slot.roles();
+        if (after.current().isPresent() && !after.current().equals(before.current())) {
+            roles = roles.withOwn(
+                    new Roles.OwnSpec(after.version(), after.current(), Optional.empty()));
+        }
+        Roles.Fit fit =
+                after.candidate().equals(before.candidate()) ? slot.fit() : Roles.Fit.UNKNOWN;
+        long waitedMs = after.phase() == before.phase() ? roles.restarts().waitedMs() : 0;
+        return roles
+                .withTasks(after.current(),
+                        after.candidate().map(task -> new Roles.Candidate(task.id(), fit)))
+                .withRestarts(new Roles.Restarts(after.phase(), after.attempts(),
+                        roles.restarts().expired(), waitedMs));
+    }
+
+    /// Before the first step, only a slot of an earlier release can have such tasks.
+    private void retireTasksWithoutRole(Step step) {
+        for (Task task : slot.tasks()) {
+            if (task.wanted() && !slot.hasRole(task) && !slot.isDoneJob(task)) {
+                put(withCause(task, step).withDesired(
+                        staysAsHistory(task, step) ? TaskState.SHUTDOWN : TaskState.REMOVE));
+            }
+        }
+    }
+
+    /// As in Docker, a task shows that its node has ceased to meet its constraints. A task with
+    /// data does not, because it would count as ended while it still writes.
+    private Task withCause(Task task, Step step) {
+        boolean stopped = step == Step.STOP || step == Step.ABANDON;
+        if (!stopped || !task.occupiesNode() || slot.storage(task).hasData()) {
+            return task;
+        }
+        boolean excluded = slot.view().nodeOf(task).filter(Node::schedulable)
+                .filter(node -> !slot.ownTask().spec().allows(node))
+                .filter(node -> !slot.nextTask().spec().allows(node)).isPresent();
+        return excluded ? task.withStatus(task.status().rejectedAsUnfit(moment.wallClock())) : task;
+    }
+
+    /// A replacement that was not needed after all leaves no history, unless it may have written.
+    /// Nor does a replica that was scaled away, or an unfinished task of a job's last iteration.
+    private boolean staysAsHistory(Task task, Step step) {
+        if (task.state().terminal()) {
+            return true;
+        }
+        if (step == Step.RESET) {
+            return slot.service().isGlobal() && !slot.service().isJob();
+        }
+        boolean started = task.occupiesNode() && task.desiredState() != TaskState.READY;
+        return step != Step.DROP || started && slot.storage(task).hasData();
+    }
+
+    private void put(Task task) {
+        List<Task> tasks = new ArrayList<>(slot.tasks());
+        tasks.replaceAll(other -> other.id().equals(task.id()) ? task : other);
+        if (task.version().equals(Version.NONE) && !changed.containsKey(task.id())) {
+            tasks.add(task);
+        }
+        tasks.removeIf(other -> other.desiredState() == TaskState.REMOVE);
+        slot = slot.withTasks(tasks);
+        changed.put(task.id(), task);
+    }
+}
