@@ -16,6 +16,7 @@ import swarm.core.api.Route;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
+import swarm.core.orchestrator.GlobalLoop;
 import swarm.core.orchestrator.JobLoop;
 import swarm.core.orchestrator.Rebalancer;
 import swarm.core.orchestrator.ReplicatedLoop;
@@ -38,7 +39,7 @@ final class MemorySwarm implements Api {
     final LeaderFixture leader = new LeaderFixture(() -> {
         RestartRate rate = new RestartRate();
         return List.of(volumes, new HomeLoop(), new ReplicatedLoop(rate),
-                new JobLoop(rate), new Updater(), new Rebalancer(),
+                new GlobalLoop(rate), new JobLoop(rate), new Updater(), new Rebalancer(),
                 new Scheduler(), new TaskReaper());
     });
     /// Answers that replace the swarm's, by `METHOD path`.
@@ -47,6 +48,8 @@ final class MemorySwarm implements Api {
     final List<String> writes = new ArrayList<>();
     /// Runs before each request.
     Consumer<String> before = _ -> { };
+    /// Runs after each write.
+    Runnable agents = leader::runAgents;
     private final Random random;
     /// The beginning of the ids of the nodes.
     private final String prefix;
@@ -116,7 +119,7 @@ final class MemorySwarm implements Api {
                 new QuorumStatus(id(""), Optional.empty(), new TreeMap<>(), "", Instant.EPOCH),
                 new Moment(leader.now, leader.wallClock(), random), changes -> {
                     leader.write(changes);
-                    leader.runAgents();
+                    agents.run();
                 }).ask(route);
         return answer.status() == MemoryApi.OF_NODE ? ApiResponse.error(404, "page not found")
                 : answer;

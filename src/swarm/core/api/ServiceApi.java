@@ -63,12 +63,12 @@ final class ServiceApi {
                 task.state() == TaskState.RUNNING && heard(view, task)).count();
         long completed = tasks.stream().filter(task -> iteration.isPresent()
                 && task.state() == TaskState.COMPLETE).count();
-        long wanted = tasks.stream().filter(task -> task.desiredState() == (iteration.isPresent()
-                ? TaskState.COMPLETE : TaskState.RUNNING)).count();
+        TaskState goal = iteration.isPresent() ? TaskState.COMPLETE : TaskState.RUNNING;
         long desired = switch (service.spec().modeOrReplicated()) {
             case ServiceMode.Replicated replicated -> replicated.replicas().orElse(1L);
             case ServiceMode.ReplicatedJob job -> job.maxConcurrent().orElse(1L);
-            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> wanted - completed;
+            case ServiceMode.Global _, ServiceMode.GlobalJob _ -> tasks.stream()
+                    .filter(task -> ShownTask.desiredState(view, task) == goal).count() - completed;
         };
         return Json.obj().with("RunningTasks", running).with("DesiredTasks", desired)
                 .with("CompletedTasks", completed);

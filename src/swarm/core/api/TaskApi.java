@@ -17,7 +17,6 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
-import swarm.core.slots.NewTask;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
@@ -83,13 +82,9 @@ final class TaskApi {
                 && filters.prefixed("name", task.containerName())
                 && filters.labelled("label", task.serviceLabels())
                 && filters.has("runtime", "container")
-                && filters.has("desired-state", Messages.lowerCase(task.desiredState()))
-                && (filters.of("_up-to-date").isEmpty() || upToDate(view, task));
-    }
-
-    private static boolean upToDate(View view, Task task) {
-        return view.service(task.serviceId())
-                .filter(service -> !NewTask.isOutdated(task, service, view)).isPresent();
+                && (filters.of("desired-state").isEmpty() || filters.has("desired-state",
+                        Messages.lowerCase(ShownTask.desiredState(view, task))))
+                && (filters.of("_up-to-date").isEmpty() || ShownTask.isUpToDate(view, task));
     }
 
     static Route inspect(String id) {
@@ -110,7 +105,8 @@ final class TaskApi {
     /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
     private static Json json(View view, Task task) {
         Optional<Problem> problem = problem(view, task);
-        Task told = problem.map(task.status()::withProblem).map(task::withStatus).orElse(task);
+        Task told = problem.map(task.status()::withProblem).map(task::withStatus).orElse(task)
+                .withDesired(ShownTask.desiredState(view, task));
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;
         Json.Obj json = RecordCodec.toJson(shown, JsonView.API).asObj();

@@ -136,7 +136,7 @@ final class TaskSummary {
                     found.add(task);
                 }
             } else if (problem.isPresent() || !task.status().err().isEmpty()) {
-                latest.merge(task.desiredState().after(TaskState.RUNNING), task, LATER);
+                latest.merge(task.shouldStop(), task, LATER);
             }
         }
         found.addAll(latest.values());
@@ -151,7 +151,7 @@ final class TaskSummary {
         return Json.obj()
                 .with("Slot", Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0)))
                 .with("NodeID", task.nodeId().map(NodeId::text).orElse(""))
-                .with("DesiredState", Messages.lowerCase(task.desiredState()))
+                .with("DesiredState", Messages.lowerCase(ShownTask.desiredState(view, task)))
                 .with("Status", ProblemsJson.added(status, problem.stream().toList()));
     }
 }
