@@ -89,13 +89,16 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
     }
 
+    /// A task that is never repeated gets the whole wait. After `service move` there is none.
     private long lostMs() {
         if (slot.storage(next) != Storage.LOCAL) {
             return DataWait.of(slot.service().spec(), Storage.SHARED).ms();
         }
         long waitMs = DataWait.of(slot.service().spec(), Storage.LOCAL).ms();
-        boolean endsWithWait = runsOnce() && slot.current().isPresent();
-        return endsWithWait ? waitMs : Math.min(waitMs, LOCAL_WRITER_MS);
+        if (runsOnce() && slot.current().isPresent()) {
+            return waitMs;
+        }
+        return slot.roles().home().moved() ? 0 : Math.min(waitMs, LOCAL_WRITER_MS);
     }
 
     private boolean drainIsOver(Node node) {

@@ -254,6 +254,7 @@ public final class SlotFacts {
         boolean justFailed = slot.roles().isAt(UpdateProgress.Stage.DELAY_AFTER_FAILURE)
                 || slot.roles().isAt(UpdateProgress.Stage.MONITOR_AFTER_FAILURE);
         boolean mayRollBack = service.isUpdating() && service.rollbackTarget().isPresent();
-        return justFailed && mayRollBack && !slot.isOutdated() && !timers.passed("held", HOLD_MS);
+        long holdMs = Math.min(service.updateConfig().monitorNs() / NANOS_PER_MS, HOLD_MS);
+        return justFailed && mayRollBack && !slot.isOutdated() && !timers.passed("held", holdMs);
     }
 }

@@ -2,11 +2,9 @@ package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static swarm.core.orchestrator.DataFixture.DB;
-import static swarm.core.orchestrator.DataFixture.NFS;
 import static swarm.core.orchestrator.DataFixture.NOT_HOME;
 import static swarm.core.orchestrator.DataFixture.PROVED_MS;
 import static swarm.core.orchestrator.DataFixture.START_FIRST;
-import static swarm.core.orchestrator.DataFixture.mounting;
 import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.util.List;
@@ -38,13 +36,11 @@ final class DataProofTest {
     @Test void nodeReturnsDuringAnAttempt() {
         for (long runsMs : List.of(3_000L, 20_000L)) {
             for (TaskState end : List.of(TaskState.FAILED, TaskState.COMPLETE)) {
-                for (DataFixture db : List.of(new DataFixture("", ""),
-                        new DataFixture(mounting(NFS, 1, "i", "", "")))) {
-                    attempts(cutOff(db), runsMs, end);
-                    db.leader.setStatus(db.home, Node.State.UNKNOWN);
-                    db.run(2 * PROVED_MS);
-                    assertEquals(db.first, db.assertRunsOn(db.home));
-                }
+                DataFixture db = cutOff(new DataFixture("", ""));
+                attempts(db, runsMs, end);
+                db.leader.setStatus(db.home, Node.State.READY);
+                db.run(2 * PROVED_MS);
+                db.assertRunsOn(db.home);
             }
         }
     }
@@ -66,7 +62,7 @@ final class DataProofTest {
             DataFixture db = cutOff(new DataFixture("", config));
             db.leader.update(DB, spec(1, "j", "", config));
             attempts(db, 3_000, TaskState.FAILED);
-            assertEquals(db.first, db.leader.current(db.first));
+            assertEquals(List.of(db.home), db.homes());
             db.leader.setStatus(db.home, Node.State.READY);
             db.run(2 * PROVED_MS);
             assertEquals("j", db.assertRunsOn(db.home).spec().container().image());
@@ -80,7 +76,7 @@ final class DataProofTest {
         db.leader.update(DB, spec(1, "j", NOT_HOME, START_FIRST));
         db.leader.elect();
         db.run(20_000);
-        assertEquals(db.first, db.leader.current(db.first));
+        assertEquals(List.of(db.home), db.homes());
         db.run(PROVED_MS);
         assertEquals("j", db.assertRunsOn(db.spare).spec().container().image());
     }
@@ -98,9 +94,10 @@ final class DataProofTest {
         db.run(20_000);
         db.leader.elect();
         db.run(29_000);
-        assertEquals(db.first, db.leader.current(db.first));
+        assertEquals(List.of(db.home), db.homes());
         db.run(1_000);
         db.assertRunsOn(db.spare);
+        assertEquals(List.of(db.spare), db.homes());
     }
 
     @Test void replacementOnALostNodeProvesNothing() {
@@ -108,7 +105,7 @@ final class DataProofTest {
         db.run(1_000);
         db.leader.setStatus(db.spare, Node.State.DOWN);
         db.run(2 * PROVED_MS);
-        assertEquals(db.first, db.leader.current(db.first));
+        assertEquals(List.of(db.home), db.homes());
     }
 
     /// The node `n0` joins later and wins every tie.

@@ -36,7 +36,7 @@ final class DataRejectionTest {
     @Test void slotTriesAgainDuringTheWaitAndThenMoves() {
         for (TaskState end : List.of(TaskState.REJECTED, TaskState.FAILED)) {
             DataFixture db = failed("");
-            refuse(db, List.of(db.home), end, 120_000);
+            refuse(db, List.of(db.home), end, 119_500);
             assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
             refuse(db, List.of(db.home), end, 15_000);
             db.run(5_000);

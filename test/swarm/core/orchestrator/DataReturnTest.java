@@ -17,6 +17,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
@@ -182,17 +183,19 @@ final class DataReturnTest {
         leader.node("n1");
         leader.service("db", spec(1, "i", "", ""));
         Task task = leader.desired(DB).getFirst();
-        leader.write(new Change.Update(task.withStatus(error.apply(
+        leader.report(task, TaskState.READY);
+        leader.write(new Change.Update(leader.current(task).withStatus(error.apply(
                 task.status().withState(task.createdAt(), TaskState.FAILED, "")
                         .withContainer(new TaskStatus.ContainerStatus("c", 0, 1))))));
-        return leader.view.slotRecord("db/1").isPresent();
+        return leader.view.slotRecord("db/1").flatMap(SlotRecord::home).isPresent();
     }
 
     @Test void serviceWithTheSameNameAndVolumeFollowsOnceTheOldTaskHasEnded() {
         DataFixture db = new DataFixture("", "");
         db.leader.remove(DB);
         ServiceId again = db.leader.service("again", spec(1, "j", "", ""));
-        assertEquals(TaskState.PENDING, db.leader.desired(again).getFirst().state());
+        db.leader.report(db.leader.desired(again).getFirst(), TaskState.READY);
+        assertEquals(TaskState.READY, db.leader.desired(again).getFirst().desiredState());
         db.run(1_000);
         assertEquals(Optional.of(db.home), db.leader.desired(again).getFirst().nodeId());
         db.leader.remove(again);

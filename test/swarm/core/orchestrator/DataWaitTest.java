@@ -160,7 +160,7 @@ final class DataWaitTest {
         }
     }
 
-    @Test void healthyTaskOutlastsReplacementsThatExitSoon() {
+    @Test void homeOutlastsReplacementsThatExitSoon() {
         DataFixture db = lost("", "");
         db.leader.pass(120_000);
         for (int i = 0; i < 3; i++) {
@@ -170,8 +170,7 @@ final class DataWaitTest {
         }
         db.leader.setStatus(db.home, Node.State.READY);
         db.run(1_000);
-        assertEquals(db.first, db.assertRunsOn(db.home));
-        db.leader.report(db.first, TaskState.FAILED);
+        db.leader.report(db.assertRunsOn(db.home), TaskState.FAILED);
         db.run(6_000);
         db.assertRunsOn(db.home);
     }
@@ -181,9 +180,10 @@ final class DataWaitTest {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId lost = leader.node("n1");
         leader.service("db", spec(1, "i", "", ""));
+        leader.report(leader.desired(DB).getFirst(), TaskState.READY);
         NodeId other = leader.node("n2");
         leader.setStatus(lost, Node.State.DOWN);
-        leader.pass(29_000);
+        leader.pass(119_000);
         assertEquals(List.of(), leader.view.tasksOn(other));
         leader.pass(2_000);
         assertEquals(1, leader.view.tasksOn(other).size());
@@ -194,9 +194,10 @@ final class DataWaitTest {
             LeaderFixture leader = LeaderFixtures.all();
             NodeId lost = leader.node("n1");
             ServiceId db = leader.service("db", spec(1, "i", "", ""));
+            leader.report(leader.desired(DB).getFirst(), TaskState.READY);
             NodeId other = leader.node("n2");
             leader.setStatus(lost, Node.State.DOWN);
-            leader.pass(31_000);
+            leader.pass(121_000);
             leader.runAgents();
             leader.pass(awayMs);
             leader.setStatus(lost, Node.State.READY);
@@ -224,11 +225,13 @@ final class DataWaitTest {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId node = leader.node("n1");
         leader.service("db", spec(1, "i", "", ""));
+        leader.report(leader.desired(DB).getFirst(), TaskState.READY);
         Task first = leader.desired(DB).getFirst();
         leader.setStatus(node, Node.State.DOWN);
         leader.setStatus(node, Node.State.READY);
         assertEquals(List.of(first), leader.view.tasksOn(node));
         leader.report(first, TaskState.REJECTED);
+        leader.pass(5_000);
         leader.runAgents();
         assertEquals(List.of(TaskState.RUNNING),
                 leader.desired(DB).stream().map(Task::state).toList());

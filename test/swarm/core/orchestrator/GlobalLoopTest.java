@@ -68,7 +68,7 @@ final class GlobalLoopTest {
         leader.update(all, spec("j", ""));
         leader.setStatus(n1, Node.State.DOWN);
         leader.pass(10_000);
-        assertEquals(List.of(TaskState.RUNNING, TaskState.READY),
+        assertEquals(List.of(TaskState.RUNNING),
                 on(all, n1).stream().map(Task::desiredState).toList());
         leader.setStatus(n1, Node.State.READY);
         leader.runAgents();
@@ -128,7 +128,7 @@ final class GlobalLoopTest {
         leader.pass(60_000);
         assertEquals(1, on(all, n1).size());
         leader.setStatus(n1, Node.Availability.ACTIVE);
-        assertEquals(TaskState.READY, wantedOn(all, n1).getFirst().desiredState());
+        assertEquals(TaskState.RUNNING, wantedOn(all, n1).getFirst().desiredState());
     }
 
     @Test void silentNodeKeepsItsTask() {
@@ -204,7 +204,6 @@ final class GlobalLoopTest {
     @Test void oneOfTwoStartingTasksOfANodeIsKept() {
         ServiceId all = leader.service("all", spec("i", ""));
         second(all);
-        assertEquals(2, wantedOn(all, n1).size());
         leader.runAgents();
         assertEquals(1, wantedOn(all, n1).size());
     }

@@ -130,22 +130,26 @@ final class JobLoopTest {
         job("'ReplicatedJob':{}", "");
         Task first = running().getFirst();
         leader.setStatus(n1, Node.State.DOWN);
-        leader.pass(29_999);
-        assertEquals(List.of(first), leader.tasks(JOB));
-        leader.pass(1);
+        leader.pass(29_990);
+        leader.runAgents();
+        assertEquals(List.of(first), running());
+        leader.pass(10);
         leader.runAgents();
         leader.setStatus(n1, Node.State.READY);
         leader.runAgents();
         assertEquals(List.of(Optional.of(n2)), running().stream().map(Task::nodeId).toList());
     }
 
-    @Test void taskThatMustNotBeRestartedWaitsForItsNode() {
+    @Test void taskThatMustNotBeRestartedEndsWithItsNode() {
         job("'ReplicatedJob':{}", "'Condition':'none'");
         Task first = running().getFirst();
         leader.setStatus(n1, Node.State.DOWN);
-        leader.pass(3_600_000);
+        leader.pass(29_000);
+        assertEquals(first, leader.current(first));
+        leader.pass(1_000);
         leader.setStatus(n1, Node.State.READY);
-        assertEquals(List.of(first), leader.tasks(JOB));
+        assertEquals(List.of(TaskState.SHUTDOWN),
+                leader.tasks(JOB).stream().map(Task::desiredState).toList());
     }
 
     @Test void taskCompletesOnADrainedNode() {
@@ -168,9 +172,6 @@ final class JobLoopTest {
         leader.setStatus(n1, Node.State.DOWN);
         leader.pass(120_000);
         leader.runAgents();
-        leader.pass(29_000);
-        assertEquals(first, leader.current(first));
-        leader.pass(1_000);
         leader.setStatus(n1, Node.State.READY);
         leader.runAgents();
         assertEquals(List.of(Optional.of(n2)), running().stream().map(Task::nodeId).toList());

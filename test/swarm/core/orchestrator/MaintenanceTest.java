@@ -112,7 +112,7 @@ final class MaintenanceTest {
                         Optional.empty(), "")))));
         db.leader.label(db.home, "a", "c");
         db.run(10_000);
-        assertEquals(List.of(), db.running());
+        db.assertRunsOn(db.home);
         db.rollBack();
         db.run(10_000);
         db.assertRunsOn(db.home);
@@ -146,7 +146,7 @@ final class MaintenanceTest {
         db.leader.node("n2");
         db.leader.setStatus(db.spare, Node.State.DOWN);
         db.run(20_000);
-        db.pending();
+        assertEquals(List.of(), db.running());
     }
 
     @Test void databaseStaysIfItsNewReservationDoesNotFitItsNode() {
@@ -172,17 +172,15 @@ final class MaintenanceTest {
         }
     }
 
-    @Test void databaseThatCrashesWaitsIfItsNewReservationDoesNotFitItsNode() {
+    @Test void databaseThatCrashesRestartsAsItWasIfItsNewReservationDoesNotFitItsNode() {
         DataFixture db = new DataFixture("", "");
         db.leader.service("other", 1, onNode("n9", 3));
         db.leader.update(DB, spec(1, "i", memory(2), ""));
+        assertTrue(db.pending().status().problem().orElseThrow().remedy().contains("rollback db"));
         db.leader.report(db.first, TaskState.FAILED);
         db.run(300_000);
-        assertEquals(List.of(), db.running());
-        assertTrue(db.pending().status().problem().orElseThrow().remedy().contains("rollback db"));
-        db.rollBack();
-        db.run(10_000);
-        db.assertRunsOn(db.home);
+        assertEquals(db.first.spec(), db.assertRunsOn(db.home).spec());
+        assertTrue(db.leader.view.service(DB).orElseThrow().updatePaused());
     }
 
     private static String onNode(String node, long gib) {

@@ -62,6 +62,7 @@ final class PinnedSlotTest {
     private static DataFixture starting() {
         DataFixture db = new DataFixture("", PINNED);
         db.leader.update(DB, spec(2, "i", "", PINNED));
+        db.leader.report(db.newest(), TaskState.READY);
         db.leader.report(db.newest(), TaskState.STARTING);
         return db;
     }

@@ -61,7 +61,7 @@ final class RebalanceTest {
         assertEquals("2/2/2", spread());
         assertEquals(10, leader.tasks(WEB).size());
         assertEquals(before, leader.view.service(WEB).orElseThrow());
-        assertEquals(List.of(), leader.view.slotRecords());
+        assertEquals(0, leader.view.transfers().count());
         assertEquals(0, rebalance(""));
     }
 

@@ -282,7 +282,7 @@ final class ReplicatedLoopTest {
                 LeaderFixture.replicated("web", 1, LeaderFixtures.template("j", ""), startFirst));
         leader.report(leader.desired(web).getLast(), TaskState.STARTING);
         leader.setStatus(n2, Node.State.DOWN);
-        assertEquals(3, leader.desired(web).size());
+        assertEquals(2, leader.desired(web).size());
         assertEquals(TaskState.RUNNING, leader.current(old).desiredState());
         TaskId next = leader.desired(web).getLast().id();
         leader.node("n3");

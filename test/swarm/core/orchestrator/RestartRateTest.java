@@ -50,7 +50,7 @@ final class RestartRateTest {
     @Test void tasksThatRanForLongAreRestartedAfterTheirDelay() {
         leader.node("n1");
         ServiceId web = leader.service("web", 1_500, LeaderFixtures.template("i", ""));
-        for (long ranMs : List.of(0L, 60_000L, 10L)) {
+        for (long ranMs : List.of(65_000L, 65_000L, 10L)) {
             leader.pass(ranMs);
             endAll(web, TaskState.FAILED);
             assertEquals(ranMs == 10 ? 1_001 : 1_500, started(web));

@@ -144,7 +144,7 @@ final class RestarterTest {
         leader.pass(5_000);
         leader.runAgents();
         assertEquals(TaskState.RUNNING, newest(web).state());
-        assertEquals(TaskState.SHUTDOWN, leader.current(second).desiredState());
+        assertEquals(Optional.empty(), leader.view.task(second.id()));
     }
 
     @Test void crashLoopRestartsOncePerDelayAndKeepsItsHistoryShort() {

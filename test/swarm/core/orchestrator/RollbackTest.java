@@ -44,11 +44,11 @@ final class RollbackTest {
         }
     }
 
-    @Test void restartIsHeldWhileOneMoreFailureWouldRollBack() {
+    @Test void restartIsHeldForTheMonitoringTimeIfTheUpdateMayRollBack() {
         ServiceId web = updatedToBad(4);
         Task restart = lab.desired(web).stream().filter(task -> task.slot() == 1).findAny()
                 .orElseThrow();
-        lab.pass(10_000);
+        lab.pass(400);
         assertEquals(TaskState.READY, lab.current(restart).desiredState());
         for (int i = 0; i < 30; i++) {
             lab.runAgents();
@@ -57,8 +57,9 @@ final class RollbackTest {
         assertEquals(TaskState.RUNNING, lab.current(restart).state(), "no other task has failed");
     }
 
-    @Test void restartThatItsNodeHasNotBegunIsCancelled() {
+    @Test void restartThatItsNodeHasNotBegunIsRolledBackAtOnce() {
         ServiceId web = updatedToBad(5);
+        lab.pass(500);
         List<Task> bad = lab.desired(web).stream()
                 .filter(task -> task.spec().container().image().equals("bad")).toList();
         Task restart = bad.stream().filter(task -> task.slot() == 1).findAny().orElseThrow();
@@ -68,6 +69,8 @@ final class RollbackTest {
                 spec("'Replicated':{'Replicas':5}", "i", "'Delay':0", "stop-first"),
                 new UpdateStatus(UpdateStatus.State.ROLLBACK_STARTED, Optional.empty(),
                         Optional.empty(), ""))));
+        lab.desired(web).stream().filter(task -> task.desiredState() == TaskState.READY)
+                .forEach(task -> lab.report(task, TaskState.READY));
         assertEquals(TaskState.SHUTDOWN, lab.current(restart).desiredState());
     }
 
@@ -104,6 +107,7 @@ final class RollbackTest {
         lab.runAgents();
         lab.update(web, spec(mode, "bad", "'Delay':0", "stop-first"));
         List<Task> slot = lab.tasks(web).stream().filter(task -> task.slot() == 1).toList();
+        lab.report(slot.getLast(), TaskState.READY);
         lab.report(slot.getFirst(), TaskState.SHUTDOWN);
         lab.report(slot.getLast(), TaskState.FAILED);
         return web;
@@ -124,6 +128,8 @@ final class RollbackTest {
         assertEquals(4, lab.desired(web).stream().filter(task ->
                 task.spec().container().image().equals("i")).count());
         lab.remove(web);
+        lab.runAgents();
+        lab.pass(1_000);
     }
 
     /// Returns the images of all tasks started after the failure that led to the rollback.

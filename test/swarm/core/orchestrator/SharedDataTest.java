@@ -20,6 +20,8 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
+import swarm.json.Json;
+import swarm.json.JsonException;
 
 /// A slot whose data is not on its node may run anywhere, but has one writer at a time.
 final class SharedDataTest {
@@ -33,11 +35,11 @@ final class SharedDataTest {
         DataFixture db = new DataFixture(spec);
         db.leader.setStatus(db.home, Node.State.DOWN);
         if (ms > 0) {
-            db.leader.pass(ms - 1);
-            db.pending();
-            db.leader.pass(1);
+            db.run(ms - 500);
+            assertEquals(List.of(), db.running());
         }
-        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+        db.run(500);
+        db.assertRunsOn(db.spare);
     }
 
     @Test void mountsAndLabelsDecideHowLongASlotWaitsForALostNode() {
@@ -64,16 +66,20 @@ final class SharedDataTest {
         assertEquals(List.of(db.home), db.homes());
     }
 
-    @Test void waitSaysForWhatAndIsNotRepeatedForATaskThatWasGivenUp() {
+    @Test void waitSaysForWhatAndIsNotRepeatedForATaskThatWasGivenUp() throws JsonException {
         DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
         db.leader.setStatus(db.home, Node.State.DOWN);
+        db.run(1_000);
+        Json.Obj shown = Json.parse(LeaderFixtures
+                .ask(db.leader, "GET", "/tasks/" + db.newest().key(), "").body()).asObj();
         assertEquals("waiting for data on n9 (volume share): the node is down, and its task may "
                 + "still write; this one starts after 30s, or if the node is drained or removed "
-                + "(label swarm.data-wait)", db.pending().status().err());
+                + "(label swarm.data-wait)", shown.obj("Status").str("Err"));
         db.run(70_000);
         db.leader.elect();
         db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
-        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+        db.run(5_500);
+        db.assertRunsOn(db.spare);
     }
 
     @Test void replacementStaysIfTheOldTaskHasEndedWithItsHost() {
@@ -85,19 +91,17 @@ final class SharedDataTest {
         assertEquals(replacement.id(), db.assertRunsOn(db.spare).id());
     }
 
-    @Test void unprovedReplacementStopsSoonIfTheOldTaskStillRuns() {
+    @Test void oldTaskThatStillRunsStopsAtOnce() {
         DataFixture db = new DataFixture(mounting(NFS, 1, "i", "", ""));
         Task replacement = replaceAndBringBack(db);
-        db.leader.pass(2_000);
-        assertTrue(db.leader.current(replacement).shouldStop());
-        assertEquals(db.first, db.leader.current(db.first));
+        assertEquals(replacement.id(), db.assertRunsOn(db.spare).id());
     }
 
     private static Task replaceAndBringBack(DataFixture db) {
         db.leader.setStatus(db.home, Node.State.DOWN);
         db.leader.pass(30_000);
         Task replacement = db.newest();
-        db.leader.report(replacement, TaskState.RUNNING);
+        db.leader.runAgents();
         db.leader.setStatus(db.home, Node.State.READY);
         return replacement;
     }

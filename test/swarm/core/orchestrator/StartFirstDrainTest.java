@@ -131,6 +131,7 @@ final class StartFirstDrainTest {
         drain("'ContainerSpec':{'Image':'i','Mounts':[{'Type':'volume','Source':'rows',"
                 + "'Target':'/d'}]}");
         assertOld(TaskState.SHUTDOWN);
-        assertEquals(TaskState.PENDING, replacement(old.getFirst()).state());
+        leader.report(replacement(old.getFirst()), TaskState.READY);
+        assertEquals(TaskState.READY, replacement(old.getFirst()).desiredState());
     }
 }

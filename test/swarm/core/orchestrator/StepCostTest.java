@@ -120,6 +120,7 @@ final class StepCostTest {
                 + "'Order':'start-first','FailureAction':'continue'}"));
         if (failed) {
             scene.starting().forEach(task -> scene.lab.report(task, TaskState.FAILED));
+            scene.lab.pass(1_000);
         }
         List<Task> starting = scene.starting();
         assertEquals(replicas, starting.size());

@@ -52,7 +52,8 @@ final class TaskReaperTest {
                 TaskState.REJECTED, TaskState.ORPHANED)) {
             ServiceId web = leader.service("web" + state, 0, "");
             task(web, 1, state, TaskState.SHUTDOWN);
-            TaskId wanted = task(web, 1, state, TaskState.RUNNING);
+            TaskId wanted = task(web, 1, state.before(TaskState.ASSIGNED) ? TaskState.ASSIGNED
+                    : state, TaskState.RUNNING);
             leader.pass(1_000);
             boolean kept = !state.before(TaskState.ASSIGNED) && !state.after(TaskState.RUNNING);
             assertEquals(kept ? 2 : 1, left(web).size(), "dead in " + state);

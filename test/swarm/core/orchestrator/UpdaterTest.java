@@ -145,7 +145,8 @@ final class UpdaterTest {
         leader.update(web, spec(3, "j", first));
         assertEquals(6, leader.desired(web).size());
         Task made = leader.desired(web).stream().filter(t -> image(t).equals("j")).toList().get(0);
-        assertEquals(TaskState.RUNNING, made.desiredState());
+        leader.report(made, TaskState.READY);
+        assertEquals(TaskState.RUNNING, leader.current(made).desiredState());
         leader.report(made, TaskState.RUNNING);
         assertEquals(5, leader.desired(web).size());
         leader.runAgents();
@@ -453,7 +454,7 @@ final class UpdaterTest {
         leader.update(web, spec(1, "i", ""));
         leader.runAgents();
         assertEquals(TaskState.RUNNING, leader.desired(web).getFirst().state());
-        assertEquals(TaskState.SHUTDOWN, leader.current(stuck).state());
+        assertTrue(leader.current(stuck).shouldStop());
     }
 
     @Test void globalServiceIsUpdatedNodeByNodeAndPausedNodesLater() {

@@ -36,7 +36,7 @@ final class SchedulerTest {
                 new TreeMap<>(), of.spec().taskTemplate(), service, node.isPresent() ? 0 : made,
                 node, TaskStatus.of(leader.wallClock(), TaskState.PENDING,
                         "pending task scheduling"),
-                TaskState.RUNNING, Optional.empty(), service.text(), new TreeMap<>(),
+                TaskState.READY, Optional.empty(), service.text(), new TreeMap<>(),
                 Optional.of(of.spec().endpoint()), of.specVersion(), Version.NONE);
     }
 

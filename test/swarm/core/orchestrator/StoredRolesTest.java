@@ -1,0 +1,120 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static swarm.core.orchestrator.DataFixture.DB;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
+import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
+import swarm.core.store.StoreEvent;
+
+/// What a slot stores, and what a leader does that finds no roles.
+final class StoredRolesTest {
+    private static final String SLOW = "'UpdateConfig':{'Parallelism':1,'Delay':10000000000";
+
+    private static ServiceSpec stateless(long replicas, String image, String template,
+            String more) {
+        return DataFixture.mounting("", replicas, image, template, more);
+    }
+
+    /// Elects a leader after one that could not write the roles to the log.
+    private static void electWithoutRoles(LeaderFixture leader) {
+        leader.apply(leader.view.slotRecords().stream()
+                .map(record -> new Change.Update(record.withRoles(Optional.empty())))
+                .toArray(Change[]::new));
+        leader.elect();
+    }
+
+    private static long created(DataFixture db) {
+        return db.leader.events.stream()
+                .filter(event -> event instanceof StoreEvent.Created(Task _)).count();
+    }
+
+    @Test void firstTasksNeedNoRecord() {
+        DataFixture db = new DataFixture(stateless(3, "i", "", ""));
+        assertEquals(3, db.running().size());
+        assertEquals(List.of(), db.leader.view.slotRecords());
+    }
+
+    @Test void updateGoesOnWithoutRolesAfterEachOfItsSteps() {
+        for (String config : List.of(SLOW + "}", SLOW + ",'Order':'start-first'}")) {
+            DataFixture db = new DataFixture(stateless(2, "i", "", config));
+            db.leader.update(DB, stateless(2, "j", "", config));
+            electWithoutRoles(db.leader);
+            db.leader.report(db.newest(), TaskState.READY);
+            electWithoutRoles(db.leader);
+            db.run(1_000);
+            electWithoutRoles(db.leader);
+            db.run(8_000);
+            assertEquals(3, created(db), "the second slot waits for the delay");
+            db.run(30_000);
+            assertEquals(4, created(db));
+            assertTrue(db.leader.view.service(DB).orElseThrow()
+                    .updateIs(UpdateStatus.State.COMPLETED));
+        }
+    }
+
+    @Test void waitForDataAndReturnGoOnWithoutRoles() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        electWithoutRoles(db.leader);
+        db.run(119_000);
+        assertEquals(List.of(), db.running());
+        db.run(2_000);
+        Task away = db.assertRunsOn(db.spare);
+        electWithoutRoles(db.leader);
+        db.run(5_000);
+        assertEquals(away, db.assertRunsOn(db.spare));
+        db.leader.setStatus(db.home, Node.State.READY);
+        db.run(1_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void attemptsAndFinishedWorkOutlastTheLossOfRoles() {
+        String policy = "'RestartPolicy':{'Condition':'on-failure','MaxAttempts':1}";
+        for (TaskState end : List.of(TaskState.FAILED, TaskState.COMPLETE)) {
+            DataFixture db = new DataFixture(stateless(1, "i", policy, ""));
+            for (TaskState state : List.of(TaskState.FAILED, end)) {
+                db.leader.report(db.running().getFirst(), state);
+                electWithoutRoles(db.leader);
+                db.run(6_000);
+            }
+            assertEquals(2, created(db));
+        }
+    }
+
+    @Test void ownVersionNeedsNoHistoryAndHasTheLastPlacement() {
+        DataFixture db = new DataFixture(stateless(1, "i", "", DataFixture.START_FIRST));
+        String here = "'Placement':{'Constraints':['node.id==n9']}";
+        db.leader.configure(0, false);
+        db.leader.update(DB, stateless(1, "i", here, DataFixture.START_FIRST));
+        db.leader.update(DB, stateless(1, "bad", "", DataFixture.START_FIRST));
+        db.run(1_000);
+        db.leader.report(db.first, TaskState.FAILED);
+        db.run(6_000);
+        assertEquals("i", db.assertRunsOn(db.home).spec().container().image());
+    }
+
+    @Test void updateOfSlotsThatHaveNeverRunIsMonitored() {
+        DataFixture db = new DataFixture(
+                stateless(2, "i", "'Placement':{'Constraints':['node.id==x']}", ""));
+        db.leader.update(DB, stateless(2, "bad", "", ""));
+        db.run(1_000);
+        assertTrue(db.leader.view.service(DB).orElseThrow().updatePaused());
+    }
+
+    @Test void startFirstStopsFirstWhereTheHomeHasRoomForOneTask() {
+        String most = "'Resources':{'Reservations':{'MemoryBytes':3000000000}}";
+        DataFixture db = new DataFixture(most, DataFixture.START_FIRST);
+        db.leader.update(DB, DataFixture.spec(1, "j", most, DataFixture.START_FIRST));
+        db.assertWaitsForTheFirstTask();
+    }
+}
