@@ -1,5 +1,7 @@
 package swarm.cli;
 
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,24 +85,48 @@ final class ServiceProgress {
     /// Shows the progress of the tasks. Returns whether all have reached their desired state.
     private boolean allRun(Json.Obj service) throws CommandException {
         Json.Obj update = service.obj("UpdateStatus");
-        if (update.str("State").endsWith("paused")) {
-            throw CommandException.of("service "
-                    + (update.str("State").startsWith("rollback") ? "rollback"
-                    : "update") + " paused: " + update.str("Message"));
-        } else if (update.str("State").equals("rollback_started")) {
-            show("rollback", update.str("Message"));
-        }
+        boolean rollsBack = update.str("State").startsWith("rollback");
         List<Json.Obj> nodes = context.list("/nodes");
+        List<Json.Obj> tasks = context.list("/tasks?" + CommandContext.filters(
+                List.of("service=" + service.str("ID"), "_up-to-date=true")));
+        if (update.str("State").endsWith("paused")) {
+            showFailure(service, tasks, nodes);
+            throw CommandException.of("service " + (rollsBack ? "rollback" : "update")
+                    + " paused: " + update.str("Message"));
+        }
+        // If the old tasks have stayed, a failure and its rollback can both fall between two polls.
+        List<Json.Obj> mayHaveFailed = new ArrayList<>(tasks);
+        if (rollsBack) {
+            show("rollback", update.str("Message"));
+            newestOutdated(service, tasks).ifPresent(mayHaveFailed::add);
+        }
+        boolean runs = showCounts(service, tasks, nodes);
+        showFailure(service, mayHaveFailed, nodes);
+        return runs;
+    }
+
+    private Optional<Json.Obj> newestOutdated(Json.Obj service, List<Json.Obj> upToDate)
+            throws CommandException {
+        TreeSet<String> ids = new TreeSet<>(upToDate.stream().map(task -> task.str("ID")).toList());
+        return allTasks(service).stream().filter(task -> !ids.contains(task.str("ID")))
+                .max(Comparator.comparing(task -> Instant.parse(task.str("CreatedAt"))));
+    }
+
+    private List<Json.Obj> allTasks(Json.Obj service) throws CommandException {
+        return context.list(
+                "/tasks?" + CommandContext.filters(List.of("service=" + service.str("ID"))));
+    }
+
+    /// Shows how many of the up-to-date tasks are in which state. Returns whether none is missing.
+    private boolean showCounts(Json.Obj service, List<Json.Obj> tasks, List<Json.Obj> nodes)
+            throws CommandException {
         List<String> down = nodes.stream().filter(SwarmState::isDown)
                 .map(node -> node.str("ID")).toList();
         TreeMap<String, Integer> states = new TreeMap<>();
-        List<Json.Obj> tasks = context.list("/tasks?" + CommandContext.filters(
-                List.of("service=" + service.str("ID"), "_up-to-date=true")));
         for (Json.Obj task : tasks) {
             Json.Obj status = task.obj("Status");
             String desired = task.str("DesiredState");
-            if (List.of("ready", "running", "complete").contains(desired)
-                    && !down.contains(task.str("NodeID"))) {
+            if (desired.matches("ready|running|complete") && !down.contains(task.str("NodeID"))) {
                 boolean there = status.str("State").equals(desired) && !desired.equals("ready");
                 states.merge(there ? "" : status.str("State"), 1, Integer::sum);
             }
@@ -109,14 +135,38 @@ final class ServiceProgress {
         int there = states.getOrDefault("", 0);
         Json.Obj mode = service.obj("Spec").obj("Mode");
         boolean global = mode.find("Global").or(() -> mode.find("GlobalJob")).isPresent();
-        long wanted = global ? all : mode.obj("Replicated").num("Replicas")
+        long wanted = global ? Math.max(all, globalSlots(service, nodes))
+                : mode.obj("Replicated").num("Replicas")
                 + mode.obj("ReplicatedJob").num("TotalCompletions");
         states.remove("");
         StringJoiner others = new StringJoiner(", ", " (", ")").setEmptyValue("");
         states.forEach((state, count) -> others.add(count + " " + state));
         show("overall progress", there + " out of " + wanted + " tasks" + others);
-        showFailure(service, tasks, nodes);
         return there == wanted && there == all && !(global && all == 0);
+    }
+
+    /// Returns the number of nodes on which a global service is to get an up-to-date task. Slots
+    /// that have given up count only if there is no other, so that the command can end.
+    private int globalSlots(Json.Obj service, List<Json.Obj> nodes) throws CommandException {
+        TreeSet<String> open = new TreeSet<>();
+        for (Json.Obj node : nodes) {
+            if (node.obj("Status").str("State").equals("ready")
+                    && node.obj("Spec").str("Availability").equals("active")) {
+                open.add(node.str("ID"));
+            }
+        }
+        TreeSet<String> live = new TreeSet<>();
+        TreeSet<String> givenUp = new TreeSet<>();
+        for (Json.Obj task : allTasks(service)) {
+            if (task.str("DesiredState").matches("ready|running")) {
+                live.add(task.str("NodeID"));
+            } else if (!task.obj("Status").obj("Wait").isEmpty()) {
+                givenUp.add(task.str("NodeID"));
+            }
+        }
+        live.retainAll(open);
+        givenUp.retainAll(open);
+        return live.isEmpty() && service.find("JobStatus").isEmpty() ? givenUp.size() : live.size();
     }
 
     /// Shows the last task that failed: which one, where and why. If it had started, also the

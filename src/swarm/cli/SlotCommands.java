@@ -1,5 +1,6 @@
 package swarm.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -90,18 +91,14 @@ final class SlotCommands {
         return state.equals("running") && task.str("NodeID").equals(node);
     }
 
-    /// Returns a line for each slot that a drain of the node takes from its data. An unknown
-    /// node is reported by the update.
+    /// Returns what a drain of the node means for the slots with data. An unknown node is reported
+    /// by the update.
     static String drainWarnings(CommandContext context, String node) throws CommandException {
         TreeSet<String> lines = new TreeSet<>();
         try {
             String id = context.get("/nodes/", node).str("ID");
-            for (Json.Obj slot : context.list("/nodes/" + id + "/slots")) {
-                lines.add("WARNING: " + slot.str("Name") + (slot.bool("Pinned")
-                        ? " is pinned to " + slot.str("Data") + ", and stops until it is active.\n"
-                        : " leaves its data on " + slot.str("Data") + ". To return, make the node "
-                        + "active and run `swarm service move " + slot.str("Name") + " " + node
-                        + "`.\n"));
+            for (Json.Obj slot : context.list("/nodes/" + id + "/slots?all=1")) {
+                warnings(slot, node).forEach(text -> lines.add("WARNING: " + text + "\n"));
             }
         } catch (CommandException refused) {
             if (refused.answered != NOT_FOUND) {
@@ -109,5 +106,29 @@ final class SlotCommands {
             }
         }
         return String.join("", lines);
+    }
+
+    private static List<String> warnings(Json.Obj slot, String node) {
+        String name = slot.str("Name");
+        String service = name.substring(0, name.lastIndexOf('.'));
+        String data = slot.str("Data");
+        if (slot.bool("NotRepeated")) {
+            return List.of(name + " stops and is not started again, because its restart condition "
+                    + "is none. To run it again, make the node active and run `swarm service "
+                    + "update --force " + service + "`.");
+        }
+        List<String> warnings = new ArrayList<>();
+        if (slot.bool("Pinned")) {
+            warnings.add(name + " is pinned to " + data + ", and stops until it is active.");
+        } else if (!data.isEmpty()) {
+            warnings.add(name + " leaves its data on " + data + ". To return, make the node active "
+                    + "and run `swarm service move " + name + " " + node + "`.");
+        }
+        if (slot.bool("IgnoresStartFirst")) {
+            warnings.add("start-first is ignored for " + service + ", because it has data. If its "
+                    + "tasks need none of it, as with logs, run `swarm service update --label-add "
+                    + "swarm.data=none " + service + "` before the next drain.");
+        }
+        return warnings;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
 import swarm.json.Json;
@@ -14,8 +15,8 @@ import swarm.json.Json;
 /// Finds what is wrong in a swarm and what to do about it: first the managers, without which
 /// nothing can be changed, then the other nodes, then the services. Mere advice comes last.
 ///
-/// Nodes with the same problem are reported together. A service is reported once, with the reason
-/// of its latest failure.
+/// Nodes with the same problem are reported together. A service is reported once, with the waits
+/// of its missing replicas, or else with its latest failure.
 final class StatusProblems {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
@@ -145,8 +146,9 @@ final class StatusProblems {
         Json.Obj count = service.obj("ServiceStatus");
         Json.Obj update = service.obj("UpdateStatus");
         boolean isJob = !service.find("JobStatus").isEmpty();
-        boolean lacks = !isJob
-                && count.num("RunningTasks") + service.num("DoneSlots") < count.num("DesiredTasks");
+        List<Json.Obj> waits = service.arr("Waits").stream().map(Json::asObj).toList();
+        long desired = desiredTasks(service, waits);
+        boolean lacks = !isJob && count.num("RunningTasks") + service.num("DoneSlots") < desired;
         List<Json.Obj> ofData = new ArrayList<>();
         List<Json.Obj> failed = new ArrayList<>();
         for (Json task : service.arr("Tasks")) {
@@ -161,22 +163,81 @@ final class StatusProblems {
         }
         boolean paused = update.str("State").endsWith("paused");
         problems.addAll(ReportedProblems.typed(count));
-        boolean waits = !ofData.isEmpty() && checkData(name, ofData);
+        boolean waitsForData = !ofData.isEmpty() && checkData(name, ofData);
         Optional<Json.Obj> last = failed.stream().max(BY_TIME);
-        String running = !lacks ? "" : count.num("RunningTasks") + " of "
-                + count.num("DesiredTasks") + " tasks run. ";
+        String running = lacks ? count.num("RunningTasks") + " of " + desired + " tasks run. " : "";
         Optional<String> reason = last.map(task -> reason(task, name, names));
+        List<String> causes = lacks ? causes(waits, name, names) : List.of();
         if (paused) {
+            List<String> all = Stream.concat(reason.stream(), causes.stream()).distinct().toList();
             problems.add(Kind.UPDATE_PAUSED.about("", name + ": " + update.str("Message") + ". "
-                    + running + reason.orElse(""), name));
-        } else if (last.isPresent() || lacks && !waits) {
-            String remedy = last
-                    .flatMap(task -> ReportedProblems.ofTask(name, task, Kind.OUT_OF_MEMORY))
-                    .map(Problem::remedy).orElse("Run `swarm service "
-                            + last.map(StatusProblems::command).orElse("ps ") + name + "`.");
-            problems.add(Kind.TASKS_FAIL.of(name + ": " + running
-                    + reason.orElse("No error is reported.")).withRemedy(remedy));
+                    + running + String.join("; ", all), name));
+        } else if (!causes.isEmpty()) {
+            problems.add(Kind.TASKS_FAIL.of(name + ": " + running + String.join("; ", causes))
+                    .withRemedy(remedy(name, waits)));
+        } else if (last.isPresent() || lacks && !waitsForData) {
+            problems.add(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
+                    + reason.orElse("No error is reported.")).withRemedy(remedy(name, last)));
         }
+    }
+
+    /// As in Docker, the API's number for a global service lacks the slots whose task has ended.
+    private static long desiredTasks(Json.Obj service, List<Json.Obj> waits) {
+        long desired = service.obj("ServiceStatus").num("DesiredTasks");
+        boolean isGlobal = service.obj("Spec").obj("Mode").find("Global").isPresent();
+        for (Json.Obj wait : waits) {
+            if (isGlobal && (lastsUntilUpdate(wait) || isRestartDelay(wait))) {
+                desired += wait.num("Count");
+            }
+        }
+        return desired;
+    }
+
+    private static boolean lastsUntilUpdate(Json.Obj wait) {
+        return wait.str("Name").matches("no_attempt_left|not_repeated");
+    }
+
+    private static boolean isRestartDelay(Json.Obj wait) {
+        return wait.str("Name").equals("for_restart_delay");
+    }
+
+    /// Returns why replicas are missing. The scheduler's error says more than the wait for a node.
+    private static List<String> causes(List<Json.Obj> waits, String service,
+            TreeMap<String, String> names) {
+        List<String> causes = new ArrayList<>();
+        for (Json.Obj wait : waits) {
+            Json.Obj failure = wait.obj("Failure");
+            if (!failure.isEmpty()) {
+                causes.add(reason(failure, service, names));
+            }
+            if (failure.isEmpty() || !wait.str("Name").equals("for_node")) {
+                String slot = wait.num("Slot") > 0 ? service + "." + wait.num("Slot")
+                        : service + " on " + names.getOrDefault(wait.str("NodeID"), "a node");
+                long more = wait.num("Count") - 1;
+                causes.add(slot + (more > 0 ? " (and " + more + " more) " : " ")
+                        + wait.str("Message"));
+            }
+        }
+        return causes;
+    }
+
+    private static String remedy(String service, List<Json.Obj> waits) {
+        String remedy = remedy(service, waits.stream().map(wait -> wait.obj("Failure"))
+                .filter(task -> !task.isEmpty()).max(BY_TIME));
+        if (waits.stream().noneMatch(StatusProblems::lastsUntilUpdate)) {
+            return remedy;
+        }
+        return remedy + " To start all its tasks again, run `swarm service update --force "
+                + service + "`.";
+    }
+
+    private static String remedy(String service, Optional<Json.Obj> failed) {
+        if (failed.isEmpty()) {
+            return "Run `swarm service ps " + service + "`.";
+        }
+        return ReportedProblems.ofTask(service, failed.get(), Kind.OUT_OF_MEMORY)
+                .map(Problem::remedy)
+                .orElse("Run `swarm service " + command(failed.get()) + service + "`.");
     }
 
     /// Reports the slots that have left their data or wait for it, by the node that has the data.

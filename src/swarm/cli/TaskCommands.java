@@ -49,15 +49,26 @@ final class TaskCommands {
         boolean table = format.isEmpty() || format.startsWith("table");
         boolean full = args.isSet("no-trunc") || args.isSet("quiet");
         ArrayList<Json.Obj> rows = new ArrayList<>();
+        boolean showsWaits = format.contains(".Wait")
+                || format.isEmpty() && tasks.stream().anyMatch(task -> !waitOf(task).isEmpty());
         String above = "";
         for (Json.Obj task : tasks) {
             String name = name(task, names);
-            rows.add(row(task, full, context.environment.now())
+            Json.Obj row = row(task, full, context.environment.now())
                     .with("Name", table && name.equals(above) ? " \\_ " + name : name)
-                    .with("Node", names.getOrDefault(task.str("NodeID"), task.str("NodeID"))));
+                    .with("Node", names.getOrDefault(task.str("NodeID"), task.str("NodeID")));
+            rows.add(showsWaits ? row.with("Wait", waitOf(task)) : row);
             above = name;
         }
-        ResourceCommands.print(context, COLUMNS, rows);
+        ResourceCommands.print(context, showsWaits ? COLUMNS + ",Wait=WAIT" : COLUMNS, rows);
+    }
+
+    /// Returns the wait of a task's slot, unless the scheduler's error already describes it.
+    private static String waitOf(Json.Obj task) {
+        Json.Obj status = task.obj("Status");
+        boolean described = task.str("DesiredState").matches("ready|running|complete")
+                && status.str("State").equals("pending") && !status.str("Err").isEmpty();
+        return described ? "" : status.obj("Wait").str("Message");
     }
 
     private static Json.Obj row(Json.Obj task, boolean full, Instant now) {

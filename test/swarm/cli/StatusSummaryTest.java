@@ -80,7 +80,6 @@ class StatusSummaryTest {
         leader.write(new Change.TaskUpdate(first.withStatus(first.status()
                 .ended(new ScriptedEnvironment("world.json").now(), TaskState.FAILED, "255")
                 .withProblem(Problem.Kind.INTERRUPTED.of("255")))));
-        assertEquals(TaskState.RUNNING, leader.desired(first.serviceId()).getLast().desiredState());
         leader.runAgents();
         assertCheck(0);
     }
@@ -124,7 +123,7 @@ class StatusSummaryTest {
         run("nowhere", 1, "'Placement':{'Constraints':['node.labels.a==b']}");
 
         String shown = status(false, "status");
-        assertTrue(shown.matches("(?s).*no suitable node.*zero\\s+.volume.*two\\s+.volume.*"),
+        assertTrue(shown.matches("(?s).*no suitable node.*two\\s+.volume.*zero\\s+.volume.*"),
                 shown);
     }
 

@@ -1,13 +1,17 @@
 package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.Node;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 import swarm.json.Json;
 
 /// What clients see of a slot whose task does not run yet, or no longer. Tasks begin on `a`, and
@@ -56,6 +60,26 @@ class WaitsTest {
         return swarm.call("GET /tasks?" + CommandContext.filters(List.of(filter)), "").asArr();
     }
 
+    private void fail(Task task, TaskState end, String error) {
+        leader.write(new Change.TaskUpdate(
+                task.withStatus(task.status().ended(world.now(), end, error))));
+    }
+
+    private String assertShows(String line, String... parts) {
+        String shown = run(line);
+        for (String part : parts) {
+            assertTrue(shown.contains(part), shown);
+        }
+        return shown;
+    }
+
+    /// Lets a node reject all further tasks, before the client can poll.
+    private void rejectOn(String host) {
+        leader.rejecting.add(swarm.id(host));
+        swarm.agents = leader::runAgents;
+        swarm.before = _ -> leader.pass(100);
+    }
+
     @Test void pendingTaskIsDesiredToRun() throws CommandException {
         create("--constraint node.labels.x==y");
         assertEquals("running", desired());
@@ -102,5 +126,121 @@ class WaitsTest {
         run("service rollback -d web");
         assertEquals(List.of(), tasks("_up-to-date=true").stream()
                 .filter(task -> task.asObj().str("ID").equals(away)).toList());
+    }
+
+    @Test void waitIsNamedAndIsNoError() {
+        start("");
+        fail(newest(), TaskState.FAILED, "exit 3");
+        Json.Obj status = swarm.call("GET /tasks/" + newest().id(), "").asObj().obj("Status");
+        assertEquals("for_restart_delay", status.obj("Wait").str("Name"));
+        assertEquals("", status.str("Err"));
+        assertShows("service ps web", "WAIT", "waits for its restart delay");
+        assertShows("status", "exit 3; web.1 waits for its restart delay");
+        leader.pass(10_000);
+        leader.runAgents();
+        assertFalse(run("service ps web").contains("WAIT"));
+    }
+
+    @Test void drainedTaskThatIsNotRepeatedHasACause() {
+        start("--restart-condition none");
+        leader.setStatus(swarm.id("a"), Node.Availability.DRAIN);
+        leader.runAgents();
+        assertShows("service ps web", "restart condition none");
+        assertShows("status", "0 of 1 tasks run. web.1 was stopped", "update --force web");
+    }
+
+    @Test void globalSlotWithoutAttemptsIsMissingUntilItsNodeIsDrained() {
+        start("--mode global --restart-condition none");
+        leader.report(newest(), TaskState.FAILED);
+        assertShows("service ps web", "has no restart attempt left");
+        assertShows("status", "0 of 1 tasks run. web on a has no restart attempt left");
+        leader.setStatus(swarm.id("a"), Node.Availability.DRAIN);
+        assertShows("status", "no problems");
+    }
+
+    @Test void failureOfASlotThatRunsAgainIsNotBlamedForAnother() {
+        start("");
+        fail(newest(), TaskState.FAILED, "exit 3");
+        leader.pass(10_000);
+        leader.runAgents();
+        run("service scale -d web=2");
+        assertFalse(assertShows("status", "1 of 2 tasks run. web.2 waits").contains("exit 3"));
+    }
+
+    @Test void candidateNamesTheLostNodeThatMayWriteToItsData() {
+        start(VOLUME + " --label swarm.data=shared");
+        swarm.join("b");
+        leader.setStatus(swarm.id("a"), Node.State.DOWN);
+        leader.runAgents();
+        String cause = "waiting for data on a (volume v): the node is down, and its task may still "
+                + "write; this one starts after 30s, or if the node is drained or removed";
+        assertShows("service ps --no-trunc web", cause);
+        assertShows("status --format json", cause, "data_in_use");
+    }
+
+    @Test void removedHomeIsNotToBeMadeAvailable() {
+        start(VOLUME + " --label swarm.data=pinned");
+        swarm.join("b");
+        run("node rm -f a");
+        assertFalse(assertShows("status", "service move web.1").contains("Make a available"));
+    }
+
+    @Test void pausedUpdateShowsTheErrorOfItsDroppedTask() {
+        start("");
+        rejectOn("a");
+        assertShows("service update --force web", "update paused", "on a: no bind source");
+    }
+
+    @Test void rollbackBetweenTwoPollsIsShownWithItsCause() {
+        start("--update-failure-action rollback");
+        rejectOn("a");
+        assertShows("service update --force web", "rollback completed", "on a: no bind source");
+    }
+
+    @Test void failingGlobalUpdateCountsTheNodesWithOldTasks() {
+        swarm.join("b");
+        start("--mode global --update-failure-action continue --restart-condition none");
+        rejectOn("a");
+        rejectOn("b");
+        swarm.before = _ -> {
+            leader.pass(100);
+            leader.runAgents();
+        };
+        String shown = assertShows("service update --force web", "0 out of 2 tasks");
+        assertFalse(shown.contains("out of 0"), shown);
+    }
+
+    @Test void moveFailsWithItsRejectedTaskAndTheOldOneStays() {
+        start(VOLUME);
+        Task old = newest();
+        swarm.join("b");
+        rejectOn("b");
+        assertShows("service move web.1 b", "no bind source; it keeps its former home");
+        assertTrue(leader.current(old).serves());
+    }
+
+    @Test void rebalanceFailsWithItsRejectedTask() {
+        start("--replicas 2");
+        swarm.join("b");
+        rejectOn("b");
+        assertShows("service rebalance", "rebalance stopped");
+        assertShows("service ps web", "no bind source");
+    }
+
+    @Test void drainPromisesNoReturnOfATaskThatRunsOnce() {
+        start(VOLUME + " --label swarm.data=pinned --restart-condition none");
+        String shown = assertShows("node update --availability drain a", "not started again");
+        assertFalse(shown.contains("until it is active"), shown);
+        leader.runAgents();
+        run("node update --availability active a");
+        run("service update -d --force web");
+        leader.runAgents();
+        assertTrue(newest().serves());
+    }
+
+    @Test void drainSaysThatItIgnoresStartFirstForAServiceWithData() {
+        start("--mount type=bind,source=/logs,target=/logs --update-order start-first");
+        assertShows("node update --availability drain a", "start-first is ignored for web",
+                "swarm.data=none");
     }
 }

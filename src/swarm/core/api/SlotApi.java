@@ -13,9 +13,14 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.VolumeUse;
+import swarm.core.planner.Action;
 import swarm.core.scheduler.MoveCheck;
+import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
+import swarm.core.store.Command;
+import swarm.core.store.Store;
+import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.core.volumes.Copy;
 import swarm.core.volumes.VolumeChoice;
@@ -25,38 +30,65 @@ import swarm.json.Json;
 final class SlotApi {
     private SlotApi() { }
 
-    /// `GET /nodes/ID/slots`: the slots that have a task on the node, and their data there.
-    static Route list(String id) {
+    /// `GET /nodes/ID/slots`: the slots that have a task on the node, and their `Data` there. With
+    /// `all=1` also those whose data is elsewhere. `NotRepeated` and `IgnoresStartFirst` tell what
+    /// the planner would do if the node were drained.
+    static Route list(String id, boolean all) {
         return Route.read((view, _) -> {
             Node node = Lookup.node(view, id);
+            View drained = afterDrain(node, view);
             return ApiResponse.list(() -> view.tasksOn(node.id()).stream()
                     .filter(task -> task.wanted() && task.jobIteration().isEmpty())
-                    .flatMap(task -> json(task, node, view).stream()).distinct());
+                    .flatMap(task -> json(task, view, drained, all).stream()).distinct());
         });
     }
 
-    private static Optional<Json> json(Task task, Node node, View view) {
-        Optional<Service> service = view.service(task.serviceId());
-        if (service.isEmpty()) {
-            return Optional.empty();
-        }
-        SlotState slot = SlotState.of(service.get(), Slot.of(task), view);
-        if (slot.home(task).equals(task.nodeId())) {
-            return Optional.of(json(task, node, slot.record().sources(),
-                    Storage.isPinned(task, service.get(), view.settings())));
-        }
-        VolumeChoice choice = VolumeChoice.of(task, service.get(), task.spec()::allows, view);
-        if (choice.pinned() && choice.best().equals(List.of(node))) {
-            return Optional.of(json(task, node,
-                    VolumeUse.of(task).stream().map(VolumeUse::name).toList(), true));
-        }
-        return Optional.empty();
+    /// Returns a view that is not stored.
+    private static View afterDrain(Node node, View view) {
+        Node.Spec spec = node.spec();
+        Transaction drain = Transaction.update(node.withSpec(
+                new Node.Spec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN)));
+        return Store.apply(view, view.index() + 1, new Command(node.updatedAt(), List.of(drain)))
+                .view();
     }
 
-    private static Json json(Task task, Node node, List<String> sources, boolean pinned) {
-        return Json.obj().with("Name", SlotRecord.name(task))
-                .with("Data", SlotRecord.describe(node.description().hostname(), sources))
-                .with("Pinned", pinned);
+    private static Optional<Json> json(Task task, View view, View drained, boolean all) {
+        Optional<SlotState> found = ShownTask.slot(view, task);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        SlotState slot = found.get();
+        Json.Obj json = withDataOnNode(Json.obj().with("Name", SlotRecord.name(task)), task, slot);
+        boolean hasData = slot.storage(task).hasData();
+        if (json.find("Data").isEmpty() && !(all && hasData)) {
+            return Optional.empty();
+        }
+        Action action = SlotFacts.untimed(SlotState.of(slot.service(), slot.slot(), drained))
+                .planner().decide();
+        if (action == Action.Step.ABANDON) {
+            return Optional.of(json.with("NotRepeated", true));
+        }
+        boolean stopsForData = action == Action.Step.STOP && hasData && slot.isServed();
+        if (stopsForData && slot.service().startsFirst()) {
+            return Optional.of(json.with("IgnoresStartFirst", true));
+        }
+        return Optional.of(json);
+    }
+
+    private static Json.Obj withDataOnNode(Json.Obj json, Task task, SlotState slot) {
+        View view = slot.view();
+        Node node = view.nodeOf(task).orElseThrow();
+        String host = node.description().hostname();
+        if (slot.home(task).equals(task.nodeId())) {
+            return json.with("Data", SlotRecord.describe(host, slot.record().sources()))
+                    .with("Pinned", Storage.isPinned(task, slot.service(), view.settings()));
+        }
+        VolumeChoice choice = VolumeChoice.of(task, slot.service(), task.spec()::allows, view);
+        if (choice.pinned() && choice.best().equals(List.of(node))) {
+            List<String> volumes = VolumeUse.of(task).stream().map(VolumeUse::name).toList();
+            return json.with("Data", SlotRecord.describe(host, volumes)).with("Pinned", true);
+        }
+        return json;
     }
 
     /// `POST /services/ID/move?slot=N&node=NODE`: sets the home, and accepts the node's volumes as

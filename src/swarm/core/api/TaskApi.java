@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.LogOptions;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
@@ -91,15 +90,37 @@ final class TaskApi {
         return Route.read((view, _) -> ApiResponse.json(200, json(view, Lookup.task(view, id))));
     }
 
-    /// Returns the problem of a task. A task that waits because its node's engine fails has the
-    /// engine's error. A task that has left its data has the data's location.
+    /// Returns the most urgent problem of a task. Only the last of these is stored in the task.
     static Optional<Problem> problem(View view, Task task) {
-        Optional<Node> startingOn = task.state().before(TaskState.RUNNING)
-                ? task.nodeId().flatMap(view::node) : Optional.empty();
-        return startingOn.filter(node -> !node.engineError().isEmpty())
-                .map(node -> Problem.Kind.ENGINE.about(node.description().hostname(),
-                        node.engineError()))
-                .or(() -> oldData(view, task)).or(task::problem);
+        return engineError(view, task).or(() -> dataInUse(view, task))
+                .or(() -> oldData(view, task)).or(() -> storedProblem(view, task));
+    }
+
+    /// Returns the error of the engine that is to start the task.
+    static Optional<Problem> engineError(View view, Task task) {
+        if (!task.state().before(TaskState.RUNNING)) {
+            return Optional.empty();
+        }
+        return view.nodeOf(task).filter(node -> !node.engineError().isEmpty()).map(node ->
+                Problem.Kind.ENGINE.about(node.description().hostname(), node.engineError()));
+    }
+
+    private static Optional<Problem> dataInUse(View view, Task task) {
+        if (task.desiredState() != TaskState.READY || task.state() != TaskState.READY) {
+            return Optional.empty();
+        }
+        return SlotWait.of(view, task).flatMap(SlotWait::dataInUse);
+    }
+
+    private static Optional<Problem> storedProblem(View view, Task task) {
+        boolean awaitsRemovedHome = task.has(Problem.Kind.DATA_AWAITED)
+                && view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home)
+                        .filter(home -> view.node(home).isEmpty()).isPresent();
+        if (!awaitsRemovedHome) {
+            return task.problem();
+        }
+        return task.problem().map(problem -> problem.withRemedy("Run `swarm service move "
+                + SlotRecord.name(task) + " NODE`; the task then has that node's data, or none."));
     }
 
     /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
@@ -110,8 +131,12 @@ final class TaskApi {
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;
         Json.Obj json = RecordCodec.toJson(shown, JsonView.API).asObj();
-        return IngressNetwork.shown(view, task, json.with("Status",
-                ProblemsJson.added(json.obj("Status"), problem.stream().toList())));
+        Json.Obj status = ProblemsJson.added(json.obj("Status"), problem.stream().toList());
+        Optional<SlotWait> wait = SlotWait.of(view, task);
+        if (wait.isPresent()) {
+            status = status.with("Wait", wait.get().json());
+        }
+        return IngressNetwork.shown(view, task, json.with("Status", status));
     }
 
     private static Optional<Problem> oldData(View view, Task task) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import swarm.core.model.NodeId;
@@ -22,6 +23,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.planner.Action.Wait;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeProblems;
@@ -36,6 +38,8 @@ import swarm.json.RecordCodec;
 /// - `DoneSlots`: the number of slots whose task has succeeded and is not meant to restart.
 /// - `Tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
 ///   task that should run and of one that should not.
+/// - `Waits`: each [SlotWait] of the slots that do not serve, unless `Tasks` has it as a wait for
+///   data. It has their `Count`, and the `Slot`, `NodeID` and `Failure` of one of them.
 final class TaskSummary {
     private static final BinaryOperator<Task> LATER =
             BinaryOperator.maxBy(Comparator.comparing(task -> task.status().timestamp()));
@@ -67,7 +71,42 @@ final class TaskSummary {
         members.put("DoneSlots", Json.Num.of(doneSlots(service, tasks, view)));
         members.put("Tasks", new Json.Arr(withErrors(tasks, view).stream()
                 .map(task -> brief(task, view)).toList()));
+        List<Json> waits = waits(tasks, view);
+        if (!waits.isEmpty()) {
+            members.put("Waits", new Json.Arr(waits));
+        }
         return new Json.Obj(members);
+    }
+
+    private static List<Json> waits(List<Task> tasks, View view) {
+        List<Task> idle = tasks.stream().filter(task -> !SlotWait.serves(view, task)).toList();
+        if (idle.isEmpty()) {
+            return List.of();
+        }
+        TreeSet<Slot> served = new TreeSet<>();
+        tasks.stream().filter(task -> SlotWait.serves(view, task)).map(Slot::of)
+                .forEach(served::add);
+        TreeMap<Wait, List<SlotWait>> alike = new TreeMap<>();
+        for (Task task : idle) {
+            if (!served.contains(Slot.of(task)) && !waitsForData(task, view)) {
+                SlotWait.of(view, task).ifPresent(wait ->
+                        alike.computeIfAbsent(wait.reason(), _ -> new ArrayList<>()).add(wait));
+            }
+        }
+        return alike.values().stream().map(waits -> summed(waits, view)).toList();
+    }
+
+    private static boolean waitsForData(Task task, View view) {
+        List<Problem> problems = TaskApi.problem(view, task).stream().toList();
+        return task.wanted() && (Problem.Kind.DATA_AWAITED.isIn(problems)
+                || Problem.Kind.DATA_IN_USE.isIn(problems));
+    }
+
+    private static Json summed(List<SlotWait> alike, View view) {
+        SlotWait one = alike.stream().filter(wait -> wait.failure().isPresent()).findFirst()
+                .orElse(alike.getFirst());
+        Json.Obj json = withPlace(one.json().with("Count", alike.size()), one.task());
+        return one.failure().map(task -> json.with("Failure", brief(task, view))).orElse(json);
     }
 
     private static List<Problem> problems(Service service, List<Task> tasks, View view) {
@@ -144,14 +183,19 @@ final class TaskSummary {
         return found;
     }
 
-    /// Returns the members of a task that describe its error. The slots of jobs count from 0.
+    /// Returns the members of a task that describe its error.
     private static Json brief(Task task, View view) {
         Optional<Problem> problem = TaskApi.problem(view, task);
         Json.Obj status = json(problem.map(task.status()::withProblem).orElse(task.status()));
-        return Json.obj()
-                .with("Slot", Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0)))
-                .with("NodeID", task.nodeId().map(NodeId::text).orElse(""))
+        return withPlace(Json.obj(), task)
                 .with("DesiredState", Messages.lowerCase(ShownTask.desiredState(view, task)))
                 .with("Status", ProblemsJson.added(status, problem.stream().toList()));
+    }
+
+    /// The slots of jobs count from 0.
+    private static Json.Obj withPlace(Json.Obj json, Task task) {
+        return json
+                .with("Slot", Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0)))
+                .with("NodeID", task.nodeId().map(NodeId::text).orElse(""));
     }
 }

@@ -21,7 +21,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// How long it waits for one that no node can take. Another node's daemon may be restarting.
     private static final long SCHEDULE_MS = 10_000;
     /// How long a lost task with local data delays one that has another node, and other volumes.
-    private static final long LOCAL_WRITER_MS = 60_000;
+    private static final DataWait LOCAL_WRITER = new DataWait("1m", 60_000);
 
     /// Returns the states of all nodes that the slot or one of its tasks names.
     TreeMap<NodeId, NodeState> of(List<Task> stopping) {
@@ -63,7 +63,8 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
 
     private NodeState state(Node node) {
         if (isLost(node)) {
-            return timers.passed("lost " + node.id(), lostMs()) ? NodeState.GONE : NodeState.DOWN;
+            boolean over = timers.passed("lost " + node.id(), lostWait().ms());
+            return over ? NodeState.GONE : NodeState.DOWN;
         }
         if (node.drained()) {
             return hasCurrent(node) && !drainIsOver(node) ? NodeState.DRAINING : NodeState.DRAINED;
@@ -90,15 +91,18 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     }
 
     /// A task that is never repeated gets the whole wait. After `service move` there is none.
-    private long lostMs() {
+    DataWait lostWait() {
         if (slot.storage(next) != Storage.LOCAL) {
-            return DataWait.of(slot.service().spec(), Storage.SHARED).ms();
+            return DataWait.of(slot.service().spec(), Storage.SHARED);
         }
-        long waitMs = DataWait.of(slot.service().spec(), Storage.LOCAL).ms();
+        DataWait wait = DataWait.of(slot.service().spec(), Storage.LOCAL);
         if (runsOnce() && slot.current().isPresent()) {
-            return waitMs;
+            return wait;
         }
-        return slot.roles().home().moved() ? 0 : Math.min(waitMs, LOCAL_WRITER_MS);
+        if (slot.roles().home().moved()) {
+            return new DataWait("0", 0);
+        }
+        return wait.ms() < LOCAL_WRITER.ms() ? wait : LOCAL_WRITER;
     }
 
     private boolean drainIsOver(Node node) {

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.model.DataWait;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -70,6 +71,11 @@ public final class SlotFacts {
     /// Returns a task like the slot's next candidate.
     public Task next() {
         return next;
+    }
+
+    /// Returns how long a node is down before the slot's tasks there are assumed to have ended.
+    public DataWait lostWait() {
+        return nodes.lostWait();
     }
 
     StoredSlot stored() {

@@ -45,6 +45,9 @@ final class TaskApiTest {
                 {"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":
                 [{"Type":"volume","Source":"rows","Target":"/a"}]}}}""");
         swarm.task("db", 1, "node1", TaskState.RUNNING);
+        Task task = swarm.view().tasks().getFirst();
+        swarm.apply(new Change.Create(SlotRecord.empty(SlotRecord.key(task), task.serviceId())
+                .withHome(task.serviceId(), swarm.nodeNamed("node1"), List.of("rows"))));
         for (String setting : List.of("\"PinVolumes\":true", "", "\"PinVolumes\":false")) {
             swarm.ask("POST", "/swarm/update?version="
                     + swarm.view().cluster().orElseThrow().version().index(), "",

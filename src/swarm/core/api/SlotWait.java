@@ -1,0 +1,123 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Node;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.planner.Action.Wait;
+import swarm.core.slots.SlotFacts;
+import swarm.core.slots.SlotState;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// The planner's wait in a slot, and the one task that shows it as `Status.Wait`: the candidate,
+/// or else the current task, or else the newest one. It is not part of `Status.Err`, because
+/// Docker's clients take any text there for a failure.
+record SlotWait(SlotState slot, Task task, Wait reason) {
+    /// Returns the wait that a task shows. Empty if its slot lacks nothing, or is about to change.
+    static Optional<SlotWait> of(View view, Task task) {
+        if (serves(view, task) || hasSuccessor(view, task)) {
+            return Optional.empty();
+        }
+        Optional<SlotState> slot = ShownTask.slot(view, task);
+        if (slot.isEmpty() || !isWanted(slot.get()) || !shows(task, slot.get())) {
+            return Optional.empty();
+        }
+        if (SlotFacts.untimed(slot.get()).planner().decide() instanceof Wait reason
+                && !message(reason).isEmpty()) {
+            return Optional.of(new SlotWait(slot.get(), task, reason));
+        }
+        return Optional.empty();
+    }
+
+    static boolean serves(View view, Task task) {
+        return task.serves() && view.nodeOf(task).filter(node -> !node.down()).isPresent();
+    }
+
+    private static boolean hasSuccessor(View view, Task task) {
+        return task.shouldStop() && view.tasksIn(Slot.of(task)).stream().anyMatch(Task::wanted);
+    }
+
+    private static boolean isWanted(SlotState slot) {
+        if (!slot.service().isGlobal()) {
+            return slot.isLive();
+        }
+        return slot.slot().node().flatMap(slot.view()::node).filter(node -> !node.drained())
+                .filter(slot.service().spec().taskTemplate()::allows).isPresent();
+    }
+
+    private static boolean shows(Task task, SlotState slot) {
+        if (task.desiredState() == TaskState.REMOVE) {
+            return false;
+        }
+        Task shown = slot.candidate().or(slot::current).orElse(slot.tasks().getLast());
+        return shown.id().equals(task.id());
+    }
+
+    /// Clients may decide by the name. The message continues a sentence about the slot.
+    Json.Obj json() {
+        boolean hasItsNode = reason == Wait.FOR_NODE && slot.service().isGlobal();
+        return Json.obj().with("Name", Messages.lowerCase(reason))
+                .with("Message", hasItsNode ? "waits for its node" : message(reason));
+    }
+
+    private static String message(Wait reason) {
+        return switch (reason) {
+            case NONE, COMPLETED, UNWANTED -> "";
+            case FOR_NODE -> "waits for a suitable node";
+            case FOR_HOME -> "waits for the node with its data";
+            case FOR_PREPARATION -> "waits for its image and container";
+            case FOR_RESTART_DELAY -> "waits for its restart delay";
+            case FOR_ROLLBACK -> "waits for a rollback";
+            case FOR_LOST_NODE -> "waits for a lost node, where it may still run";
+            case FOR_OLD_TASK -> "waits for the old task to stop";
+            case FOR_START -> "waits to be running and healthy";
+            case NO_ATTEMPT_LEFT -> "has no restart attempt left";
+            case NOT_REPEATED -> "was stopped, and has the restart condition none";
+        };
+    }
+
+    /// Returns the task whose error has led to the wait: this one, or the one that it replaces.
+    Optional<Task> failure() {
+        if (!task.status().err().isEmpty() || TaskApi.engineError(slot.view(), task).isPresent()) {
+            return Optional.of(task);
+        }
+        int index = slot.tasks().indexOf(task);
+        if (index == 0 || task.shouldStop() || !task.state().before(TaskState.RUNNING)) {
+            return Optional.empty();
+        }
+        return Optional.of(slot.tasks().get(index - 1))
+                .filter(old -> old.state().failure() && !old.status().err().isEmpty());
+    }
+
+    /// Returns the problem of a candidate that waits because a lost task may write to its data.
+    Optional<Problem> dataInUse() {
+        if (reason != Wait.FOR_LOST_NODE || !slot.storage(task).hasData()) {
+            return Optional.empty();
+        }
+        SlotFacts facts = SlotFacts.untimed(slot);
+        List<Task> writers = new ArrayList<>(facts.stopping());
+        slot.current().ifPresent(writers::addFirst);
+        for (Task writer : writers) {
+            Optional<Node> node = slot.view().nodeOf(writer);
+            if (node.isPresent() && !node.get().reports() && !node.get().drained()) {
+                return Optional.of(dataInUse(writer, node.get(), facts.lostWait().until()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Problem dataInUse(Task writer, Node node, String until) {
+        String host = node.description().hostname();
+        String data = SlotRecord.describe(host, SlotRecord.sources(writer, node));
+        return Problem.Kind.DATA_IN_USE.about(host, Phrases.dataAwaited(data) + ": the node "
+                + (node.down() ? "is down" : "has lost its engine")
+                + ", and its task may still write; this one starts " + until);
+    }
+}
