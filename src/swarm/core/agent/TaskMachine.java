@@ -10,7 +10,6 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
-import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -19,8 +18,30 @@ import swarm.core.model.TaskStatus;
 import swarm.runtime.Backoff;
 import swarm.runtime.Invariant;
 
-/// Runs one task on its node: makes the engine calls of its [TaskRun], repeats those that fail,
-/// stops and removes the container, and begins another run if no manager answers.
+/// Runs one task on its node. [#advance] changes the state, [#nextCall] chooses the next call to
+/// the engine, and [#onAnswer] takes its result. [TaskRun] has the steps within one run.
+///
+/// ```
+/// from          to         when
+/// ASSIGNED      ACCEPTED   at once
+/// ACCEPTED      PREPARING  at once; the image is then pulled and the container created
+/// PREPARING     READY      the container of this run exists
+/// PREPARING     REJECTED   the pull, the plan or the creation fails, or the name is taken
+/// READY         STARTING   the desired state is RUNNING; the container is then started
+/// STARTING      RUNNING    the container is healthy and routed, or has already run
+/// STARTING      FAILED     the start fails, or the container fails before it is healthy
+/// RUNNING       COMPLETE   the container has exited with 0 in this boot
+/// RUNNING       FAILED     the container has ended in any other way, or is gone
+/// ... STARTING  REJECTED   the engine is lost before the start, and the task can be replaced
+/// ... RUNNING   SHUTDOWN   the task should stop, and its container does not run
+/// ```
+///
+/// The dots include all earlier states. A new run begins in PREPARING, with a new container, if:
+/// - the task has ended, no manager answers, and [LocalRestarts] allows it;
+/// - the container has not run, and it or its files, image, network or ports are lost.
+///
+/// The machine also adopts a later run that a manager or the container shows. A task that is no
+/// longer assigned is `forgotten`: its container is stopped and removed, without a further state.
 ///
 /// Only inspections are trusted: a call without an answer, an event and a restart of the agent each
 /// cause one. Once an inspection has shown that the container is our own, calls refer to it by its
@@ -40,16 +61,10 @@ final class TaskMachine {
     /// take the network and later the image; what is still missing then cannot be made.
     private static final int REPAIRS_MAX = 2;
 
-    /// How long a task that should stop runs on after the last node has stopped routing clients to
-    /// it, so that it answers the requests in progress. Departs: Docker waits two seconds in all,
-    /// whatever the other nodes have applied.
-    private static final long LEAVE_MS = 1_000;
-    /// The longest that it runs on in all. It covers an election and a node's missed heartbeats.
-    private static final long LEAVE_MAX_MS = 10_000;
-
     private final ObservedContainer observed;
     private final LocalRestarts restarts;
     private final TaskBoot boot;
+    private final StopDelay stopDelay = new StopDelay();
     private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
 
     /// Replaced by [#onHost].
@@ -86,11 +101,6 @@ final class TaskMachine {
     /// not.
     private long pollAt = Long.MAX_VALUE;
 
-    /// When to stop the container, and the limit of that time, in monotonic ms. MAX_VALUE until the
-    /// task should stop.
-    private long leaveAt = Long.MAX_VALUE;
-    private long leaveBy = Long.MAX_VALUE;
-
     TaskMachine(AgentConfig self, SavedTasks.SavedTask savedTask, boolean doubted, long now) {
         this.self = self;
         this.task = savedTask.task();
@@ -101,7 +111,215 @@ final class TaskMachine {
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
-        run.mayHaveRun = state().after(TaskState.READY);
+        run.onRecorded(state());
+    }
+
+    /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
+    void advance(long now, Instant wallClock, boolean alone, Placement.Platform platform,
+            DependencyStore held) {
+        if (now >= pollAt) {
+            pollAt = Long.MAX_VALUE;
+            observed.markStale();
+        }
+        if (now >= rerunAt(alone)) {
+            restarts.began(now);
+            startOver(wallClock, status().run() + 1);
+        }
+        if (needsNewContainer()) {
+            recreate(wallClock);
+        }
+        boolean moved = true;
+        while (moved) {
+            moved = !forgotten
+                    && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
+        }
+        if (awaitsUnreportedChange()) {
+            pollAt = Math.min(pollAt, now + POLL_MS);
+        }
+        if (belongsToPresentBoot()) {
+            boot.renew();
+        }
+    }
+
+    /// Returns the call that leads to the next step, if one can be made now.
+    Optional<EngineCall> nextCall(long now) {
+        if (call.isPresent() || !backoff.due(now)) {
+            return Optional.empty();
+        }
+        if (observed.isStale()) {
+            String container = observed.id().orElse(task.containerName());
+            return Optional.of(new EngineCall.Inspect(container, mayHaveFinished()));
+        }
+        if (servesLastClients(now)) {
+            return Optional.empty();
+        }
+        if (observed.alive() && mustEnd()) {
+            long graceNs = task.spec().container().graceNs();
+            return observed.id().map(id -> new EngineCall.Stop(id, graceNs));
+        }
+        if (forgotten || hasContainerOfOtherRun()) {
+            return observed.id().map(EngineCall.Remove::new);
+        }
+        return mustEnd() ? Optional.empty() : run.nextCall(task, status);
+    }
+
+    /// Handles the answer to a call. The answer to an abandoned call is ignored.
+    void onAnswer(long id, EngineAnswer answer, long now, Instant wallClock) {
+        if (id != callId || call.isEmpty()) {
+            return;
+        }
+        EngineCall made = call.get();
+        call = Optional.empty();
+        switch (answer) {
+            case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
+            case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
+            case EngineAnswer.Created created -> observed.onCreated(created.containerId());
+            case EngineAnswer.Done _ -> onDone(made);
+            case EngineAnswer.InProgress waits -> explain(waits.message());
+            case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
+                    EngineAnswer.Volumes _ -> { }
+        }
+        if (!(answer instanceof EngineAnswer.Failed)) {
+            backoff.succeeded();
+        }
+    }
+
+    private void onSeen(Container container, Instant wallClock) {
+        boolean ours = owns(container);
+        observed.onInspected(container, ours);
+        if (ours && ContainerLabels.run(container) > status().run()) {
+            startOver(wallClock, ContainerLabels.run(container));
+        }
+        if (ours && !observed.ofOtherRun(status().run()) && !observed.leaving()) {
+            run.onInspected(container.state());
+        }
+        run.checkHealth(state());
+    }
+
+    private void onDone(EngineCall made) {
+        switch (made) {
+            case EngineCall.EnsureImage _ -> run.onImagePresent();
+            case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
+            case EngineCall.Remove _ -> observed.onRemoved();
+            case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
+                    EngineCall.ListContainers _, EngineCall.FindEnded _,
+                    EngineCall.ListVolumes _ -> { }
+        }
+    }
+
+    private void onFailure(EngineCall made, EngineAnswer.Failed failed, long now,
+            Instant wallClock) {
+        boolean absent = failed.cause() == EngineAnswer.Cause.NOT_FOUND;
+        boolean unknown = failed.cause() == EngineAnswer.Cause.UNAVAILABLE;
+        switch (made) {
+            case EngineCall.Inspect _, EngineCall.Stop _, EngineCall.Remove _ -> {
+                if (absent) {
+                    observed.onRemoved();
+                } else {
+                    retry(now);
+                }
+            }
+            case EngineCall.EnsureImage _ ->
+                rejectUnless(unknown, failed.message(), wallClock, now);
+            case EngineCall.Create _, EngineCall.Start _
+                    when absent && repairs < REPAIRS_MAX && !mustEnd() -> {
+                repairs++;
+                recreate(wallClock);
+                observed.markStale();
+            }
+            case EngineCall.Create _ -> rejectUnless(unknown
+                    || failed.cause() == EngineAnswer.Cause.CONFLICT, failed.message(), wallClock,
+                    now);
+            case EngineCall.Start _ -> {
+                if (unknown) {
+                    retry(now);
+                } else {
+                    run.onStartFailed(failed.message());
+                    observed.markStale();
+                }
+            }
+            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _,
+                    EngineCall.ListVolumes _ -> { }
+        }
+    }
+
+    /// Ends the task without its engine if its container is among the `ended`, or does not exist.
+    /// Exceptions:
+    /// - A start that is in progress may still succeed.
+    /// - A task that has not started and would not be replaced loses nothing by waiting.
+    void onEngineLost(EngineMonitor.Loss loss, EngineAnswer.Ended ended, long now,
+            Instant wallClock) {
+        boolean ran = state() == TaskState.RUNNING;
+        long waitMs = EngineMonitor.waitMs(task, ran, ended.liveRestore());
+        boolean hasEnded = containerId().map(ended.containerIds()::contains).orElse(true);
+        boolean mayYetStart = call.filter(EngineCall.Start.class::isInstance).isPresent();
+        boolean isOver = forgotten || state().terminal();
+        if (now - loss.since() < waitMs || isOver || !hasEnded || mayYetStart) {
+            return;
+        }
+        run.afterEngineLoss(task, status, loss.why(), wallClock).ifPresent(end -> enter(end, now));
+        observed.markStale();
+    }
+
+    /// Whether `observed` is current: no call is in progress, and no inspection is due.
+    private boolean settled() {
+        return call.isEmpty() && !observed.isStale();
+    }
+
+    private boolean mustEnd() {
+        return forgotten || task.shouldStop() || run.unhealthy() || state().terminal();
+    }
+
+    private boolean needsNewContainer() {
+        return settled() && !mustEnd() && !run.mayHaveRun() && (wasPruned() || hasLostFiles());
+    }
+
+    /// Whether the prepared container was removed.
+    private boolean wasPruned() {
+        return starting() && (observed.id().isEmpty() || observed.leaving());
+    }
+
+    /// Whether the prepared container binds secrets or configs from the memory of an earlier boot.
+    private boolean hasLostFiles() {
+        ContainerSpec spec = task.spec().container();
+        return boot.isNew() && observed.shown().isPresent() && !observed.ofOtherRun(status().run())
+                && !(spec.secrets().isEmpty() && spec.configs().isEmpty());
+    }
+
+    /// Whether the next step depends on a change that the engine may not report.
+    private boolean awaitsUnreportedChange() {
+        if (!settled() || forgotten || task.shouldStop() || state().terminal()) {
+            return false;
+        }
+        if (state() == TaskState.STARTING && observed.alive()) {
+            return observed.awaitsHealth();
+        }
+        return state().after(TaskState.READY) && observed.leaving();
+    }
+
+    /// Whether the task runs in the present boot, or may start in it.
+    private boolean belongsToPresentBoot() {
+        boolean awaitsResult = !state().terminal() && (observed.ended() || observed.leaving());
+        return settled() && (observed.alive() || boot.confirmed() && !awaitsResult);
+    }
+
+    /// Whether the program may have done work that must not be repeated.
+    private boolean mayHaveFinished() {
+        return run.mayHaveRun() && canFinish() && !mustEnd();
+    }
+
+    /// Whether an exit with 0 is the end of the task's slot.
+    private boolean canFinish() {
+        return task.jobIteration().isPresent()
+                || task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+    }
+
+    private boolean servesLastClients(long now) {
+        return observed.alive() && task.shouldStop() && !run.unhealthy() && !stopDelay.isOver(now);
+    }
+
+    private boolean hasContainerOfOtherRun() {
+        return state() == TaskState.PREPARING && observed.ofOtherRun(status().run());
     }
 
     Task task() {
@@ -134,8 +352,9 @@ final class TaskMachine {
         }
         task = assigned;
         boot.onAssigned();
-        run.mayHaveRun |= assigned.status().newerThan(status())
-                && assigned.state().after(TaskState.READY);
+        if (assigned.status().newerThan(status())) {
+            run.onRecorded(assigned.state());
+        }
         if (assigned.status().run() > status().run()) {
             status = assigned.status();
             observed.markStale();
@@ -196,12 +415,6 @@ final class TaskMachine {
                 || status.state() == TaskState.STARTING && canFinish();
     }
 
-    /// Whether an exit with 0 is the end of the task's slot.
-    private boolean canFinish() {
-        return task.jobIteration().isPresent()
-                || task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
-    }
-
     /// Requests an inspection, because the container has changed or may have.
     void onContainerEvent() {
         if (!state().before(TaskState.STARTING)) {
@@ -214,33 +427,6 @@ final class TaskMachine {
     void engineBack() {
         onContainerEvent();
         backoff.succeeded();
-    }
-
-    /// Ends the task without its engine if its container is among the `ended`, or does not exist.
-    /// Exceptions:
-    /// - A start that is in progress may still succeed.
-    /// - A task that has not started and would not be replaced loses nothing by waiting.
-    void onEngineLost(EngineMonitor.Loss loss, EngineAnswer.Ended ended, long now,
-            Instant wallClock) {
-        boolean ran = state() == TaskState.RUNNING;
-        long waitMs = EngineMonitor.waitMs(task, ran, ended.liveRestore());
-        if (now - loss.since() < waitMs || forgotten || state().terminal()
-                || !containerId().map(ended.containerIds()::contains).orElse(true)
-                || call.filter(EngineCall.Start.class::isInstance).isPresent()) {
-            return;
-        }
-        if (task.shouldStop()) {
-            enter(status().reached(wallClock, TaskState.SHUTDOWN), now);
-        } else if (ran) {
-            Optional<String> seen =
-                    observed.ended() ? observed.failure(run.unhealthy) : Optional.empty();
-            interrupt(wallClock, TaskState.FAILED, seen.orElse(
-                    "the container has ended, and its engine is lost: " + loss.why()), now);
-        } else if (task.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE) {
-            interrupt(wallClock, TaskState.REJECTED,
-                    "cannot start the container: " + loss.why(), now);
-        }
-        observed.markStale();
     }
 
     /// Returns the id of the task's container, as last observed, saved or stored by a manager.
@@ -283,50 +469,7 @@ final class TaskMachine {
     /// Sets the time at which a task that should stop does. `routed` tells whether some node may
     /// still route clients to it. Called before each [#advance].
     void planStop(boolean routed, long now) {
-        if (task.shouldStop()) {
-            boolean found = !status().portStatus().inner().isEmpty() || !task.networks().isEmpty();
-            leaveBy = Math.min(leaveBy, now + (found ? LEAVE_MAX_MS : 0));
-            leaveAt = Math.min(leaveBy, routed ? leaveBy : Math.min(leaveAt, now + LEAVE_MS));
-        }
-    }
-
-    /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
-    void advance(long now, Instant wallClock, boolean alone, Placement.Platform platform,
-            DependencyStore held) {
-        if (now >= pollAt) {
-            pollAt = Long.MAX_VALUE;
-            observed.markStale();
-        }
-        if (now >= rerunAt(alone)) {
-            restarts.began(now);
-            startOver(wallClock, status().run() + 1);
-        }
-        if (settled() && !mustEnd() && !run.mayHaveRun && (wasPruned() || hasLostFiles())) {
-            recreate(wallClock);
-        }
-        boolean moved = true;
-        while (moved) {
-            moved = !forgotten
-                    && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
-        }
-        pollIfChanging(now);
-        boolean awaitsResult = !state().terminal()
-                && (observed.ended() || observed.leaving());
-        if (settled() && (observed.alive() || boot.confirmed() && !awaitsResult)) {
-            boot.renew();
-        }
-    }
-
-    /// Whether the prepared container was removed.
-    private boolean wasPruned() {
-        return starting() && (observed.id().isEmpty() || observed.leaving());
-    }
-
-    /// Whether the prepared container binds secrets or configs from the memory of an earlier boot.
-    private boolean hasLostFiles() {
-        ContainerSpec spec = task.spec().container();
-        return boot.isNew() && observed.shown().isPresent() && !observed.ofOtherRun(status().run())
-                && !(spec.secrets().isEmpty() && spec.configs().isEmpty());
+        stopDelay.plan(task, status, routed, now);
     }
 
     /// Whether the task cannot run before a manager has assigned it again, see [TaskBoot].
@@ -343,56 +486,13 @@ final class TaskMachine {
         return Optional.of(callId);
     }
 
-    /// Returns the call that leads to the next step, if one can be made now.
-    Optional<EngineCall> nextCall(long now) {
-        if (call.isPresent() || !backoff.due(now)) {
-            return Optional.empty();
-        }
-        if (observed.isStale()) {
-            return Optional.of(new EngineCall.Inspect(observed.id().orElse(task.containerName()),
-                    run.mayHaveRun && canFinish() && !mustEnd()));
-        }
-        if (observed.alive() && mustEnd()) {
-            boolean leaves = task.shouldStop() && !run.unhealthy && now < leaveAt;
-            return leaves ? Optional.empty() : observed.id()
-                    .map(id -> new EngineCall.Stop(id, task.spec().container().graceNs()));
-        }
-        boolean leftOver = state() == TaskState.PREPARING
-                && observed.ofOtherRun(status().run());
-        if (forgotten || leftOver) {
-            return observed.id().map(EngineCall.Remove::new);
-        }
-        return mustEnd() ? Optional.empty() : run.nextCall(task, status);
-    }
-
     /// Records that the call from [#nextCall] was made.
     void onCallStarted(long id, EngineCall made) {
         callId = id;
         call = Optional.of(made);
-        run.mayHaveRun |= made instanceof EngineCall.Start;
+        run.onCallStarted(made);
         if (made instanceof EngineCall.Inspect) {
             observed.onInspecting();
-        }
-    }
-
-    /// Handles the answer to a call. The answer to an abandoned call is ignored.
-    void onAnswer(long id, EngineAnswer answer, long now, Instant wallClock) {
-        if (id != callId || call.isEmpty()) {
-            return;
-        }
-        EngineCall made = call.get();
-        call = Optional.empty();
-        switch (answer) {
-            case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
-            case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
-            case EngineAnswer.Created created -> observed.onCreated(created.containerId());
-            case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> explain(waits.message());
-            case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
-                    EngineAnswer.Volumes _ -> { }
-        }
-        if (!(answer instanceof EngineAnswer.Failed)) {
-            backoff.succeeded();
         }
     }
 
@@ -404,26 +504,18 @@ final class TaskMachine {
     /// Returns when [#advance] is due if nothing happens before.
     long deadline(long now, boolean alone) {
         long again = call.isPresent() ? Long.MAX_VALUE : backoff.deadline(now);
-        long stop = now < leaveAt ? leaveAt : Long.MAX_VALUE;
-        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), stop));
+        return Math.min(Math.min(again, pollAt), Math.min(rerunAt(alone), stopDelay.deadline(now)));
     }
 
     /// Returns when an ended task begins a new run; MAX_VALUE if it does not.
     private long rerunAt(boolean alone) {
-        return alone && boot.confirmed() && state().terminal() && settled() && !forgotten
-                ? restarts.dueAt(task, state(), enteredAt) : Long.MAX_VALUE;
+        boolean hasEnded = state().terminal() && settled();
+        boolean mayRerun = alone && hasEnded && boot.confirmed() && !forgotten;
+        return mayRerun ? restarts.dueAt(task, state(), enteredAt) : Long.MAX_VALUE;
     }
 
     private TaskState state() {
         return status().state();
-    }
-
-    private boolean settled() {
-        return call.isEmpty() && !observed.isStale();
-    }
-
-    private boolean mustEnd() {
-        return forgotten || task.shouldStop() || run.unhealthy || state().terminal();
     }
 
     private boolean step(long now, Instant wallClock) {
@@ -431,94 +523,20 @@ final class TaskMachine {
         return next.isPresent() && enter(next.get(), now);
     }
 
-    /// Plans an inspection if the next step depends on a change that the engine may not report.
-    private void pollIfChanging(long now) {
-        boolean changing = state() == TaskState.STARTING && observed.alive()
-                ? observed.awaitsHealth()
-                : state().after(TaskState.READY) && observed.leaving();
-        if (changing && settled() && !forgotten && !task.shouldStop() && !state().terminal()) {
-            pollAt = Math.min(pollAt, now + POLL_MS);
-        }
-    }
-
     /// Plans the container once its image and its files are present. Returns true if the plan
     /// failed, which ends the task.
     private boolean planContainer(Placement.Platform platform, DependencyStore held,
             Instant wallClock, long now) {
-        if (state() != TaskState.PREPARING || task.shouldStop()
-                || !run.hasImage || run.plan.isPresent() || held.missingFor(task).isPresent()) {
+        boolean prepares = state() == TaskState.PREPARING && !task.shouldStop();
+        if (!prepares || !run.needsPlan() || held.missingFor(task).isPresent()) {
             return false;
         }
         try {
-            run.plan = Optional.of(ContainerPlan.of(task, status().run(), self, platform, held));
+            run.onPlanned(ContainerPlan.of(task, status().run(), self, platform, held));
             volumes = ContainerPlan.volumes(task, self, platform);
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);
-        }
-    }
-
-    private void onSeen(Container container, Instant wallClock) {
-        boolean ours = owns(container);
-        observed.onInspected(container, ours);
-        if (ours && ContainerLabels.run(container) > status().run()) {
-            startOver(wallClock, ContainerLabels.run(container));
-        }
-        if (ours && !observed.ofOtherRun(status().run()) && !observed.leaving()) {
-            run.mayHaveRun = container.state() != Container.State.CREATED;
-        }
-        if (!state().before(TaskState.STARTING) && !state().terminal() && observed.alive()) {
-            run.unhealthy |= observed.health(Container.Health.UNHEALTHY)
-                    || observed.health(Container.Health.UNHEALTHY_IN_START_PERIOD)
-                    && state() == TaskState.RUNNING;
-        }
-    }
-
-    private void onDone(EngineCall made) {
-        switch (made) {
-            case EngineCall.EnsureImage _ -> run.hasImage = true;
-            case EngineCall.Start _, EngineCall.Stop _ -> observed.markStale();
-            case EngineCall.Remove _ -> observed.onRemoved();
-            case EngineCall.Create _, EngineCall.Inspect _, EngineCall.Describe _,
-                    EngineCall.ListContainers _, EngineCall.FindEnded _,
-                    EngineCall.ListVolumes _ -> { }
-        }
-    }
-
-    private void onFailure(EngineCall made, EngineAnswer.Failed failed, long now,
-            Instant wallClock) {
-        boolean absent = failed.cause() == EngineAnswer.Cause.NOT_FOUND;
-        boolean unknown = failed.cause() == EngineAnswer.Cause.UNAVAILABLE;
-        switch (made) {
-            case EngineCall.Inspect _, EngineCall.Stop _, EngineCall.Remove _ -> {
-                if (absent) {
-                    observed.onRemoved();
-                } else {
-                    retry(now);
-                }
-            }
-            case EngineCall.EnsureImage _ ->
-                rejectUnless(unknown, failed.message(), wallClock, now);
-            case EngineCall.Create _, EngineCall.Start _
-                    when absent && repairs < REPAIRS_MAX && !mustEnd() -> {
-                repairs++;
-                recreate(wallClock);
-                observed.markStale();
-            }
-            case EngineCall.Create _ -> rejectUnless(unknown
-                    || failed.cause() == EngineAnswer.Cause.CONFLICT, failed.message(), wallClock,
-                    now);
-            case EngineCall.Start _ -> {
-                if (unknown) {
-                    retry(now);
-                } else {
-                    run.mayHaveRun = false;
-                    run.startError = Optional.of(failed.message());
-                    observed.markStale();
-                }
-            }
-            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _,
-                    EngineCall.ListVolumes _ -> { }
         }
     }
 
@@ -543,11 +561,6 @@ final class TaskMachine {
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
         return enter(status().ended(wallClock, state, err), now);
-    }
-
-    private void interrupt(Instant wallClock, TaskState state, String err, long now) {
-        enter(status().ended(wallClock, state, err).withProblem(Problem.Kind.INTERRUPTED.of(err)),
-                now);
     }
 
     private boolean enter(TaskStatus next, long now) {

@@ -2,6 +2,7 @@ package swarm.core.agent;
 
 import java.time.Instant;
 import java.util.Optional;
+import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Problem;
@@ -20,15 +21,17 @@ final class TaskRun {
     /// After a reboot of the host, the task starts only once a manager has assigned it again.
     private final TaskBoot boot;
     /// True if the engine has confirmed that the image is present.
-    boolean hasImage;
+    private boolean hasImage;
     /// The container to create. Set once, when its image is present.
-    Optional<EngineCall.ContainerRequest> plan = Optional.empty();
+    private Optional<EngineCall.ContainerRequest> plan = Optional.empty();
     /// Why the engine could not start the container; empty if it did not fail.
-    Optional<String> startError = Optional.empty();
+    private Optional<String> startError = Optional.empty();
     /// True once the health check has failed. The container is then stopped.
-    boolean unhealthy;
-    /// False while it is certain that the program was not started.
-    boolean mayHaveRun;
+    private boolean unhealthy;
+    /// False while it is certain that the program was not started. Only then may the container
+    /// be replaced unnoticed. A start and a recorded state set it, a refused start clears it, and
+    /// an inspection decides it.
+    private boolean mayHaveRun;
 
     TaskRun(ObservedContainer container, TaskBoot boot) {
         this.container = container;
@@ -69,6 +72,55 @@ final class TaskRun {
         boolean started = container.alive() || container.ended() || container.leaving();
         return state == TaskState.STARTING && !started && boot.confirmed()
                 ? container.id().map(EngineCall.Start::new) : Optional.empty();
+    }
+
+    boolean mayHaveRun() {
+        return mayHaveRun;
+    }
+
+    /// Takes a state that an earlier process of the agent has saved, or reported to a manager.
+    void onRecorded(TaskState state) {
+        mayHaveRun |= state.after(TaskState.READY);
+    }
+
+    /// Takes a call as it is made, because a start may succeed without an answer.
+    void onCallStarted(EngineCall call) {
+        mayHaveRun |= call instanceof EngineCall.Start;
+    }
+
+    void onStartFailed(String error) {
+        mayHaveRun = false;
+        startError = Optional.of(error);
+    }
+
+    /// Takes the state of this run's own container.
+    void onInspected(Container.State state) {
+        mayHaveRun = state != Container.State.CREATED;
+    }
+
+    boolean unhealthy() {
+        return unhealthy;
+    }
+
+    /// Records a failed health check. The start period excuses it only until the task is RUNNING.
+    void checkHealth(TaskState state) {
+        boolean running = state == TaskState.RUNNING;
+        if (container.alive() && (running || state == TaskState.STARTING)) {
+            unhealthy |= container.health(Container.Health.UNHEALTHY)
+                    || running && container.health(Container.Health.UNHEALTHY_IN_START_PERIOD);
+        }
+    }
+
+    void onImagePresent() {
+        hasImage = true;
+    }
+
+    boolean needsPlan() {
+        return hasImage && plan.isEmpty();
+    }
+
+    void onPlanned(EngineCall.ContainerRequest request) {
+        plan = Optional.of(request);
     }
 
     /// The exit code 0 does not tell the leader whether the program has run, so the status does.
@@ -122,6 +174,29 @@ final class TaskRun {
                 : Optional.of("No such container: " + task.containerName());
         return failure.map(err -> explained(task, status.ended(now, TaskState.FAILED, err)))
                 .or(() -> to(status, TaskState.COMPLETE, now));
+    }
+
+    /// Returns the end of a task without a container or an engine; empty if it is to wait.
+    Optional<TaskStatus> afterEngineLoss(Task task, TaskStatus status, String why, Instant now) {
+        if (task.shouldStop()) {
+            return to(status, TaskState.SHUTDOWN, now);
+        }
+        if (status.state() == TaskState.RUNNING) {
+            Optional<String> seen =
+                    container.ended() ? container.failure(unhealthy) : Optional.empty();
+            String err = seen.orElse("the container has ended, and its engine is lost: " + why);
+            return interrupted(status, TaskState.FAILED, err, now);
+        }
+        if (task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE) {
+            return Optional.empty();
+        }
+        return interrupted(status, TaskState.REJECTED, "cannot start the container: " + why, now);
+    }
+
+    private static Optional<TaskStatus> interrupted(TaskStatus status, TaskState end, String err,
+            Instant now) {
+        Problem problem = Problem.Kind.INTERRUPTED.of(err);
+        return Optional.of(status.ended(now, end, err).withProblem(problem));
     }
 
     private TaskStatus explained(Task task, TaskStatus end) {
