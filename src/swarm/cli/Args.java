@@ -32,7 +32,7 @@ final class Args {
 
     Args(Command command, GlobalFlags global, Environment environment) {
         this.command = command;
-        this.flags = Flag.table(command.flags());
+        this.flags = command.flags();
         this.global = global;
         this.environment = environment;
     }
@@ -68,17 +68,16 @@ final class Args {
         String name = word.substring(letter ? 1 : 2, end);
         String behind = word.substring(end);
         Flag flag = find(name, letter);
-        boolean alone = flag.kind().equals(Flag.SWITCH);
         if (flag == Flag.NONE) {
             help = name.equals("help");
             if (!help) {
                 throw command.usageError("unknown flag: " + word.substring(0, end)
-                        + (letter ? "" : Suggestion.of("--" + name, Flag.names(command.flags()
-                                + GlobalFlags.TABLE))));
+                        + (letter ? "" : Suggestion.of("--" + name,
+                                Flag.names(Flag.concat(flags, GlobalFlags.TABLE)))));
             }
         } else if (behind.startsWith("=")) {
             take(flag, behind.substring(1));
-        } else if (alone) {
+        } else if (flag.isSwitch()) {
             take(flag, "true");
             if (!behind.isEmpty()) {
                 read("-" + behind, words);
@@ -101,8 +100,8 @@ final class Args {
         }
         try {
             given.computeIfAbsent(flag.name(), _ -> new ArrayList<>()).add(
-                    flag.kind().equals("string") ? new Json.Str(value)
-                    : ValueParser.read(flag.kind(), value, environment));
+                    flag.type() == ValueType.STRING ? new Json.Str(value)
+                    : ValueParser.read(flag.type(), value, environment));
         } catch (CommandException wrong) {
             throw command.usageError("invalid argument \"" + value + "\" for \"" + flag.shown()
                     + "\" flag: " + wrong.getMessage());

@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +14,8 @@ import swarm.Program;
 /// `swarm swarm init` are the same.
 public final class Cli {
     static final Command PROGRAM = new Command("swarm", "[COMMAND] [ARG...]",
-            "Docker Swarm mode in one jar", Cli::dispatch, "--version|Show the version\n");
+            "Docker Swarm mode in one jar", Cli::dispatch,
+            List.of(flag("version", SWITCH, "Show the version")));
     private static final Command.Action DOCKER = Cli::docker;
     /// The first words. Their actions get all words as arguments, with the flags not parsed.
     static final List<Command> COMMANDS = List.of(
@@ -92,7 +96,7 @@ public final class Cli {
             version(context);
         } else if (asksHelp || args.positional.isEmpty() || args.first().isEmpty()) {
             context.print(Help.of(PROGRAM, topLevel(),
-                    Flag.table(PROGRAM.flags() + GlobalFlags.table(environment))));
+                    Flag.concat(PROGRAM.flags(), GlobalFlags.table(environment))));
         } else if (args.first().equals("help")) {
             args.positional.removeFirst();
             args.positional.add("--help");
@@ -125,8 +129,8 @@ public final class Cli {
         Command command = Command.find(commands, path, name);
         Args args = new Args(command, outer.args.global, environment);
         if (!args.parse(words.subList(1, words.size()))) {
-            environment.print(Help.of(command, List.of(), Flag.table(command.flags()
-                    + (name.equals("daemon") ? GlobalFlags.table(environment) : ""))));
+            List<Flag> global = name.equals("daemon") ? GlobalFlags.table(environment) : List.of();
+            environment.print(Help.of(command, List.of(), Flag.concat(command.flags(), global)));
             return;
         }
         args.global.complete(environment);

@@ -6,7 +6,7 @@ import java.util.List;
 /// (`Flag`). In a table `name` is one word; [#find] adds the words before it.
 ///
 /// Usage errors have Docker's messages and exit codes.
-record Command(String name, String arguments, String purpose, Action action, String flags) {
+record Command(String name, String arguments, String purpose, Action action, List<Flag> flags) {
     /// At the end of `arguments`: flags end at the first argument, because the rest
     /// belongs to the container.
     private static final String TRAILING = "[ARG...]";
@@ -16,7 +16,7 @@ record Command(String name, String arguments, String purpose, Action action, Str
     }
 
     Command(String name, String arguments, String purpose, Action action) {
-        this(name, arguments, purpose, action, "");
+        this(name, arguments, purpose, action, List.of());
     }
 
     /// Returns the command of that name in a group, which the words in `path` select.

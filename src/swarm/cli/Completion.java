@@ -60,18 +60,19 @@ final class Completion {
         TreeMap<String, String> words = new TreeMap<>();
         add(words, "swarm", SwarmCommands.COMMANDS);
         Cli.COMMANDS.forEach(row -> add(words, "swarm " + row.name(), Cli.commands(row.name())));
-        words.put("swarm", join(Cli.topLevel(), Cli.PROGRAM.flags() + GlobalFlags.TABLE));
+        words.put("swarm",
+                join(Cli.topLevel(), Flag.concat(Cli.PROGRAM.flags(), GlobalFlags.TABLE)));
         return words;
     }
 
     private static void add(TreeMap<String, String> words, String path, List<Command> group) {
         if (!group.isEmpty()) {
-            words.put(path, join(group, ""));
+            words.put(path, join(group, List.of()));
         }
         group.forEach(row -> words.put(path + " " + row.name(), join(List.of(), row.flags())));
     }
 
-    private static String join(List<Command> commands, String flags) {
+    private static String join(List<Command> commands, List<Flag> flags) {
         ArrayList<String> words = new ArrayList<>(commands.stream().map(Command::name).toList());
         words.addAll(Flag.names(flags));
         words.add("--help");

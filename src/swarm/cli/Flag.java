@@ -2,27 +2,72 @@ package swarm.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import swarm.cli.Rule.Operator;
 
-/// One flag of a command. Tables of flags are text with one flag per line, as shown by help:
-/// `-q, --quiet|what it does` or `--env list|what it does|rule`. The word after the name is the
-/// type of the value (`ValueParser`); without one the flag is a switch. The rule says where the
-/// value is stored in the request (`SpecPatch`).
-record Flag(String letter, String name, String kind, String text, String rule) {
-    static final String SWITCH = "";
+/// One flag of a command: its names, the type of its value, its help, and the [Rule] that stores
+/// the value in the request. A flag without a rule is read by its name. `letter` may be empty.
+record Flag(String letter, String name, ValueType type, String text, Rule rule) {
     /// The result of `find` if there is no such flag. Compared by identity.
-    static final Flag NONE = new Flag("", "", "", "", "");
+    static final Flag NONE = field("", ValueType.SWITCH);
 
-    static List<Flag> table(String lines) {
-        ArrayList<Flag> flags = new ArrayList<>();
-        for (String line : lines.isEmpty() ? new String[0] : lines.split("\n")) {
-            flags.add(of(line));
-        }
-        return flags;
+    static Flag flag(String name, ValueType type, String text) {
+        return new Flag("", name, type, text, Rule.NONE);
     }
 
-    /// Returns the flags of a table as they are typed: `--name`.
-    static List<String> names(String lines) {
-        return table(lines).stream().map(flag -> "--" + flag.name()).toList();
+    static Flag flag(char letter, String name, ValueType type, String text) {
+        return new Flag(String.valueOf(letter), name, type, text, Rule.NONE);
+    }
+
+    /// Returns a field within the value of a flag, such as `target` in `--mount target=/data`.
+    static Flag field(String name, ValueType type) {
+        return flag(name, type, "");
+    }
+
+    Flag sets(String path) {
+        return with(new Rule(Operator.SET, path));
+    }
+
+    Flag adds(String path, String... identity) {
+        return with(new Rule(Operator.ADD, path, List.of(identity)));
+    }
+
+    Flag removes(String path, String... identity) {
+        return with(new Rule(Operator.REMOVE, path, List.of(identity)));
+    }
+
+    Flag addsVariable(String path) {
+        return with(new Rule(Operator.ADD_VARIABLE, path));
+    }
+
+    Flag removesVariable(String path) {
+        return with(new Rule(Operator.REMOVE_VARIABLE, path));
+    }
+
+    Flag putsKey(String path) {
+        return with(new Rule(Operator.PUT_KEY, path));
+    }
+
+    Flag removesKey(String path) {
+        return with(new Rule(Operator.REMOVE_KEY, path));
+    }
+
+    private Flag with(Rule stored) {
+        return new Flag(letter, name, type, text, stored);
+    }
+
+    static List<Flag> concat(List<Flag> first, List<Flag> second) {
+        ArrayList<Flag> flags = new ArrayList<>(first);
+        flags.addAll(second);
+        return List.copyOf(flags);
+    }
+
+    static List<Flag> concat(List<Flag> first, Flag... more) {
+        return concat(first, List.of(more));
+    }
+
+    /// Returns the flags as they are typed: `--name`.
+    static List<String> names(List<Flag> flags) {
+        return flags.stream().map(flag -> "--" + flag.name()).toList();
     }
 
     /// Returns the flag with this name or letter.
@@ -35,17 +80,8 @@ record Flag(String letter, String name, String kind, String text, String rule) {
         return NONE;
     }
 
-    private static Flag of(String line) {
-        int dashes = line.indexOf("--");
-        int bar = line.indexOf('|');
-        int rule = line.indexOf('|', bar + 1);
-        int space = line.indexOf(' ', dashes);
-        boolean valued = space >= 0 && space < bar;
-        return new Flag(dashes == 0 ? "" : line.substring(1, 2),
-                line.substring(dashes + 2, valued ? space : bar),
-                valued ? line.substring(space + 1, bar) : SWITCH,
-                line.substring(bar + 1, rule < 0 ? line.length() : rule),
-                rule < 0 ? "" : line.substring(rule + 1));
+    boolean isSwitch() {
+        return type == ValueType.SWITCH;
     }
 
     /// Returns the flag as shown in messages.
@@ -56,6 +92,6 @@ record Flag(String letter, String name, String kind, String text, String rule) {
     /// Returns the flag as shown in help, aligned in its column.
     String usage() {
         return (letter.isEmpty() ? "      --" : "  -" + letter + ", --") + name
-                + (kind.isEmpty() ? "" : " " + kind);
+                + (isSwitch() ? "" : " " + type.word());
     }
 }

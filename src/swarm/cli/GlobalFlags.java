@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.STRING;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,20 +12,21 @@ import java.util.TreeMap;
 /// started. The command line takes precedence over environment variables, and these over the
 /// defaults, which differ for root and other users.
 final class GlobalFlags {
-    static final String TABLE = """
-        --data-dir string|Where the daemon keeps its state (SWARM_DATA_DIR; default @data-dir)
-        --engine string|What runs containers: "docker", "process" or "none" \
-        (SWARM_ENGINE; default docker)
-        --group string|Group that may use the daemon's socket (SWARM_GROUP; default the engine's)
-        -H, --host string|The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)
-        --hostname string|This node's name (SWARM_HOSTNAME)
-        """;
-    private final List<Flag> flags = Flag.table(TABLE);
+    static final List<Flag> TABLE = List.of(
+            flag("data-dir", STRING,
+                    "Where the daemon keeps its state (SWARM_DATA_DIR; default @data-dir)"),
+            flag("engine", STRING, "What runs containers: \"docker\", \"process\" or \"none\" "
+                    + "(SWARM_ENGINE; default docker)"),
+            flag("group", STRING,
+                    "Group that may use the daemon's socket (SWARM_GROUP; default the engine's)"),
+            flag('H', "host", STRING,
+                    "The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)"),
+            flag("hostname", STRING, "This node's name (SWARM_HOSTNAME)"));
     /// The values by the flags' names. Filled by the parser, then by `complete`.
     private final TreeMap<String, String> values = new TreeMap<>();
 
     Flag find(String name, boolean letter) {
-        return Flag.find(flags, name, letter);
+        return Flag.find(TABLE, name, letter);
     }
 
     /// Stores the value if it belongs to one of these flags. Returns whether it does.
@@ -35,11 +39,15 @@ final class GlobalFlags {
     }
 
     /// The flags as shown by `--help`, with the defaults of this user.
-    static String table(Environment environment) {
+    static List<Flag> table(Environment environment) {
         GlobalFlags usual = new GlobalFlags();
         usual.defaults(environment);
-        return TABLE.replace("@data-dir", usual.text("data-dir"))
-                .replace("@host", usual.text("host"));
+        List<Flag> shown = new ArrayList<>();
+        for (Flag flag : TABLE) {
+            String text = flag.text().replace("@" + flag.name(), usual.text(flag.name()));
+            shown.add(new Flag(flag.letter(), flag.name(), flag.type(), text, flag.rule()));
+        }
+        return shown;
     }
 
     /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local

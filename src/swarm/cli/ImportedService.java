@@ -101,7 +101,8 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
                 ? "; check where they start" : "; it gets the constraint " + rule
                         + ", which belongs in its stack's file too"));
         return hosts.size() > 1 ? spec
-                : SpecPatch.apply(spec, "+" + CONSTRAINTS, List.of(new Json.Str(rule)));
+                : SpecPatch.apply(spec, new Rule(Rule.Operator.ADD, CONSTRAINTS),
+                        List.of(new Json.Str(rule)));
     }
 
     /// `stack deploy` sends privileges that set nothing. This swarm drops them, and Docker would

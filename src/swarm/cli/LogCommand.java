@@ -1,5 +1,9 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +13,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -24,17 +29,16 @@ import swarm.json.Json;
 /// before the message, and after the time if there is one: `a=1,b=2 message`. The output of tasks
 /// with a terminal has no frames.
 final class LogCommand {
-    static final String FLAGS = """
-        --details|Show the details that the logging driver adds
-        -f, --follow|Go on as more is written
-        --no-resolve|Show ids instead of names
-        --no-task-ids|Leave out the ids of the tasks
-        --no-trunc|Show ids in full
-        --raw|Show the lines as they were written
-        --since string|Show what was written after this time, or in the last "10m"
-        -n, --tail string|Show so many lines from the end (default "all")
-        -t, --timestamps|Show when each line was written
-        """;
+    static final List<Flag> FLAGS = List.of(
+            flag("details", SWITCH, "Show the details that the logging driver adds"),
+            flag('f', "follow", SWITCH, "Go on as more is written"),
+            flag("no-resolve", SWITCH, "Show ids instead of names"),
+            flag("no-task-ids", SWITCH, "Leave out the ids of the tasks"),
+            flag("no-trunc", SWITCH, "Show ids in full"),
+            flag("raw", SWITCH, "Show the lines as they were written"),
+            flag("since", STRING, "Show what was written after this time, or in the last \"10m\""),
+            flag('n', "tail", STRING, "Show so many lines from the end (default \"all\")"),
+            flag('t', "timestamps", SWITCH, "Show when each line was written"));
     private static final int CHUNK_BYTES = 32 << 10;
     private static final String OURS = "com.docker.swarm.";
 

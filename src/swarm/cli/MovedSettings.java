@@ -100,8 +100,9 @@ final class MovedSettings {
     }
 
     private static Optional<Flag> flag(String name) {
-        return Flag.table(SwarmCommands.SETTINGS).stream()
-                .filter(flag -> flag.rule().equals("=Spec." + name)).findFirst();
+        Rule sets = new Rule(Rule.Operator.SET, "Spec." + name);
+        return SwarmCommands.SETTINGS.stream()
+                .filter(flag -> flag.rule().equals(sets)).findFirst();
     }
 
     /// Returns a setting as an operator types it: its flag, or else its name in the API.
@@ -110,7 +111,7 @@ final class MovedSettings {
     }
 
     private static String typed(String name, Json value) {
-        return flag(name).filter(flag -> flag.kind().equals("duration")).isEmpty() ? value.text()
+        return flag(name).filter(flag -> flag.type() == ValueType.DURATION).isEmpty() ? value.text()
                 : Duration.ofNanos(value.asNum()).toString().substring("PT".length())
                         .toLowerCase(Locale.ROOT);
     }

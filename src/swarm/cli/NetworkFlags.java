@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.field;
+import static swarm.cli.ValueType.STRING;
+
 import java.util.ArrayList;
 import java.util.List;
 import swarm.http.Request;
@@ -11,11 +14,10 @@ import swarm.json.Json;
 /// Source: the requests of Docker's own client.
 final class NetworkFlags {
     private static final String PATH = "TaskTemplate.Networks";
-    private static final String FIELDS = """
-        --name string||=Target
-        --alias string||+Aliases
-        --driver-opt string||{DriverOpts
-        """;
+    private static final List<Flag> FIELDS = List.of(
+            field("name", STRING).sets("Target"),
+            field("alias", STRING).adds("Aliases"),
+            field("driver-opt", STRING).putsKey("DriverOpts"));
 
     private NetworkFlags() {
     }

@@ -1,5 +1,10 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.LIST;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.util.ArrayList;
 import java.util.List;
 import swarm.json.Json;
@@ -10,6 +15,13 @@ final class NodeCommands {
             new ResourceCommands("/nodes", "Hostname", "ID=ID,Hostname=HOSTNAME,"
             + "Status=STATUS,Availability=AVAILABILITY,ManagerStatus=MANAGER STATUS,"
             + "EngineVersion=ENGINE VERSION", InspectTemplates.NODE);
+    private static final List<Flag> RM_FLAGS = List.of(
+            flag('f', "force", SWITCH, "Remove them even if they are not down"));
+    private static final List<Flag> UPDATE_FLAGS = List.of(
+            flag("availability", STRING, "\"active\", \"pause\" or \"drain\"").sets("Availability"),
+            flag("label-rm", LIST, "Remove a label by its key").removesKey("Labels"),
+            flag("label-add", LIST, "Add or change a label, NAME=VALUE").putsKey("Labels"),
+            flag("role", STRING, "\"worker\" or \"manager\"").sets("Role"));
     static final List<Command> COMMANDS = List.of(
             new Command("demote", "NODE [NODE...]", "Make managers workers",
                     context -> changeRoles(context, false)),
@@ -22,13 +34,8 @@ final class NodeCommands {
             new Command("ps", "[NODE...]", "List the tasks on nodes, on this one if none is named",
                     context -> TaskCommands.list(context, "node"), TaskCommands.FLAGS),
             new Command("rm", "NODE [NODE...]", "Remove nodes from the swarm", KIND::remove,
-                    "-f, --force|Remove them even if they are not down\n"),
-            new Command("update", "NODE", "Change a node", NodeCommands::update, """
-                --availability string|"active", "pause" or "drain"|=Availability
-                --label-rm list|Remove a label by its key|}Labels
-                --label-add list|Add or change a label, NAME=VALUE|{Labels
-                --role string|"worker" or "manager"|=Role
-                """));
+                    RM_FLAGS),
+            new Command("update", "NODE", "Change a node", NodeCommands::update, UPDATE_FLAGS));
     private static final long POLL_MS = 100;
     /// How long `promote` waits for the node to be a manager.
     private static final long PROMOTED_MS = 10_000;

@@ -1,6 +1,11 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.field;
+import static swarm.cli.ValueType.LOWER;
+import static swarm.cli.ValueType.UINT;
+
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,12 +14,11 @@ import swarm.json.Json;
 /// Parses the value of `--publish`: `8080:80/udp`, the ranges `8080-8082:80-82`, or
 /// `published=8080,target=80,protocol=udp,mode=host`.
 final class Ports {
-    private static final String FIELDS = """
-            --published uint||=PublishedPort
-            --target uint||=TargetPort
-            --protocol lower||=Protocol
-            --mode lower||=PublishMode
-            """;
+    private static final List<Flag> FIELDS = List.of(
+            field("published", UINT).sets("PublishedPort"),
+            field("target", UINT).sets("TargetPort"),
+            field("protocol", LOWER).sets("Protocol"),
+            field("mode", LOWER).sets("PublishMode"));
     private static final Pattern SHORT = Pattern.compile(
             "((?<published>\\d{0,5})(-(?<lastPublished>\\d{1,5}))?:)?"
             + "(?<target>\\d{1,5})(-(?<lastTarget>\\d{1,5}))?(/(?<protocol>tcp|udp|sctp))?");

@@ -1,5 +1,11 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.field;
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.ValueType.UINT;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,17 +17,17 @@ import swarm.json.Json;
 
 /// `swarm raft`: the state and the log of the manager that answers, with or without a leader.
 final class RaftCommands {
+    private static final List<Flag> LOG_FLAGS = List.of(
+            flag('f', "follow", SWITCH, "Go on showing new entries"),
+            flag("no-trunc", SWITCH, "Show all changes of a large entry"),
+            flag('n', "tail", UINT, "Show only the last entries"));
+    private static final List<Flag> STATUS_FLAGS = List.of(
+            flag("format", STRING, "Format with a Go template, or \"json\""));
     static final List<Command> COMMANDS = List.of(
             new Command("log", "", "Show the entries of this manager's log", RaftCommands::log,
-                    """
-                -f, --follow|Go on showing new entries
-                --no-trunc|Show all changes of a large entry
-                -n, --tail uint|Show only the last entries
-                """),
+                    LOG_FLAGS),
             new Command("status", "", "Show this manager's term, role, vote and indexes",
-                    RaftCommands::status, """
-                --format string|Format with a Go template, or "json"
-                """));
+                    RaftCommands::status, STATUS_FLAGS));
     /// The changes of one entry that are shown; an entry may have hundreds.
     private static final int CHANGES_MAX = 3;
     private static final String FOLLOWERS =

@@ -1,5 +1,10 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.FILTER;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,16 +19,18 @@ import swarm.json.Json;
 /// `inspect --pretty`. The content of the rows is up to each command.
 record ResourceCommands(String path, String order, String columns, String pretty)
         implements Comparator<Json.Obj> {
-    static final String STALE =
-            "--stale|Show this manager's own copy, which may be out of date; works without "
-                    + "a leader\n";
-    private static final String FORMAT =
-            " string|\"json\", \"table\", \"table TEMPLATE\" or a Go template\n";
-    static final String LIST_FLAGS =
-            "-f, --filter filter|Filter the list, NAME=VALUE\n"
-                    + "--format" + FORMAT + "-q, --quiet|Show only ids\n" + STALE;
-    static final String INSPECT_FLAGS =
-            "-f, --format" + FORMAT + "--pretty|Readable text instead of JSON\n" + STALE;
+    private static final Flag STALE = flag("stale", SWITCH,
+            "Show this manager's own copy, which may be out of date; works without a leader");
+    private static final String FORMAT = "\"json\", \"table\", \"table TEMPLATE\" or a Go template";
+    static final List<Flag> LIST_FLAGS = List.of(
+            flag('f', "filter", FILTER, "Filter the list, NAME=VALUE"),
+            flag("format", STRING, FORMAT),
+            flag('q', "quiet", SWITCH, "Show only ids"),
+            STALE);
+    static final List<Flag> INSPECT_FLAGS = List.of(
+            flag('f', "format", STRING, FORMAT),
+            flag("pretty", SWITCH, "Readable text instead of JSON"),
+            STALE);
 
     /// Returns the objects that pass the filters of `ls`. `query` has further parameters.
     List<Json.Obj> find(CommandContext context, String query) throws CommandException {

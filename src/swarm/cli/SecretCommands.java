@@ -1,5 +1,9 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.LIST;
+import static swarm.cli.ValueType.STRING;
+
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -15,17 +19,10 @@ final class SecretCommands {
         {{end}}\
         Created:         {{ago .CreatedAt}}
         """;
-    /// The fields of a reference to a secret. Those of a config are the
-    /// same except for their names.
-    private static final String REFERENCE = """
-        --source string||=SecretName
-        --src string||=SecretName
-        --target string||=File.Name
-        --uid string||=File.UID
-        --gid string||=File.GID
-        --mode octal||=File.Mode
-        """;
-    private static final long MODE = 0444;
+    private static final List<Flag> CREATE_FLAGS = List.of(
+            flag('l', "label", LIST, "Label").putsKey("Labels"),
+            flag("template-driver", STRING, "\"golang\" if each task is to expand it as a template")
+                    .sets("Templating.Name"));
 
     private SecretCommands() {
     }
@@ -38,11 +35,7 @@ final class SecretCommands {
         return List.of(
                 new Command("create", "NAME FILE|-",
                         "Keep what a file holds, or standard input, under a name",
-                        context -> create(context, context.args, kind.path()), """
-                    -l, --label list|Label|{Labels
-                    --template-driver string|"golang" if each task is to expand it as a template\
-                    |=Templating.Name
-                    """),
+                        context -> create(context, context.args, kind.path()), CREATE_FLAGS),
                 new Command("inspect", "NAME [NAME...]",
                         "Show all about them, but for what a secret holds",
                         context -> kind.inspect(context, ""), ResourceCommands.INSPECT_FLAGS),
@@ -74,18 +67,6 @@ final class SecretCommands {
         Json.Obj spec = SpecPatch.apply(Json.obj().with("Name", args.first())
                 .with("Data", Base64.getEncoder().encodeToString(data)), args);
         context.print(context.post(path + "/create", spec).asObj().str("ID") + "\n");
-    }
-
-    /// Parses `NAME` or `source=NAME,target=FILE,uid=1,gid=1,mode=0400`. The result has no id yet.
-    static Json reference(String word, String text, Environment environment)
-            throws CommandException {
-        String kind = HumanFormat.capital(word);
-        Json.Obj file = Json.obj().with("UID", "0").with("GID", "0").with("Mode", MODE);
-        Json.Obj reference = ValueParser.fields(Json.obj().with("File", file),
-                REFERENCE.replace("Secret", kind), text.contains("=") ? text : "source="
-                + text, environment);
-        return reference.obj("File").find("Name").isPresent() ? reference
-                : SpecPatch.put(reference, "File.Name", new Json.Str(reference.str(kind + "Name")));
     }
 
     /// Adds the ids of the secrets and configs that a service's spec names.

@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,14 +10,14 @@ import swarm.json.Json;
 
 /// `swarm service …`: services and their tasks.
 final class ServiceCommands {
-    private static final String DETACH =
-            "-d, --detach|Do not wait until the service has converged\n";
+    private static final Flag DETACH =
+            flag('d', "detach", SWITCH, "Do not wait until the service has converged");
     private static final ResourceCommands KIND =
             new ResourceCommands("/services", "Name", "ID=ID,Name=NAME,Mode=MODE,"
             + "Replicas=REPLICAS,Image=IMAGE,Ports=PORTS", InspectTemplates.SERVICE);
     static final List<Command> COMMANDS = List.of(
             new Command("create", "IMAGE [COMMAND] [ARG...]", "Create a service",
-                    ServiceCommands::create, ServiceFlags.of('c')),
+                    ServiceCommands::create, ServiceFlags.of(ServiceFlags.Scope.CREATE)),
             new Command("inspect", "SERVICE [SERVICE...]", "Show all about services",
                     context -> KIND.inspect(context, "?insertDefaults=true"),
                     ResourceCommands.INSPECT_FLAGS),
@@ -24,21 +27,23 @@ final class ServiceCommands {
                     ResourceCommands.LIST_FLAGS),
             new Command("move", "SERVICE.SLOT NODE",
                     "Run a slot with local data on a node; copies nothing", SlotCommands::move,
-                    DETACH),
+                    List.of(DETACH)),
             new Command("ps", "SERVICE [SERVICE...]", "List the tasks of services",
                     context -> TaskCommands.list(context, "service"), TaskCommands.FLAGS),
             new Command("rebalance", "[SERVICE...]",
                     "Move the fewest tasks that spread services evenly",
                     context -> new RebalanceCommand(context).run(),
-                    "--dry-run|Only show the moves\n" + DETACH),
+                    List.of(flag("dry-run", SWITCH, "Only show the moves"), DETACH)),
             new Command("rm", "SERVICE [SERVICE...]", "Remove services", KIND::remove),
             new Command("rollback", "SERVICE",
                     "Go back to what a service was before its last update",
-                    ServiceCommands::rollBack, "-q, --quiet|Show no progress\n" + DETACH),
+                    ServiceCommands::rollBack,
+                    List.of(flag('q', "quiet", SWITCH, "Show no progress"), DETACH)),
             new Command("scale", "SERVICE=REPLICAS [SERVICE=REPLICAS...]",
-                    "Scale one or multiple replicated services", ServiceCommands::scale, DETACH),
+                    "Scale one or multiple replicated services", ServiceCommands::scale,
+                    List.of(DETACH)),
             new Command("update", "SERVICE", "Change a service", ServiceCommands::change,
-                    ServiceFlags.of('u')));
+                    ServiceFlags.of(ServiceFlags.Scope.UPDATE)));
     static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
     private ServiceCommands() {
@@ -78,7 +83,7 @@ final class ServiceCommands {
         // Without a placement, Docker's client crashes in `update --replicas-max-per-node`.
         spec = SpecPatch.put(spec, "TaskTemplate.Placement", Json.obj());
         spec = SpecPatch.put(spec, IMAGE,
-                ValueParser.read("image", args.first(), context.environment));
+                ValueParser.read(ValueType.IMAGE, args.first(), context.environment));
         spec = SpecPatch.put(spec, "TaskTemplate.ContainerSpec.Args",
                 Json.arr(args.positional.subList(1, args.positional.size())));
         spec = changed(context, spec);
@@ -136,12 +141,12 @@ final class ServiceCommands {
 
     private static void scale(CommandContext context) throws CommandException {
         for (String pair : context.args.positional) {
-            ValueParser.read("uint", ValueParser.pair(pair)[1], context.environment);
+            ValueParser.read(ValueType.UINT, ValueParser.pair(pair)[1], context.environment);
         }
         ArrayList<String> scaled = new ArrayList<>();
         String problems = CommandContext.each(context.args.positional, pair -> {
             String name = ValueParser.pair(pair)[0];
-            Json replicas = ValueParser.read("uint", ValueParser.pair(pair)[1],
+            Json replicas = ValueParser.read(ValueType.UINT, ValueParser.pair(pair)[1],
                     context.environment);
             done(context, context.update("/services/", name, "",
                     spec -> spec.obj("Mode").find("ReplicatedJob").isEmpty()

@@ -1,147 +1,290 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.BYTES;
+import static swarm.cli.ValueType.CAP;
+import static swarm.cli.ValueType.COMMAND;
+import static swarm.cli.ValueType.CONFIG;
+import static swarm.cli.ValueType.DECIMAL;
+import static swarm.cli.ValueType.DOMAIN;
+import static swarm.cli.ValueType.DRIVER;
+import static swarm.cli.ValueType.DURATION;
+import static swarm.cli.ValueType.ENV;
+import static swarm.cli.ValueType.ENV_FILE;
+import static swarm.cli.ValueType.FLOAT;
+import static swarm.cli.ValueType.HOST;
+import static swarm.cli.ValueType.IMAGE;
+import static swarm.cli.ValueType.INT;
+import static swarm.cli.ValueType.IP;
+import static swarm.cli.ValueType.KEY;
+import static swarm.cli.ValueType.LIST;
+import static swarm.cli.ValueType.MOUNT;
+import static swarm.cli.ValueType.NETWORK;
+import static swarm.cli.ValueType.PORT;
+import static swarm.cli.ValueType.PREF;
+import static swarm.cli.ValueType.RESOURCE;
+import static swarm.cli.ValueType.SECRET;
+import static swarm.cli.ValueType.SHELL;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.ValueType.UINT;
+import static swarm.cli.ValueType.ULIMIT;
+
+import java.util.ArrayList;
+import java.util.List;
+
 /// The flags of `service create` and `service update`, and the field of the
 /// request that each one sets.
 ///
-/// A line starts with `c` (create), `u` (update) or `b` (both). Its last column is a rule for
-/// `SpecPatch`. Flags without a rule are read by name in `ServiceChanges`, `NetworkFlags` or
-/// `ServiceCommands`.
+/// The rules are applied in the order of the table. Flags without a rule are read by name in
+/// `ServiceChanges`, `NetworkFlags` or `ServiceCommands`.
 ///
 /// Source: the requests of Docker's own client for each of these flags.
 final class ServiceFlags {
-    private static final String TABLE = """
-        u --args command|Arguments of the command|=C.Args
-        b --cap-add cap|Add a Linux capability to the container
-        b --cap-drop cap|Remove a Linux capability from the container
-        c --config config|Config as a file: NAME or source=NAME,target=FILE|+C.Configs
-        u --config-rm list|Take a config from the tasks|-C.Configs/ConfigName
-        u --config-add config|Give the tasks a further config|+C.Configs
-        c --constraint list|Constraint, for example node.role==worker|+T.Placement.Constraints
-        u --constraint-add list|Add a placement constraint|+T.Placement.Constraints
-        u --constraint-rm list|Remove a placement constraint|-T.Placement.Constraints
-        c --container-label list|Label of the containers|{C.Labels
-        u --container-label-rm list|Remove a container label by its key|}C.Labels
-        u --container-label-add list|Add or change a container label|{C.Labels
-        b -d, --detach|Do not wait until the service has converged
-        c --dns ip|Name server of the containers|+C.DNSConfig.Nameservers
-        u --dns-add ip|Add a name server|+C.DNSConfig.Nameservers
-        u --dns-rm list|Remove a name server|-C.DNSConfig.Nameservers
-        c --dns-option list|Resolver option|+C.DNSConfig.Options
-        u --dns-option-add list|Add a resolver option|+C.DNSConfig.Options
-        u --dns-option-rm list|Remove a resolver option|-C.DNSConfig.Options
-        c --dns-search domain|Search domain|+C.DNSConfig.Search
-        u --dns-search-add domain|Add a search domain|+C.DNSConfig.Search
-        u --dns-search-rm list|Remove a search domain|-C.DNSConfig.Search
-        b --endpoint-mode string|"vip" or "dnsrr"|=EndpointSpec.Mode
-        b --entrypoint command|Run this, not the image's entry point|=C.Command
-        c --env-file env-file|File of environment variables|+C.Env/=
-        c -e, --env env|Environment variable, NAME=value|+C.Env/=
-        u --env-rm list|Remove an environment variable|-C.Env/=
-        u --env-add env|Add or change an environment variable|+C.Env/=
-        u --force|Replace the tasks even if nothing changed
-        b --health-cmd shell|Command that checks the container's health|=C.Healthcheck.Test
-        b --health-interval duration|Time between two health checks|=C.Healthcheck.Interval
-        b --health-retries int|Failed checks until it is unhealthy|=C.Healthcheck.Retries
-        b --health-start-interval duration|Time between two checks during the start-up time\
-        |=C.Healthcheck.StartInterval
-        b --health-start-period duration|Start-up time, ignores failures|=C.Healthcheck.StartPeriod
-        b --health-timeout duration|Longest time for one check|=C.Healthcheck.Timeout
-        c --generic-resource resource|Resource to set aside, for example gpu=2\
-        |+T.Resources.Reservations.GenericResources/DiscreteResourceSpec.Kind
-        u --generic-resource-rm list|Do not set aside this resource\
-        |-T.Resources.Reservations.GenericResources/DiscreteResourceSpec.Kind
-        u --generic-resource-add resource|Resource to set aside, for example gpu=2\
-        |+T.Resources.Reservations.GenericResources/DiscreteResourceSpec.Kind
-        c --group list|Further group of the container's user|+C.Groups
-        u --group-add list|Add a group of the container's user|+C.Groups
-        u --group-rm list|Remove a group of the container's user|-C.Groups
-        c --host host|Line of the container's hosts file, name:address|+C.Hosts
-        u --host-rm list|Remove a name from the hosts file, name[:address]
-        u --host-add host|Add a line to the hosts file, name:address|+C.Hosts
-        b --hostname string|Host name of the container|=C.Hostname
-        u --image image|Image, with its tag|=C.Image
-        b --init|Run a small init in each container|=C.Init
-        b --isolation string|Isolation technology of the container|=C.Isolation
-        c -l, --label list|Label of the service|{Labels
-        u --label-rm list|Remove a label of the service by its key|}Labels
-        u --label-add list|Add or change a label of the service|{Labels
-        b --limit-cpu decimal|Most CPUs a task may use|=T.Resources.Limits.NanoCPUs
-        b --limit-memory bytes|Most memory a task may use|=T.Resources.Limits.MemoryBytes
-        b --memory-swap bytes|Swap space beside that memory, -1 for unlimited|=T.Resources.SwapBytes
-        b --memory-swappiness int|Tendency to swap, 0 to 100|=T.Resources.MemorySwappiness
-        b --limit-pids int|Most processes in a task|=T.Resources.Limits.Pids
-        b --log-driver driver|Logging driver of the containers|=T.LogDriver
-        b --log-opt list|Option of the logging driver|{T.LogDriver.Options
-        b --max-concurrent uint|Tasks of a job at once, all if not given
-        c --mode string|"replicated", "global", "replicated-job" or "global-job"
-        c --mount mount|Mount a volume, a directory or a tmpfs|+C.Mounts/Target
-        u --mount-add mount|Add or change a mount|+C.Mounts/Target
-        u --mount-rm list|Remove the mount at this path|-C.Mounts/Target
-        c --name string|Name of the service|=Name
-        c --network network|Network of the tasks: NAME or name=NAME,alias=OTHER
-        u --network-add network|Attach the tasks to a further network
-        u --network-rm list|Detach the tasks from a network
-        b --no-healthcheck|Ignore the health check of the image
-        b --no-resolve-image|Do not record the image's digest and platforms
-        b --oom-score-adj int|Tendency to be killed when memory runs out, -1000 to 1000\
-        |=C.OomScoreAdj
-        c --placement-pref pref|Spread tasks over the values of a label|+T.Placement.Preferences
-        u --placement-pref-rm pref|Remove a placement preference|-T.Placement.Preferences
-        u --placement-pref-add pref|Add a placement preference|+T.Placement.Preferences
-        c -p, --publish port|Publish a port|+EndpointSpec.Ports
-        u --publish-rm port|Remove a published port\
-        |-EndpointSpec.Ports/TargetPort&Protocol&PublishMode
-        u --publish-add port|Publish a further port|+EndpointSpec.Ports
-        b -q, --quiet|Show no progress
-        b --read-only|Mount the container's root read-only|=C.ReadOnly
-        b --replicas uint|Number of tasks
-        b --replicas-max-per-node uint|Most tasks on one node|=T.Placement.MaxReplicas
-        b --reserve-cpu decimal|CPUs to set aside for a task|=T.Resources.Reservations.NanoCPUs
-        b --reserve-memory bytes|Memory to set aside|=T.Resources.Reservations.MemoryBytes
-        b --restart-condition string|"none", "on-failure" or "any"|=T.RestartPolicy.Condition
-        b --restart-delay duration|Time between restarts|=T.RestartPolicy.Delay
-        b --restart-max-attempts uint|Maximum number of restarts|=T.RestartPolicy.MaxAttempts
-        b --restart-window duration|Time in which restarts count|=T.RestartPolicy.Window
-        u --rollback|Return to the specification before the last update
-        c --secret secret|Secret as a file: NAME or source=NAME,target=FILE|+C.Secrets
-        u --secret-rm list|Take a secret from the tasks|-C.Secrets/SecretName
-        u --secret-add secret|Give the tasks a further secret|+C.Secrets
-        b --stop-grace-period duration|Time between stop signal and SIGKILL|=C.StopGracePeriod
-        b --stop-signal string|Signal that stops the container|=C.StopSignal
-        c --sysctl list|Kernel parameter of the container|{C.Sysctls
-        u --sysctl-rm key|Remove a kernel parameter|}C.Sysctls
-        u --sysctl-add list|Add or change a kernel parameter|{C.Sysctls
-        b -t, --tty|Give the container a terminal|=C.TTY
-        c --ulimit ulimit|Limit of the container, name=soft[:hard]|+C.Ulimits/Name
-        u --ulimit-rm list|Remove a limit|-C.Ulimits/Name
-        u --ulimit-add ulimit|Add or change a limit|+C.Ulimits/Name
-        b -u, --user string|User of the container, user[:group]|=C.User
-        b --with-registry-auth|Send the nodes your credentials for the registry
-        b -w, --workdir string|Working directory in the container|=C.Dir
-        """;
-    /// Also used for `rollback`.
-    private static final String UPDATE = """
-        b --update-delay duration|Time between two tasks|=UpdateConfig.Delay
-        b --update-failure-action string|"pause", "continue" or "rollback"\
-        |=UpdateConfig.FailureAction
-        b --update-max-failure-ratio float|Tolerated failures, 0 to 1|=UpdateConfig.MaxFailureRatio
-        b --update-monitor duration|Monitoring time after each new task|=UpdateConfig.Monitor
-        b --update-order string|"start-first" or "stop-first"|=UpdateConfig.Order
-        b --update-parallelism uint|Tasks at once, 0 for all|=UpdateConfig.Parallelism
-        """;
+    private static final String TASK = "TaskTemplate.";
+    private static final String CONTAINER = TASK + "ContainerSpec.";
+    private static final String GENERIC_RESOURCES =
+            TASK + "Resources.Reservations.GenericResources";
+    private static final List<Row> TABLE = List.of(
+            update(flag("args", COMMAND, "Arguments of the command").sets(CONTAINER + "Args")),
+            both(flag("cap-add", CAP, "Add a Linux capability to the container")),
+            both(flag("cap-drop", CAP, "Remove a Linux capability from the container")),
+            create(flag("config", CONFIG, "Config as a file: NAME or source=NAME,target=FILE")
+                    .adds(CONTAINER + "Configs")),
+            update(flag("config-rm", LIST, "Take a config from the tasks")
+                    .removes(CONTAINER + "Configs", "ConfigName")),
+            update(flag("config-add", CONFIG, "Give the tasks a further config")
+                    .adds(CONTAINER + "Configs")),
+            create(flag("constraint", LIST, "Constraint, for example node.role==worker")
+                    .adds(TASK + "Placement.Constraints")),
+            update(flag("constraint-add", LIST, "Add a placement constraint")
+                    .adds(TASK + "Placement.Constraints")),
+            update(flag("constraint-rm", LIST, "Remove a placement constraint")
+                    .removes(TASK + "Placement.Constraints")),
+            create(flag("container-label", LIST, "Label of the containers")
+                    .putsKey(CONTAINER + "Labels")),
+            update(flag("container-label-rm", LIST, "Remove a container label by its key")
+                    .removesKey(CONTAINER + "Labels")),
+            update(flag("container-label-add", LIST, "Add or change a container label")
+                    .putsKey(CONTAINER + "Labels")),
+            both(flag('d', "detach", SWITCH, "Do not wait until the service has converged")),
+            create(flag("dns", IP, "Name server of the containers")
+                    .adds(CONTAINER + "DNSConfig.Nameservers")),
+            update(flag("dns-add", IP, "Add a name server")
+                    .adds(CONTAINER + "DNSConfig.Nameservers")),
+            update(flag("dns-rm", LIST, "Remove a name server")
+                    .removes(CONTAINER + "DNSConfig.Nameservers")),
+            create(flag("dns-option", LIST, "Resolver option")
+                    .adds(CONTAINER + "DNSConfig.Options")),
+            update(flag("dns-option-add", LIST, "Add a resolver option")
+                    .adds(CONTAINER + "DNSConfig.Options")),
+            update(flag("dns-option-rm", LIST, "Remove a resolver option")
+                    .removes(CONTAINER + "DNSConfig.Options")),
+            create(flag("dns-search", DOMAIN, "Search domain")
+                    .adds(CONTAINER + "DNSConfig.Search")),
+            update(flag("dns-search-add", DOMAIN, "Add a search domain")
+                    .adds(CONTAINER + "DNSConfig.Search")),
+            update(flag("dns-search-rm", LIST, "Remove a search domain")
+                    .removes(CONTAINER + "DNSConfig.Search")),
+            both(flag("endpoint-mode", STRING, "\"vip\" or \"dnsrr\"").sets("EndpointSpec.Mode")),
+            both(flag("entrypoint", COMMAND, "Run this, not the image's entry point")
+                    .sets(CONTAINER + "Command")),
+            create(flag("env-file", ENV_FILE, "File of environment variables")
+                    .addsVariable(CONTAINER + "Env")),
+            create(flag('e', "env", ENV, "Environment variable, NAME=value")
+                    .addsVariable(CONTAINER + "Env")),
+            update(flag("env-rm", LIST, "Remove an environment variable")
+                    .removesVariable(CONTAINER + "Env")),
+            update(flag("env-add", ENV, "Add or change an environment variable")
+                    .addsVariable(CONTAINER + "Env")),
+            update(flag("force", SWITCH, "Replace the tasks even if nothing changed")),
+            both(flag("health-cmd", SHELL, "Command that checks the container's health")
+                    .sets(CONTAINER + "Healthcheck.Test")),
+            both(flag("health-interval", DURATION, "Time between two health checks")
+                    .sets(CONTAINER + "Healthcheck.Interval")),
+            both(flag("health-retries", INT, "Failed checks until it is unhealthy")
+                    .sets(CONTAINER + "Healthcheck.Retries")),
+            both(flag("health-start-interval", DURATION,
+                    "Time between two checks during the start-up time")
+                    .sets(CONTAINER + "Healthcheck.StartInterval")),
+            both(flag("health-start-period", DURATION, "Start-up time, ignores failures")
+                    .sets(CONTAINER + "Healthcheck.StartPeriod")),
+            both(flag("health-timeout", DURATION, "Longest time for one check")
+                    .sets(CONTAINER + "Healthcheck.Timeout")),
+            create(flag("generic-resource", RESOURCE, "Resource to set aside, for example gpu=2")
+                    .adds(GENERIC_RESOURCES, "DiscreteResourceSpec.Kind")),
+            update(flag("generic-resource-rm", LIST, "Do not set aside this resource")
+                    .removes(GENERIC_RESOURCES, "DiscreteResourceSpec.Kind")),
+            update(flag("generic-resource-add", RESOURCE,
+                    "Resource to set aside, for example gpu=2")
+                    .adds(GENERIC_RESOURCES, "DiscreteResourceSpec.Kind")),
+            create(flag("group", LIST, "Further group of the container's user")
+                    .adds(CONTAINER + "Groups")),
+            update(flag("group-add", LIST, "Add a group of the container's user")
+                    .adds(CONTAINER + "Groups")),
+            update(flag("group-rm", LIST, "Remove a group of the container's user")
+                    .removes(CONTAINER + "Groups")),
+            create(flag("host", HOST, "Line of the container's hosts file, name:address")
+                    .adds(CONTAINER + "Hosts")),
+            update(flag("host-rm", LIST, "Remove a name from the hosts file, name[:address]")),
+            update(flag("host-add", HOST, "Add a line to the hosts file, name:address")
+                    .adds(CONTAINER + "Hosts")),
+            both(flag("hostname", STRING, "Host name of the container")
+                    .sets(CONTAINER + "Hostname")),
+            update(flag("image", IMAGE, "Image, with its tag").sets(CONTAINER + "Image")),
+            both(flag("init", SWITCH, "Run a small init in each container")
+                    .sets(CONTAINER + "Init")),
+            both(flag("isolation", STRING, "Isolation technology of the container")
+                    .sets(CONTAINER + "Isolation")),
+            create(flag('l', "label", LIST, "Label of the service").putsKey("Labels")),
+            update(flag("label-rm", LIST, "Remove a label of the service by its key")
+                    .removesKey("Labels")),
+            update(flag("label-add", LIST, "Add or change a label of the service")
+                    .putsKey("Labels")),
+            both(flag("limit-cpu", DECIMAL, "Most CPUs a task may use")
+                    .sets(TASK + "Resources.Limits.NanoCPUs")),
+            both(flag("limit-memory", BYTES, "Most memory a task may use")
+                    .sets(TASK + "Resources.Limits.MemoryBytes")),
+            both(flag("memory-swap", BYTES, "Swap space beside that memory, -1 for unlimited")
+                    .sets(TASK + "Resources.SwapBytes")),
+            both(flag("memory-swappiness", INT, "Tendency to swap, 0 to 100")
+                    .sets(TASK + "Resources.MemorySwappiness")),
+            both(flag("limit-pids", INT, "Most processes in a task")
+                    .sets(TASK + "Resources.Limits.Pids")),
+            both(flag("log-driver", DRIVER, "Logging driver of the containers")
+                    .sets(TASK + "LogDriver")),
+            both(flag("log-opt", LIST, "Option of the logging driver")
+                    .putsKey(TASK + "LogDriver.Options")),
+            both(flag("max-concurrent", UINT, "Tasks of a job at once, all if not given")),
+            create(flag("mode", STRING,
+                    "\"replicated\", \"global\", \"replicated-job\" or \"global-job\"")),
+            create(flag("mount", MOUNT, "Mount a volume, a directory or a tmpfs")
+                    .adds(CONTAINER + "Mounts", "Target")),
+            update(flag("mount-add", MOUNT, "Add or change a mount")
+                    .adds(CONTAINER + "Mounts", "Target")),
+            update(flag("mount-rm", LIST, "Remove the mount at this path")
+                    .removes(CONTAINER + "Mounts", "Target")),
+            create(flag("name", STRING, "Name of the service").sets("Name")),
+            create(flag("network", NETWORK, "Network of the tasks: NAME or name=NAME,alias=OTHER")),
+            update(flag("network-add", NETWORK, "Attach the tasks to a further network")),
+            update(flag("network-rm", LIST, "Detach the tasks from a network")),
+            both(flag("no-healthcheck", SWITCH, "Ignore the health check of the image")),
+            both(flag("no-resolve-image", SWITCH,
+                    "Do not record the image's digest and platforms")),
+            both(flag("oom-score-adj", INT,
+                    "Tendency to be killed when memory runs out, -1000 to 1000")
+                    .sets(CONTAINER + "OomScoreAdj")),
+            create(flag("placement-pref", PREF, "Spread tasks over the values of a label")
+                    .adds(TASK + "Placement.Preferences")),
+            update(flag("placement-pref-rm", PREF, "Remove a placement preference")
+                    .removes(TASK + "Placement.Preferences")),
+            update(flag("placement-pref-add", PREF, "Add a placement preference")
+                    .adds(TASK + "Placement.Preferences")),
+            create(flag('p', "publish", PORT, "Publish a port").adds("EndpointSpec.Ports")),
+            update(flag("publish-rm", PORT, "Remove a published port")
+                    .removes("EndpointSpec.Ports", "TargetPort", "Protocol", "PublishMode")),
+            update(flag("publish-add", PORT, "Publish a further port").adds("EndpointSpec.Ports")),
+            both(flag('q', "quiet", SWITCH, "Show no progress")),
+            both(flag("read-only", SWITCH, "Mount the container's root read-only")
+                    .sets(CONTAINER + "ReadOnly")),
+            both(flag("replicas", UINT, "Number of tasks")),
+            both(flag("replicas-max-per-node", UINT, "Most tasks on one node")
+                    .sets(TASK + "Placement.MaxReplicas")),
+            both(flag("reserve-cpu", DECIMAL, "CPUs to set aside for a task")
+                    .sets(TASK + "Resources.Reservations.NanoCPUs")),
+            both(flag("reserve-memory", BYTES, "Memory to set aside")
+                    .sets(TASK + "Resources.Reservations.MemoryBytes")),
+            both(flag("restart-condition", STRING, "\"none\", \"on-failure\" or \"any\"")
+                    .sets(TASK + "RestartPolicy.Condition")),
+            both(flag("restart-delay", DURATION, "Time between restarts")
+                    .sets(TASK + "RestartPolicy.Delay")),
+            both(flag("restart-max-attempts", UINT, "Maximum number of restarts")
+                    .sets(TASK + "RestartPolicy.MaxAttempts")),
+            both(flag("restart-window", DURATION, "Time in which restarts count")
+                    .sets(TASK + "RestartPolicy.Window")),
+            update(flag("rollback", SWITCH, "Return to the specification before the last update")),
+            create(flag("secret", SECRET, "Secret as a file: NAME or source=NAME,target=FILE")
+                    .adds(CONTAINER + "Secrets")),
+            update(flag("secret-rm", LIST, "Take a secret from the tasks")
+                    .removes(CONTAINER + "Secrets", "SecretName")),
+            update(flag("secret-add", SECRET, "Give the tasks a further secret")
+                    .adds(CONTAINER + "Secrets")),
+            both(flag("stop-grace-period", DURATION, "Time between stop signal and SIGKILL")
+                    .sets(CONTAINER + "StopGracePeriod")),
+            both(flag("stop-signal", STRING, "Signal that stops the container")
+                    .sets(CONTAINER + "StopSignal")),
+            create(flag("sysctl", LIST, "Kernel parameter of the container")
+                    .putsKey(CONTAINER + "Sysctls")),
+            update(flag("sysctl-rm", KEY, "Remove a kernel parameter")
+                    .removesKey(CONTAINER + "Sysctls")),
+            update(flag("sysctl-add", LIST, "Add or change a kernel parameter")
+                    .putsKey(CONTAINER + "Sysctls")),
+            both(flag('t', "tty", SWITCH, "Give the container a terminal").sets(CONTAINER + "TTY")),
+            create(flag("ulimit", ULIMIT, "Limit of the container, name=soft[:hard]")
+                    .adds(CONTAINER + "Ulimits", "Name")),
+            update(flag("ulimit-rm", LIST, "Remove a limit")
+                    .removes(CONTAINER + "Ulimits", "Name")),
+            update(flag("ulimit-add", ULIMIT, "Add or change a limit")
+                    .adds(CONTAINER + "Ulimits", "Name")),
+            both(flag('u', "user", STRING, "User of the container, user[:group]")
+                    .sets(CONTAINER + "User")),
+            both(flag("with-registry-auth", SWITCH,
+                    "Send the nodes your credentials for the registry")),
+            both(flag('w', "workdir", STRING, "Working directory in the container")
+                    .sets(CONTAINER + "Dir")),
+            both(flag("update-delay", DURATION, "Time between two tasks")
+                    .sets("UpdateConfig.Delay")),
+            both(flag("update-failure-action", STRING, "\"pause\", \"continue\" or \"rollback\"")
+                    .sets("UpdateConfig.FailureAction")),
+            both(flag("update-max-failure-ratio", FLOAT, "Tolerated failures, 0 to 1")
+                    .sets("UpdateConfig.MaxFailureRatio")),
+            both(flag("update-monitor", DURATION, "Monitoring time after each new task")
+                    .sets("UpdateConfig.Monitor")),
+            both(flag("update-order", STRING, "\"start-first\" or \"stop-first\"")
+                    .sets("UpdateConfig.Order")),
+            both(flag("update-parallelism", UINT, "Tasks at once, 0 for all")
+                    .sets("UpdateConfig.Parallelism")),
+            both(flag("rollback-delay", DURATION, "Time between two tasks")
+                    .sets("RollbackConfig.Delay")),
+            both(flag("rollback-failure-action", STRING, "\"pause\", \"continue\" or \"rollback\"")
+                    .sets("RollbackConfig.FailureAction")),
+            both(flag("rollback-max-failure-ratio", FLOAT, "Tolerated failures, 0 to 1")
+                    .sets("RollbackConfig.MaxFailureRatio")),
+            both(flag("rollback-monitor", DURATION, "Monitoring time after each new task")
+                    .sets("RollbackConfig.Monitor")),
+            both(flag("rollback-order", STRING, "\"start-first\" or \"stop-first\"")
+                    .sets("RollbackConfig.Order")),
+            both(flag("rollback-parallelism", UINT, "Tasks at once, 0 for all")
+                    .sets("RollbackConfig.Parallelism")));
+
+    /// The command that has a flag.
+    enum Scope { CREATE, UPDATE, BOTH }
+
+    private record Row(Scope scope, Flag flag) { }
 
     private ServiceFlags() {
     }
 
-    /// Returns the table of one command, without the first column.
-    static String of(char which) {
-        StringBuilder lines = new StringBuilder();
-        for (String line : (TABLE + UPDATE + UPDATE.replace("update", "rollback")
-                .replace("UpdateConfig", "RollbackConfig")).split("\n")) {
-            if (line.charAt(0) == which || line.charAt(0) == 'b') {
-                lines.append(line, 2, line.length()).append('\n');
+    /// Returns the flags of one command.
+    static List<Flag> of(Scope command) {
+        List<Flag> flags = new ArrayList<>();
+        for (Row row : TABLE) {
+            if (row.scope() == command || row.scope() == Scope.BOTH) {
+                flags.add(row.flag());
             }
         }
-        return lines.toString();
+        return flags;
+    }
+
+    private static Row create(Flag flag) {
+        return new Row(Scope.CREATE, flag);
+    }
+
+    private static Row update(Flag flag) {
+        return new Row(Scope.UPDATE, flag);
+    }
+
+    private static Row both(Flag flag) {
+        return new Row(Scope.BOTH, flag);
     }
 }

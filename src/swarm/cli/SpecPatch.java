@@ -2,18 +2,11 @@ package swarm.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import swarm.json.Json;
 
-/// Stores the values of flags in a request, with one rule for each flag.
-///
-/// A rule is an operator and a path, in which `T` stands for the TaskTemplate and
-/// `C` for its ContainerSpec:
-///
-/// - `=path` sets a value
-/// - `+path` adds to a list, `-path` removes from it; `/key` says when two items are the same: `=`
-///   compares the text before the first `=`, other keys are members of an object
-/// - `{path` puts `key=value` into a map, `}path` removes a key
+/// Stores the values of flags in a request, with one [Rule] for each flag.
 final class SpecPatch {
     private static final long SECOND = 1_000_000_000L;
     private static final Json NOTHING = new Json.Str("");
@@ -25,24 +18,23 @@ final class SpecPatch {
     static Json.Obj apply(Json.Obj spec, Args args) {
         Json.Obj changed = spec;
         for (Flag flag : args.flags) {
-            if (args.has(flag.name()) && !flag.rule().isEmpty()) {
+            if (args.has(flag.name()) && flag.rule() != Rule.NONE) {
                 changed = apply(changed, flag.rule(), args.all(flag.name()));
             }
         }
         return changed;
     }
 
-    static Json.Obj apply(Json.Obj spec, String rule, List<Json> given) {
-        String[] place = (rule.substring(1) + "/").split("/", -1);
-        String path = place[0].replaceFirst("^C\\.", "T.ContainerSpec.")
-                .replaceFirst("^T\\.", "TaskTemplate.");
-        Json old = at(spec, path);
-        return put(spec, path, switch (rule.charAt(0)) {
-            case '{' -> mapped(old.asObj(), given, true);
-            case '}' -> mapped(old.asObj(), given, false);
-            case '+' -> listed(old.asArr(), given, place[1], true);
-            case '-' -> listed(old.asArr(), given, place[1], false);
-            default -> given.getLast();
+    static Json.Obj apply(Json.Obj spec, Rule rule, List<Json> given) {
+        Json old = at(spec, rule.path());
+        return put(spec, rule.path(), switch (rule.operator()) {
+            case SET -> given.getLast();
+            case ADD -> listed(old.asArr(), given, item -> identity(item, rule), true);
+            case REMOVE -> listed(old.asArr(), given, item -> identity(item, rule), false);
+            case ADD_VARIABLE -> listed(old.asArr(), given, SpecPatch::variableName, true);
+            case REMOVE_VARIABLE -> listed(old.asArr(), given, SpecPatch::variableName, false);
+            case PUT_KEY -> mapped(old.asObj(), given, true);
+            case REMOVE_KEY -> mapped(old.asObj(), given, false);
         });
     }
 
@@ -86,15 +78,16 @@ final class SpecPatch {
         return map;
     }
 
-    private static Json.Arr listed(List<Json> old, List<Json> given, String key, boolean adds) {
+    private static Json.Arr listed(List<Json> old, List<Json> given, Function<Json, String> key,
+            boolean adds) {
         ArrayList<Json> items = new ArrayList<>(old);
         for (Json item : flat(given)) {
-            String name = identity(item, key);
+            String name = key.apply(item);
             if (!adds) {
-                items.removeIf(had -> identity(had, key).equals(name));
+                items.removeIf(had -> key.apply(had).equals(name));
                 continue;
             }
-            items.replaceAll(had -> identity(had, key).equals(name) ? item : had);
+            items.replaceAll(had -> key.apply(had).equals(name) ? item : had);
             if (!items.contains(item)) {
                 items.add(item);
             }
@@ -108,12 +101,16 @@ final class SpecPatch {
                 ? items.items().stream() : Stream.of(item)).toList();
     }
 
-    private static String identity(Json item, String key) {
-        if (!(item instanceof Json.Obj object) || key.isEmpty()) {
-            return key.equals("=") ? item.asStr().split("=", 2)[0] : shown(item);
+    private static String variableName(Json variable) {
+        return variable.asStr().split("=", 2)[0];
+    }
+
+    private static String identity(Json item, Rule rule) {
+        if (!(item instanceof Json.Obj object) || rule.identity().isEmpty()) {
+            return shown(item);
         }
         String identity = "";
-        for (String member : key.split("&")) {
+        for (String member : rule.identity()) {
             identity += shown(at(object, member));
         }
         return identity;

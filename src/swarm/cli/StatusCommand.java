@@ -1,5 +1,9 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -14,11 +18,10 @@ import swarm.json.Json;
 /// changes of tasks on other nodes. The pause between two polls grows with the time that the daemon
 /// takes, so that a large swarm is not kept busy.
 final class StatusCommand {
-    static final String FLAGS = """
-        --check|Exit with 1 if there is a problem; works on workers too
-        --format string|"json" prints all of it on one line; works on workers too
-        -w, --watch|Show it again after each change
-        """;
+    static final List<Flag> FLAGS = List.of(
+            flag("check", SWITCH, "Exit with 1 if there is a problem; works on workers too"),
+            flag("format", STRING, "\"json\" prints all of it on one line; works on workers too"),
+            flag('w', "watch", SWITCH, "Show it again after each change"));
     private static final long POLL_MS = 1_000;
     /// The pause is at least this many times as long as the poll.
     private static final long PAUSES_PER_POLL = 5;

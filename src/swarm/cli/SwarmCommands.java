@@ -1,5 +1,15 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.DURATION;
+import static swarm.cli.ValueType.EXTERNAL_CA;
+import static swarm.cli.ValueType.INT;
+import static swarm.cli.ValueType.LIST;
+import static swarm.cli.ValueType.PEM;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.ValueType.UINT;
+
 import java.util.List;
 import java.util.Locale;
 import swarm.core.model.Phrases;
@@ -7,103 +17,117 @@ import swarm.json.Json;
 
 /// `swarm …`: the swarm itself, this node's membership, the tokens, keys and settings.
 final class SwarmCommands {
-    private static final String CERTIFICATES = """
-        --cert-expiry duration|Lifetime of node certificates (default 2160h0m0s)\
-        |=Spec.CAConfig.NodeCertExpiry
-        --external-ca external-ca|Certificate authority outside the swarm (not supported)\
-        |+Spec.CAConfig.ExternalCAs
-        """;
-    static final String SETTINGS = CERTIFICATES + """
-        --autolock|Lock managers when they stop, so that a key is needed to start them\
-        |=Spec.EncryptionConfig.AutoLockManagers
-        --dispatcher-heartbeat duration|Heartbeat interval of nodes\
-        |=Spec.Dispatcher.HeartbeatPeriod
-        --max-snapshots uint|Accepted for compatibility: one snapshot is kept\
-        |=Spec.Raft.KeepOldSnapshots
-        --pin-volumes|Keep each slot with a named local volume on its node\
-        |=Spec.Orchestration.PinVolumes
-        --snapshot-interval uint|Log entries between snapshots (default 10000)\
-        |=Spec.Raft.SnapshotInterval
-        --task-history-limit int|How many old tasks of a slot to keep (default 5)\
-        |=Spec.Orchestration.TaskHistoryRetentionLimit
-        """;
-    private static final String JOINING = """
-        --advertise-addr string|Address or interface that others reach this node at|=AdvertiseAddr
-        --availability string|"active", "pause" or "drain"|=Availability
-        --data-path-addr string|Address or interface for the traffic of containers|=DataPathAddr
-        --listen-addr string|Address or interface to listen at (default 0.0.0.0:2377)|=ListenAddr
-        """;
+    private static final List<Flag> CERTIFICATES = List.of(
+            flag("cert-expiry", DURATION, "Lifetime of node certificates (default 2160h0m0s)")
+                    .sets("Spec.CAConfig.NodeCertExpiry"),
+            flag("external-ca", EXTERNAL_CA,
+                    "Certificate authority outside the swarm (not supported)")
+                    .adds("Spec.CAConfig.ExternalCAs"));
+    static final List<Flag> SETTINGS = Flag.concat(CERTIFICATES,
+            flag("autolock", SWITCH,
+                    "Lock managers when they stop, so that a key is needed to start them")
+                    .sets("Spec.EncryptionConfig.AutoLockManagers"),
+            flag("dispatcher-heartbeat", DURATION, "Heartbeat interval of nodes")
+                    .sets("Spec.Dispatcher.HeartbeatPeriod"),
+            flag("max-snapshots", UINT, "Accepted for compatibility: one snapshot is kept")
+                    .sets("Spec.Raft.KeepOldSnapshots"),
+            flag("pin-volumes", SWITCH, "Keep each slot with a named local volume on its node")
+                    .sets("Spec.Orchestration.PinVolumes"),
+            flag("snapshot-interval", UINT, "Log entries between snapshots (default 10000)")
+                    .sets("Spec.Raft.SnapshotInterval"),
+            flag("task-history-limit", INT, "How many old tasks of a slot to keep (default 5)")
+                    .sets("Spec.Orchestration.TaskHistoryRetentionLimit"));
+    private static final List<Flag> JOINING = List.of(
+            flag("advertise-addr", STRING, "Address or interface that others reach this node at")
+                    .sets("AdvertiseAddr"),
+            flag("availability", STRING, "\"active\", \"pause\" or \"drain\"").sets("Availability"),
+            flag("data-path-addr", STRING, "Address or interface for the traffic of containers")
+                    .sets("DataPathAddr"),
+            flag("listen-addr", STRING, "Address or interface to listen at (default 0.0.0.0:2377)")
+                    .sets("ListenAddr"));
+    private static final List<Flag> CA_FLAGS = Flag.concat(CERTIFICATES,
+            flag("ca-cert", PEM, "Root certificate to use (default: a new one)")
+                    .sets("Spec.CAConfig.SigningCACert"),
+            flag("ca-key", PEM, "Key of that certificate (ECDSA on P-256)")
+                    .sets("Spec.CAConfig.SigningCAKey"),
+            flag('d', "detach", SWITCH, "Do not wait until all nodes have new certificates"),
+            flag('q', "quiet", SWITCH, "Do not show the new root certificate"),
+            flag("rotate", SWITCH, "Replace the root certificate and all node certificates"));
+    private static final List<Flag> DAEMON_FLAGS = List.of(
+            flag("advertise-addr", STRING, "New advertised address"),
+            flag("api-addr", STRING, "Serve the API over TLS at ADDRESS:PORT (SWARM_API_ADDR)"),
+            flag("listen-addr", STRING, "New listen address"),
+            flag("metrics-addr", STRING, "Serve /metrics at ADDRESS:PORT (SWARM_METRICS_ADDR)"),
+            flag("stop", SWITCH, "Stop the running daemon instead; containers keep running"),
+            flag("tlscacert", STRING, "CA of the clients that may use the API (SWARM_TLSCACERT)"),
+            flag("tlscert", STRING, "Certificate of the API (SWARM_TLSCERT)"),
+            flag("tlskey", STRING, "Key of that certificate (SWARM_TLSKEY)"));
+    private static final List<Flag> IMPORT_FLAGS = List.of(
+            flag("accept-loss", SWITCH,
+                    "Create also what loses a part of its effect in this swarm"),
+            flag("no-resolve-image", SWITCH,
+                    "Let each host run its own build of an image without a registry"),
+            flag("partial", SWITCH, "Leave out what cannot be created, or needs a missing host"),
+            flag("with-registry-auth", SWITCH, "Send your registry logins with the services"));
+    private static final List<Flag> INIT_FLAGS = Flag.concat(Flag.concat(JOINING, SETTINGS),
+            flag("data-path-port", UINT, "UDP port for networks (default 4789)")
+                    .sets("DataPathPort"),
+            flag("default-addr-pool", LIST, "Addresses for networks").adds("DefaultAddrPool"),
+            flag("default-addr-pool-mask-length", UINT, "Size of one network (default 24)")
+                    .sets("SubnetSize"),
+            flag("force-new-cluster", SWITCH, "Recover from lost quorum with this manager's state")
+                    .sets("ForceNewCluster"));
+    private static final List<Flag> JOIN_FLAGS = Flag.concat(JOINING,
+            flag("token", STRING, "What `swarm join-token` showed").sets("JoinToken"),
+            flag("token-file", STRING, "File with the token, - for standard input"));
+    private static final List<Flag> JOIN_TOKEN_FLAGS = List.of(
+            flag('q', "quiet", SWITCH, "Show only the token"),
+            flag("rotate", SWITCH, "Replace the token first"));
+    private static final List<Flag> LEAVE_FLAGS = List.of(
+            flag('f', "force", SWITCH, "Leave even if the swarm loses quorum"));
+    private static final List<Flag> RESTORE_FLAGS = List.of(
+            flag("advertise-addr", STRING, "Address or interface that others reach this node at"),
+            flag("listen-addr", STRING,
+                    "Address or interface to listen at (default 0.0.0.0:2377)"));
+    private static final List<Flag> UNLOCK_KEY_FLAGS = List.of(
+            flag('q', "quiet", SWITCH, "Show only the key"),
+            flag("rotate", SWITCH, "Replace the key first"));
+    private static final List<Flag> UPDATE_FLAGS = Flag.concat(List.of(
+            flag("port-forwarding", STRING,
+                    "\"kernel\" or \"proxy\": what forwards published ports")),
+            SETTINGS);
     static final List<Command> COMMANDS = List.of(
             new Command("backup", "FILE", "Write the whole state of the swarm to a sealed file",
                     context -> BackupCommands.backup(context, context.args.first())),
             new Command("ca", "", "Show or replace the root certificate", SwarmCommands::ca,
-                    CERTIFICATES + """
-                --ca-cert pem|Root certificate to use (default: a new one)\
-                |=Spec.CAConfig.SigningCACert
-                --ca-key pem|Key of that certificate (ECDSA on P-256)|=Spec.CAConfig.SigningCAKey
-                -d, --detach|Do not wait until all nodes have new certificates
-                -q, --quiet|Do not show the new root certificate
-                --rotate|Replace the root certificate and all node certificates
-                """),
+                    CA_FLAGS),
             new Command("completion", "(bash|zsh)", "Print the completion script for a shell",
                     context -> context.print(Completion.script(context.args.first()))),
             new Command("daemon", "", "Run the daemon in the foreground", SwarmCommands::daemon,
-                    """
-                --advertise-addr string|New advertised address
-                --api-addr string|Serve the API over TLS at ADDRESS:PORT (SWARM_API_ADDR)
-                --listen-addr string|New listen address
-                --metrics-addr string|Serve /metrics at ADDRESS:PORT (SWARM_METRICS_ADDR)
-                --stop|Stop the running daemon instead; containers keep running
-                --tlscacert string|CA of the clients that may use the API (SWARM_TLSCACERT)
-                --tlscert string|Certificate of the API (SWARM_TLSCERT)
-                --tlskey string|Key of that certificate (SWARM_TLSKEY)
-                """),
+                    DAEMON_FLAGS),
             new Command("export", "FILE",
                     "Write what the swarm runs, with its secrets, to a sealed file",
                     call -> Export.run(call.newest(call.environment), call.args.first())),
             new Command("import", "FILE", "Create what an export has in this swarm",
-                    call -> Import.run(call.newest(call.environment), call.args.first()), """
-                --accept-loss|Create also what loses a part of its effect in this swarm
-                --no-resolve-image|Let each host run its own build of an image without a registry
-                --partial|Leave out what cannot be created, or needs a missing host
-                --with-registry-auth|Send your registry logins with the services
-                """),
+                    call -> Import.run(call.newest(call.environment), call.args.first()),
+                    IMPORT_FLAGS),
             new Command("init", "", "Start a swarm on this node", SwarmCommands::init,
-                    JOINING + SETTINGS + """
-                --data-path-port uint|UDP port for networks (default 4789)|=DataPathPort
-                --default-addr-pool list|Addresses for networks|+DefaultAddrPool
-                --default-addr-pool-mask-length uint|Size of one network (default 24)|=SubnetSize
-                --force-new-cluster|Recover from lost quorum with this manager's state\
-                |=ForceNewCluster
-                """),
+                    INIT_FLAGS),
             new Command("join", "HOST:PORT", "Join a swarm as worker or manager",
-                    SwarmCommands::join, JOINING + """
-                --token string|What `swarm join-token` showed|=JoinToken
-                --token-file string|File with the token, - for standard input
-                """),
+                    SwarmCommands::join, JOIN_FLAGS),
             new Command("join-token", "(worker|manager)",
-                    "Show or rotate what a node needs to join", SwarmCommands::joinToken, """
-                -q, --quiet|Show only the token
-                --rotate|Replace the token first
-                """),
-            new Command("leave", "", "Leave the swarm", SwarmCommands::leave,
-                    "-f, --force|Leave even if the swarm loses quorum\n"),
+                    "Show or rotate what a node needs to join", SwarmCommands::joinToken,
+                    JOIN_TOKEN_FLAGS),
+            new Command("leave", "", "Leave the swarm", SwarmCommands::leave, LEAVE_FLAGS),
             new Command("restore", "FILE", "Continue a lost swarm on this node from a backup",
-                    SwarmCommands::restore, """
-                --advertise-addr string|Address or interface that others reach this node at
-                --listen-addr string|Address or interface to listen at (default 0.0.0.0:2377)
-                """),
+                    SwarmCommands::restore, RESTORE_FLAGS),
             new Command("status", "", "Show the nodes, the services and what is wrong",
                     StatusCommand::run, StatusCommand.FLAGS),
             new Command("unlock", "", "Unlock this manager", SwarmCommands::unlock),
             new Command("unlock-key", "", "Show or rotate the key that unlocks managers",
-                    SwarmCommands::unlockKey, """
-                -q, --quiet|Show only the key
-                --rotate|Replace the key first
-                """),
-            new Command("update", "", "Change the swarm's settings", SwarmCommands::update, """
-                --port-forwarding string|"kernel" or "proxy": what forwards published ports
-                """ + SETTINGS));
+                    SwarmCommands::unlockKey, UNLOCK_KEY_FLAGS),
+            new Command("update", "", "Change the swarm's settings", SwarmCommands::update,
+                    UPDATE_FLAGS));
     static final String ANYWHERE = "0.0.0.0:2377";
     private static final long POLL_MS = 200;
     /// The status of a request that was valid, but could not be performed.

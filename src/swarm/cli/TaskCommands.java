@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,8 +13,9 @@ import swarm.json.Json;
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,
 /// with its predecessors indented below it.
 final class TaskCommands {
-    static final String FLAGS = ResourceCommands.LIST_FLAGS
-            + "--no-resolve|Show ids instead of names\n--no-trunc|Do not shorten ids and texts\n";
+    static final List<Flag> FLAGS = Flag.concat(ResourceCommands.LIST_FLAGS,
+            flag("no-resolve", SWITCH, "Show ids instead of names"),
+            flag("no-trunc", SWITCH, "Do not shorten ids and texts"));
     private static final String COLUMNS = "ID=ID,Name=NAME,Image=IMAGE,Node=NODE,"
             + "DesiredState=DESIRED STATE,CurrentState=CURRENT STATE,Error=ERROR,Ports=PORTS";
     private static final int ERROR_MAX = 30;

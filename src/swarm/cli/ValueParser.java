@@ -1,5 +1,14 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.field;
+import static swarm.cli.ValueType.BYTES;
+import static swarm.cli.ValueType.LOWER;
+import static swarm.cli.ValueType.OCTAL;
+import static swarm.cli.ValueType.PATH;
+import static swarm.cli.ValueType.PEM;
+import static swarm.cli.ValueType.STRING;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -15,33 +24,39 @@ import swarm.json.Json;
 /// Some values have fields of their own, `type=bind,source=/here,target=/there`. Their names are
 /// defined like flags, with types and rules.
 final class ValueParser {
-    private static final String MOUNT = """
-        --type lower||=Type
-        --source path||=Source
-        --src path||=Source
-        --target string||=Target
-        --dst string||=Target
-        --destination string||=Target
-        --readonly||=ReadOnly
-        --ro||=ReadOnly
-        --consistency lower||=Consistency
-        --bind-create-src||=BindOptions.CreateMountpoint
-        --bind-recursive string||=Recursive
-        --bind-propagation lower||=BindOptions.Propagation
-        --bind-nonrecursive||=BindOptions.NonRecursive
-        --volume-nocopy||=VolumeOptions.NoCopy
-        --volume-subpath string||=VolumeOptions.Subpath
-        --volume-label string||{VolumeOptions.Labels
-        --volume-driver string||=VolumeOptions.DriverConfig.Name
-        --volume-opt string||{VolumeOptions.DriverConfig.Options
-        --tmpfs-size bytes||=TmpfsOptions.SizeBytes
-        --tmpfs-mode octal||=TmpfsOptions.Mode
-        """;
-    private static final String EXTERNAL_CA = """
-        --protocol string||=Protocol
-        --url string||=URL
-        --cacert pem||=CACert
-        """;
+    private static final List<Flag> MOUNT_FIELDS = List.of(
+            field("type", LOWER).sets("Type"),
+            field("source", PATH).sets("Source"),
+            field("src", PATH).sets("Source"),
+            field("target", STRING).sets("Target"),
+            field("dst", STRING).sets("Target"),
+            field("destination", STRING).sets("Target"),
+            field("readonly", SWITCH).sets("ReadOnly"),
+            field("ro", SWITCH).sets("ReadOnly"),
+            field("consistency", LOWER).sets("Consistency"),
+            field("bind-create-src", SWITCH).sets("BindOptions.CreateMountpoint"),
+            field("bind-recursive", STRING).sets("Recursive"),
+            field("bind-propagation", LOWER).sets("BindOptions.Propagation"),
+            field("bind-nonrecursive", SWITCH).sets("BindOptions.NonRecursive"),
+            field("volume-nocopy", SWITCH).sets("VolumeOptions.NoCopy"),
+            field("volume-subpath", STRING).sets("VolumeOptions.Subpath"),
+            field("volume-label", STRING).putsKey("VolumeOptions.Labels"),
+            field("volume-driver", STRING).sets("VolumeOptions.DriverConfig.Name"),
+            field("volume-opt", STRING).putsKey("VolumeOptions.DriverConfig.Options"),
+            field("tmpfs-size", BYTES).sets("TmpfsOptions.SizeBytes"),
+            field("tmpfs-mode", OCTAL).sets("TmpfsOptions.Mode"));
+    private static final List<Flag> EXTERNAL_CA_FIELDS = List.of(
+            field("protocol", STRING).sets("Protocol"),
+            field("url", STRING).sets("URL"),
+            field("cacert", PEM).sets("CACert"));
+    private static final List<Flag> PREF_FIELDS = List.of(
+            field("spread", STRING).sets("Spread.SpreadDescriptor"));
+    private static final List<Flag> FILE_FIELDS = List.of(
+            field("target", STRING).sets("File.Name"),
+            field("uid", STRING).sets("File.UID"),
+            field("gid", STRING).sets("File.GID"),
+            field("mode", OCTAL).sets("File.Mode"));
+    private static final long FILE_MODE = 0444;
     private static final String UNQUOTED_COMMA = ",(?=([^\"]*\"[^\"]*\")*[^\"]*$)";
     private static final String LIMITS = "(core|cpu|data|fsize|locks|memlock|msgqueue|nice|nofile"
             + "|nproc|rss|rtprio|rttime|sigpending|stack)=(-1|\\d{1,18})(:(-1|\\d{1,18}))?";
@@ -51,53 +66,66 @@ final class ValueParser {
     private ValueParser() {
     }
 
-    static Json read(String kind, String text, Environment environment) throws CommandException {
-        return switch (kind) {
-            case Flag.SWITCH -> new Json.Bool(bool(text));
-            case "uint" -> number(formed(text, "\\d{1,18}", "a whole number, 0 or more"));
-            case "int" -> number(formed(text, "-?\\d{1,18}", "a number such as 3"));
-            case "float" -> number(formed(text, "\\d{0,9}\\.?\\d{1,9}", "a number such as 0.5"));
-            case "octal" -> Json.Num.of(
+    static Json read(ValueType type, String text, Environment environment)
+            throws CommandException {
+        return switch (type) {
+            case STRING, LIST -> new Json.Str(text);
+            case SWITCH -> new Json.Bool(bool(text));
+            case UINT -> number(formed(text, "\\d{1,18}", "a whole number, 0 or more"));
+            case INT -> number(formed(text, "-?\\d{1,18}", "a number such as 3"));
+            case FLOAT -> number(formed(text, "\\d{0,9}\\.?\\d{1,9}", "a number such as 0.5"));
+            case OCTAL -> Json.Num.of(
                     Long.parseLong(formed(text, "[0-7]{1,5}", "a mode such as 0755"), 8));
-            case "duration" -> Json.Num.of(nanos(text));
-            case "bytes" -> Json.Num.of(bytes(text));
-            case "decimal" -> cpus(text);
-            case "command" -> Json.arr(words(text));
-            case "shell" -> Json.arr(text.isEmpty() ? List.of() : List.of("CMD-SHELL", text));
-            case "lower" -> new Json.Str(text.toLowerCase(Locale.ROOT));
-            case "cap" -> capability(text.strip().toUpperCase(Locale.ROOT));
-            case "ip" -> address(text.strip());
-            case "domain" ->
+            case DURATION -> Json.Num.of(nanos(text));
+            case BYTES -> Json.Num.of(bytes(text));
+            case DECIMAL -> cpus(text);
+            case COMMAND -> Json.arr(words(text));
+            case SHELL -> Json.arr(text.isEmpty() ? List.of() : List.of("CMD-SHELL", text));
+            case LOWER -> new Json.Str(text.toLowerCase(Locale.ROOT));
+            case CAP -> capability(text.strip().toUpperCase(Locale.ROOT));
+            case IP -> address(text.strip());
+            case DOMAIN ->
                 new Json.Str(formed(text, "\\.|[\\w.-]+", "a domain such as example.org")
                         .replaceFirst("(?<=.)\\.$", ""));
-            case "ulimit" -> ulimit(text);
-            case "resource" -> resource(formed(text, "[^=]+=\\d{1,18}", "a resource like gpu=2"));
-            case "driver" -> Json.obj().with("Name", text);
-            case "host" -> new Json.Str(formed(text, "[^:=]+[:=].+", "a host such as name:10.0.0.1")
+            case ULIMIT -> ulimit(text);
+            case RESOURCE -> resource(formed(text, "[^=]+=\\d{1,18}", "a resource like gpu=2"));
+            case DRIVER -> Json.obj().with("Name", text);
+            case HOST -> new Json.Str(formed(text, "[^:=]+[:=].+", "a host such as name:10.0.0.1")
                     .replaceFirst("^([^:=]+)[:=]\\[?(.*?)]?$", "$2 $1"));
-            case "env" -> new Json.Str(env(text, environment));
-            case "pem" -> new Json.Str(Text.file(text, environment));
-            case "external-ca" -> fields(Json.obj(), EXTERNAL_CA, text, environment);
-            case "env-file" -> envFile(text, environment);
-            case "network" -> NetworkFlags.read(text, environment);
-            case "filter" -> new Json.Str(pair(text)[0].strip().toLowerCase(Locale.ROOT) + "="
+            case ENV -> new Json.Str(env(text, environment));
+            case PEM -> new Json.Str(Text.file(text, environment));
+            case EXTERNAL_CA -> fields(Json.obj(), EXTERNAL_CA_FIELDS, text, environment);
+            case ENV_FILE -> envFile(text, environment);
+            case NETWORK -> NetworkFlags.read(text, environment);
+            case FILTER -> new Json.Str(pair(text)[0].strip().toLowerCase(Locale.ROOT) + "="
                     + pair(text)[1].strip());
-            case "key" -> new Json.Str(text.split("=", 2)[0]);
-            case "path" -> new Json.Str(source(text, environment));
-            case "image" -> new Json.Str(image(text));
-            case "mount" -> mount(text, environment);
-            case "port" -> Ports.read(text, environment);
-            case "pref" ->
-                fields(Json.obj(), "--spread string||=Spread.SpreadDescriptor\n", text,
-                        environment);
-            case "secret", "config" -> SecretCommands.reference(kind, text, environment);
-            default -> new Json.Str(text);
+            case KEY -> new Json.Str(text.split("=", 2)[0]);
+            case PATH -> new Json.Str(source(text, environment));
+            case IMAGE -> new Json.Str(image(text));
+            case MOUNT -> mount(text, environment);
+            case PORT -> Ports.read(text, environment);
+            case PREF -> fields(Json.obj(), PREF_FIELDS, text, environment);
+            case SECRET -> reference("SecretName", text, environment);
+            case CONFIG -> reference("ConfigName", text, environment);
         };
+    }
+
+    /// Parses `NAME` or `source=NAME,target=FILE,uid=1,gid=1,mode=0400`. The name is stored in
+    /// `member`. The result has no id yet.
+    private static Json reference(String member, String text, Environment environment)
+            throws CommandException {
+        List<Flag> table = Flag.concat(FILE_FIELDS, field("source", STRING).sets(member),
+                field("src", STRING).sets(member));
+        Json.Obj file = Json.obj().with("UID", "0").with("GID", "0").with("Mode", FILE_MODE);
+        Json.Obj reference = fields(Json.obj().with("File", file), table,
+                text.contains("=") ? text : "source=" + text, environment);
+        return reference.obj("File").find("Name").isPresent() ? reference
+                : SpecPatch.put(reference, "File.Name", new Json.Str(reference.str(member)));
     }
 
     /// The value of `bind-recursive` chooses one of three fields.
     private static Json mount(String text, Environment environment) throws CommandException {
-        Json.Obj given = fields(Json.obj().with("Type", "volume"), MOUNT, text, environment);
+        Json.Obj given = fields(Json.obj().with("Type", "volume"), MOUNT_FIELDS, text, environment);
         Json.Obj mount = given.without("Recursive");
         Json set = new Json.Bool(true);
         return switch (given.str("Recursive")) {
@@ -131,14 +159,13 @@ final class ValueParser {
     }
 
     /// Parses `name=value,…` into an object. A switch needs no value.
-    static Json.Obj fields(Json.Obj object, String table, String text, Environment environment)
+    static Json.Obj fields(Json.Obj object, List<Flag> table, String text, Environment environment)
             throws CommandException {
         Json.Obj filled = object;
         for (String field : text.split(UNQUOTED_COMMA)) {
             String[] parts = field.replaceAll("^\"|\"$", "").replace("\"\"", "\"").split("=", 2);
-            Flag flag = Flag.find(Flag.table(table), parts[0].toLowerCase(Locale.ROOT), false);
-            boolean alone = parts.length < 2 && flag != Flag.NONE
-                    && flag.kind().equals(Flag.SWITCH);
+            Flag flag = Flag.find(table, parts[0].toLowerCase(Locale.ROOT), false);
+            boolean alone = parts.length < 2 && flag != Flag.NONE && flag.isSwitch();
             if (parts.length < 2 && !alone) {
                 throw CommandException.of("invalid field '" + field
                         + "' must be a key=value pair");
@@ -147,7 +174,7 @@ final class ValueParser {
                 throw CommandException.of("unexpected key '" + parts[0] + "' in '" + field + "'");
             }
             filled = SpecPatch.apply(filled, flag.rule(),
-                    List.of(read(flag.kind(), alone ? "true" : parts[1], environment)));
+                    List.of(read(flag.type(), alone ? "true" : parts[1], environment)));
         }
         return filled;
     }

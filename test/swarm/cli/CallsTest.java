@@ -296,8 +296,8 @@ class CallsTest {
                 assertEquals(0, run(group, name, "--help"));
                 String help = world.out.toString();
                 assertTrue(help.startsWith("Usage:  swarm " + group + " " + name), help);
-                for (Flag flag : Flag.table(command.flags())) {
-                    assertTrue(flag.rule().matches("([=?+{}-][A-Z].*)?"), flag.toString());
+                for (Flag flag : command.flags()) {
+                    assertTrue(flag.rule().path().matches("([A-Z].*)?"), flag.toString());
                 }
                 assertFalse(help.contains("refused"), help);
                 for (String shown : help.split("\n")) {

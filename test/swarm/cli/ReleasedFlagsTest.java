@@ -48,14 +48,14 @@ class ReleasedFlagsTest {
 
     private static void checkCommand(List<String> words) throws CommandException {
         List<String> path = words.stream().filter(word -> !word.startsWith("-")).toList();
-        String table = path.isEmpty() ? Cli.PROGRAM.flags()
+        List<Flag> table = path.isEmpty() ? Cli.PROGRAM.flags()
                 : Command.find(Cli.commands(path.getFirst()), "swarm", path.getLast()).flags();
-        List<Flag> flags = Flag.table(table + GlobalFlags.TABLE);
+        List<Flag> flags = Flag.concat(table, GlobalFlags.TABLE);
         for (String word : words.subList(path.size(), words.size())) {
             String name = word.replaceAll("^--?|=$", "");
             Flag flag = Flag.find(flags, name, !word.startsWith("--"));
             assertNotEquals(Flag.NONE, flag, path + " " + word);
-            assertEquals(word.endsWith("="), !flag.kind().equals(Flag.SWITCH), path + " " + word);
+            assertEquals(word.endsWith("="), !flag.isSwitch(), path + " " + word);
         }
     }
 
