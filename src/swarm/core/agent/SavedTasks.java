@@ -28,9 +28,10 @@ public record SavedTasks(List<SavedTask> tasks) {
     static final String WITHHELD = "eyJ3aXRoaGVsZCI6dHJ1ZX0=";
 
     /// Version 0.4 reads the file when a node returns to it, and refuses a field that it does not
-    /// know. So a line has only the fields of that release, and the boot is a label of the task.
+    /// know. So a line has only the fields of that release, and later ones are labels of the task.
     private static final JsonView FORMAT = JsonView.node(3);
     private static final String BOOT_LABEL = "swarm.boot";
+    private static final String ATTEMPTS_LABEL = "swarm.attempts";
 
     /// One task. `boot` is the last one in which it ran or was allowed to start, see [TaskBoot].
     public record SavedTask(Task task, TaskStatus status, String boot) { }
@@ -48,7 +49,10 @@ public record SavedTasks(List<SavedTask> tasks) {
                         RecordCodec.fromBytes(Line.class, line.getBytes(StandardCharsets.UTF_8));
                 SortedMap<String, String> labels = new TreeMap<>(read.task.labels());
                 String boot = Objects.requireNonNullElse(labels.remove(BOOT_LABEL), "");
-                tasks.add(new SavedTask(read.task.withLabels(labels), read.status, boot));
+                String attempts = Objects.requireNonNullElse(labels.remove(ATTEMPTS_LABEL), "");
+                TaskStatus status = read.status.withAttempts(
+                        attempts.matches("[0-9]{1,7}") ? Long.parseLong(attempts) : 0);
+                tasks.add(new SavedTask(read.task.withLabels(labels), status, boot));
             }
         }
         return new SavedTasks(tasks);
@@ -58,6 +62,9 @@ public record SavedTasks(List<SavedTask> tasks) {
     static byte[] line(SavedTask saved) {
         SortedMap<String, String> labels = new TreeMap<>(saved.task.labels());
         labels.put(BOOT_LABEL, saved.boot);
+        if (saved.status.attempts() > 0) {
+            labels.put(ATTEMPTS_LABEL, Long.toString(saved.status.attempts()));
+        }
         Task task = saved.task.withLabels(labels);
         if (hasLogin(task)) {
             task = task.withSpec(

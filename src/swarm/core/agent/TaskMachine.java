@@ -62,7 +62,7 @@ final class TaskMachine {
     private static final int REPAIRS_MAX = 2;
 
     private final ObservedContainer observed;
-    private final LocalRestarts restarts;
+    private final LocalRestarts restarts = new LocalRestarts();
     private final TaskBoot boot;
     private final StopDelay stopDelay = new StopDelay();
     private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
@@ -107,7 +107,7 @@ final class TaskMachine {
         this.status = savedTask.status();
         this.enteredAt = now;
         this.observed = new ObservedContainer(doubted);
-        this.restarts = new LocalRestarts(status().run(), now);
+        restarts.onAttempts(status.attempts(), now);
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
@@ -122,9 +122,10 @@ final class TaskMachine {
             observed.markStale();
         }
         if (now >= rerunAt(alone)) {
-            restarts.began(now);
+            status = status.withAttempts(LocalRestarts.attemptsAfter(task, status));
             startOver(wallClock, status().run() + 1);
         }
+        restarts.onAttempts(status.attempts(), now);
         if (needsNewContainer()) {
             recreate(wallClock);
         }
@@ -355,6 +356,7 @@ final class TaskMachine {
         if (assigned.status().newerThan(status())) {
             run.onRecorded(assigned.state());
         }
+        status = status.withAttempts(assigned.status().attempts());
         if (assigned.status().run() > status().run()) {
             status = assigned.status();
             observed.markStale();
@@ -511,7 +513,7 @@ final class TaskMachine {
     private long rerunAt(boolean alone) {
         boolean hasEnded = state().terminal() && settled();
         boolean mayRerun = alone && hasEnded && boot.confirmed() && !forgotten;
-        return mayRerun ? restarts.dueAt(task, state(), enteredAt) : Long.MAX_VALUE;
+        return mayRerun ? restarts.dueAt(task, status, enteredAt) : Long.MAX_VALUE;
     }
 
     private TaskState state() {
@@ -555,7 +557,8 @@ final class TaskMachine {
 
     /// Begins a new run in the state PREPARING, where the container of the previous run is removed.
     private void startOver(Instant wallClock, long number) {
-        move(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(number));
+        move(TaskStatus.of(wallClock, TaskState.PREPARING, "preparing").withRun(number)
+                .withAttempts(status.attempts()));
         run = new TaskRun(observed, boot);
     }
 

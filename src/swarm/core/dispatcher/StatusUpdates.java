@@ -27,7 +27,8 @@ final class StatusUpdates {
             latestView.task(statusReport.task()).map(task -> updated.getOrDefault(task.id(), task))
                     .filter(task -> isNewer(node, task, statusReport))
                     .ifPresent(task -> updated.put(task.id(),
-                            task.withStatus(statusReport.status().withAppliedAt(wallClock))));
+                            task.withStatus(statusReport.status().withAppliedAt(wallClock)
+                                    .withAttempts(task.status().attempts()))));
         }
         return updated.values().stream().<Change>map(Change.TaskUpdate::new).toList();
     }

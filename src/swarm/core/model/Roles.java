@@ -32,9 +32,10 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
     }
 
     /// `attempts` are within the restart policy's window, and `expired` have left it. `waitedMs` is
-    /// the part of the restart delay that is over.
-    public record Restarts(Phase phase, long attempts, long expired, long waitedMs) {
-        public static final Restarts NONE = new Restarts(Phase.OPEN, 0, 0, 0);
+    /// the part of the restart delay that is over. `counted` is the part of the current task's
+    /// [TaskStatus#attempts] that the slot has counted.
+    public record Restarts(Phase phase, long attempts, long expired, long waitedMs, long counted) {
+        public static final Restarts NONE = new Restarts(Phase.OPEN, 0, 0, 0, 0);
     }
 
     /// Whether a further task of the slot's version may start: now, after the delay, or never.

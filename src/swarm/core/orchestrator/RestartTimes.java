@@ -8,8 +8,8 @@ import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotTimers;
 import swarm.core.store.Moment;
 
-/// Stores in a slot that its restart delay is over, and that attempts have left their window.
-/// (swarmkit manager/orchestrator/restart)
+/// Stores in a slot that its restart delay is over, that its agent has used attempts, and that
+/// attempts have left their window. (swarmkit manager/orchestrator/restart)
 ///
 /// A new leader begins a short delay again, and finds in the slot how much of a long one is over.
 /// It counts the attempts that are still within their window as just made.
@@ -22,7 +22,7 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
     private static final long SOON_MS = 60_000;
 
     SlotState apply(SlotState slot) {
-        Roles.Restarts restarts = slot.roles().restarts();
+        Roles.Restarts restarts = withAgentRestarts(slot);
         if (restarts.attempts() > 0 && !slot.finished()) {
             restarts = afterWindow(restarts, slot);
         }
@@ -30,6 +30,17 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
             restarts = afterDelay(restarts, slot);
         }
         return slot.withRoles(slot.roles().withRestarts(restarts));
+    }
+
+    private static Roles.Restarts withAgentRestarts(SlotState slot) {
+        Roles.Restarts restarts = slot.roles().restarts();
+        long reported = slot.current().map(task -> task.status().attempts()).orElse(0L);
+        long added = reported - restarts.counted();
+        if (added <= 0) {
+            return restarts;
+        }
+        return new Roles.Restarts(restarts.phase(), restarts.attempts() + added, restarts.expired(),
+                restarts.waitedMs(), reported);
     }
 
     private Roles.Restarts afterWindow(Roles.Restarts restarts, SlotState slot) {
@@ -41,7 +52,7 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
             }
         }
         return new Roles.Restarts(restarts.phase(), restarts.attempts() - expired,
-                restarts.expired() + expired, restarts.waitedMs());
+                restarts.expired() + expired, restarts.waitedMs(), restarts.counted());
     }
 
     private Roles.Restarts afterDelay(Roles.Restarts restarts, SlotState slot) {
@@ -62,9 +73,10 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
         }
         if (stepMs < leftMs) {
             return new Roles.Restarts(Roles.Phase.DELAYED, restarts.attempts(), restarts.expired(),
-                    restarts.waitedMs() + stepMs);
+                    restarts.waitedMs() + stepMs, restarts.counted());
         }
-        return new Roles.Restarts(Roles.Phase.OPEN, restarts.attempts(), restarts.expired(), 0);
+        return new Roles.Restarts(Roles.Phase.OPEN, restarts.attempts(), restarts.expired(), 0,
+                restarts.counted());
     }
 
     private static boolean failsOften(SlotState slot, long delayMs) {

@@ -107,7 +107,7 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
         RestartPolicy policy = last.spec().restart();
         long ends = ends(last);
         if (last.shouldStop() && tasks.getLast().shouldStop()) {
-            return new Roles.Restarts(phaseAfter(last, ends), ends, 0, 0);
+            return new Roles.Restarts(phaseAfter(last, ends), ends, 0, 0, 0);
         }
         boolean delayed = candidate.isPresent() && last.shouldStop() && last.endedByItself();
         long waitedMs = 0;
@@ -116,7 +116,7 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
             delayed = candidate.isPresent() && leftMs > 0;
             waitedMs = delayed ? Math.max(0, policy.delayNs() / NANOS_PER_MS - leftMs) : 0;
         }
-        return new Roles.Restarts(delayed ? Phase.DELAYED : Phase.OPEN, ends, 0, waitedMs);
+        return new Roles.Restarts(delayed ? Phase.DELAYED : Phase.OPEN, ends, 0, waitedMs, 0);
     }
 
     /// Returns how many former tasks of a version have ended by themselves, if that is limited.

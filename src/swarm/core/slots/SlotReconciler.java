@@ -70,7 +70,9 @@ public final class SlotReconciler {
     private void take(Step step, StoredSlot before, StoredSlot after) {
         Optional<Task> candidate = slot.candidate();
         if (step == Step.START) {
-            put(candidate.orElseThrow()
+            Task task = candidate.orElseThrow();
+            long used = before.changesVersion() ? 0 : before.attempts();
+            put(task.withStatus(task.status().withAttempts(used))
                     .withDesired(slot.service().isJob() ? TaskState.COMPLETE : TaskState.RUNNING));
         }
         slot = slot.withRoles(roles(before, after));
@@ -88,7 +90,9 @@ public final class SlotReconciler {
 
     private Roles roles(StoredSlot before, StoredSlot after) {
         Roles roles = slot.roles();
+        long counted = roles.restarts().counted();
         if (after.current().isPresent() && !after.current().equals(before.current())) {
+            counted = slot.candidate().orElseThrow().status().attempts();
             roles = roles.withOwn(
                     new Roles.OwnSpec(after.version(), after.current(), Optional.empty()));
         }
@@ -99,7 +103,7 @@ public final class SlotReconciler {
                 .withTasks(after.current(),
                         after.candidate().map(task -> new Roles.Candidate(task.id(), fit)))
                 .withRestarts(new Roles.Restarts(after.phase(), after.attempts(),
-                        roles.restarts().expired(), waitedMs));
+                        roles.restarts().expired(), waitedMs, counted));
     }
 
     /// Before the first step, only a slot of an earlier release can have such tasks.

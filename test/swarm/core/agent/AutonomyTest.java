@@ -10,10 +10,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import sim.AgentWorld;
 import sim.TestObjects;
+import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.Change;
@@ -100,6 +102,35 @@ class AutonomyTest {
         world.cut(host, false);
         world.run(3_000);
         assertEquals("2 FAILED", reportedStatus());
+    }
+
+    @Test
+    void attemptsOfEarlierTasksCountAlsoAfterARestartOfTheDaemon() {
+        begin(task(RestartPolicy.Condition.ANY, 3).withDesired(TaskState.READY));
+        Task prepared = world.task("t1");
+        world.change(List.of(new Change.Update(prepared.withDesired(TaskState.RUNNING)
+                .withStatus(prepared.status().withAttempts(2)))));
+        world.run(2_000);
+        cutOff();
+        for (int kill = 0; kill < 3; kill++) {
+            world.killAgent(host);
+            world.startAgent(host);
+            host.engine().kill("web.1.t1");
+            world.run(15_000);
+        }
+        assertEquals(2, host.engine().starts("web.1.t1"));
+        world.cut(host, false);
+        world.run(10_000);
+        assertEquals(3, world.task("t1").status().attempts());
+    }
+
+    @Test
+    void restartAfterAnInterruptionUsesNoAttempt() {
+        Task task = task(RestartPolicy.Condition.ANY, 1);
+        TaskStatus failed = task.status().ended(task.createdAt(), TaskState.FAILED, "255");
+        assertEquals(1, LocalRestarts.attemptsAfter(task, failed));
+        assertEquals(0, LocalRestarts.attemptsAfter(task,
+                failed.withProblem(Problem.Kind.INTERRUPTED.of("255"))));
     }
 
     @Test

@@ -178,6 +178,20 @@ final class RestarterTest {
         assertEquals(List.of(), leader.desired(web));
     }
 
+    @Test void attemptsTravelWithTheTaskAndThoseOfItsAgentCountOnce() {
+        ServiceId web = service("'MaxAttempts':3,'Delay':100000000");
+        failAndStart(web);
+        Task second = newest(web);
+        assertEquals(1, second.status().attempts());
+        leader.write(new Change.TaskUpdate(
+                second.withStatus(second.status().withRun(2).withAttempts(2))));
+        leader.elect();
+        failAndStart(web);
+        assertEquals(3, newest(web).status().attempts());
+        end(web, TaskState.FAILED);
+        assertEquals(List.of(), leader.desired(web));
+    }
+
     @Test void newLeaderCountsTheSameAttempts() {
         ServiceId web = service("'MaxAttempts':2,'Delay':100000000");
         failAndStart(web);
