@@ -16,8 +16,8 @@ import swarm.core.model.NodeId;
 public record Facts(Service service, Policy own, Policy next, Task current, Task candidate,
         List<Task> stopping, Map<NodeId, NodeState> nodes, boolean homeWaitOver) {
 
-    /// The service's present demands. A global slot has a `fixedNode`. The updater `holdsRestarts`
-    /// of a version that it rolls back, or will roll back after one more failure.
+    /// The service's present demands. A global slot has a `fixedNode`. It `holdsRestarts` of a
+    /// version that is being rolled back, or has just failed in an update that may roll back.
     public record Service(boolean wantsSlot, boolean isJob, Optional<NodeId> fixedNode,
             boolean startsFirst, boolean holdsRestarts) {
 

@@ -17,16 +17,21 @@ import swarm.core.planner.Facts.Task;
 /// another task, the slot gets one `candidate`, which is placed, prepared, started and promoted. A
 /// candidate that no longer fits is dropped. An update, a rollback or a rebalance gives the slot a
 /// turn. The turn's version, `next`, becomes the slot's own only with the promotion, so a turn that
-/// is returned has changed nothing. Without a turn, `next` is `own`.
+/// is returned leaves the old version. Without a turn, `next` is `own`.
 ///
-/// After STOP another task follows at once, and after RESTART with a delay. COMPLETE, GIVE_UP and
-/// ABANDON finish the slot: only another version runs in it again. The first START with local data
-/// stores the slot's home.
+/// After STOP another task follows at once, and after RESTART with a delay. RETRY replaces a failed
+/// candidate, also with a delay. COMPLETE, GIVE_UP and ABANDON finish the slot: only another
+/// version runs in it again. The first START with local data stores the slot's home. A home that
+/// an update excludes is kept as `beforeUpdate`, until the next update.
 ///
 /// Time arrives as facts: a node that stays DOWN becomes GONE, a DRAINING one becomes DRAINED, and
-/// a task that has been RUNNING for 30 seconds is PROVED. A candidate is REJECTED by its node,
-/// REFUSED if only its turn keeps it from finding one, and BLOCKED if it needs an old task's room.
-/// A policy `runsOnce` if its restart condition is `none`.
+/// a task that has been RUNNING for 30 seconds is PROVED. `homeWaitOver` holds from the end of the
+/// wait for a lost home until that is back. A service `holdsRestarts` of a version that may be
+/// rolled back.
+///
+/// A candidate is REJECTED if its node cannot prepare or start it, REFUSED if only its turn keeps
+/// it from finding a node, and BLOCKED if it needs an old task's room. A policy `runsOnce` if its
+/// restart condition is `none`; that of a job is never `any`.
 ///
 /// Departs: Docker stops the old task before the new one has a node or its image. It also stops
 /// the tasks of a lost or drained node at once (moby issue 34139).
