@@ -27,6 +27,9 @@ final class SpecChange {
         } else if (slot.isOutdated() && lastTaskIsAsGood(slot)) {
             slot = renumbered(slot);
         }
+        if (pauseEndsTurn(slot)) {
+            return slot.withoutProgress();
+        }
         return needsMonitoring(slot) ? slot.withStage(Stage.MONITOR) : slot;
     }
 
@@ -99,6 +102,16 @@ final class SpecChange {
                 samePlacement ? Optional.empty() : Optional.of(placement));
         return slot.withRoles(roles.withOwn(own).withHome(new Roles.HomeState(home.moved(),
                 home.claimant(), Optional.empty(), home.waited()))).withoutProgress();
+    }
+
+    /// A paused update stops no further task, however late a new one is prepared.
+    private static boolean pauseEndsTurn(SlotState slot) {
+        if (!slot.service().updatePaused() || !slot.roles().isAt(Stage.TURN)) {
+            return false;
+        }
+        boolean started =
+                slot.candidate().filter(task -> task.desiredState() != TaskState.READY).isPresent();
+        return slot.isOutdated() && slot.current().isPresent() && !started;
     }
 
     /// An update also monitors the tasks of its version that it has not asked for, such as

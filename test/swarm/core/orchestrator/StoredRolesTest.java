@@ -117,4 +117,14 @@ final class StoredRolesTest {
         db.leader.update(DB, DataFixture.spec(1, "j", most, DataFixture.START_FIRST));
         db.assertWaitsForTheFirstTask();
     }
+
+    @Test void pausedUpdateStopsNoFurtherTask() {
+        String both = "'UpdateConfig':{'Parallelism':2}";
+        DataFixture db = new DataFixture(stateless(2, "i", "", both));
+        List<Task> before = db.running();
+        db.leader.update(DB, stateless(2, "bad", "", both));
+        db.leader.report(db.newest(), TaskState.REJECTED);
+        db.run(10_000);
+        assertEquals(before, db.running());
+    }
 }
