@@ -1,0 +1,267 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import swarm.core.api.ApiResponse;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.json.Json;
+
+/// Stories in which a slot must know its version, the roles of its tasks, and whose turn it is.
+/// They observe only what a client can. The service `app` begins on `n1`.
+final class PlannedSlotsTest {
+    private static final String NEVER_RESTARTED = "'Condition':'none'";
+    private static final String LONG_DELAY = "'Delay':40000000000";
+    private static final String START_FIRST = "'Order':'start-first'";
+    private static final String PAUSE = "'FailureAction':'pause'";
+
+    private final LeaderFixture leader = LeaderFixtures.all();
+    private final NodeId n1 = leader.node("n1");
+    private ServiceId app;
+    /// The image that no node can pull.
+    private String missingImage = "missing";
+
+    @Test void finishedWorkIsNotRepeatedAfterAFailedRebalance() {
+        start(2, "'Condition':'on-failure'", PAUSE);
+        failRebalance(leader.node("n2"));
+        running().forEach(task -> leader.report(task, TaskState.COMPLETE));
+        run(60);
+        assertEquals(List.of(), images());
+    }
+
+    @Test void aCrashedTaskIsReplacedAfterFailedRebalances() {
+        start(2, "'MaxAttempts':1", PAUSE);
+        NodeId n2 = leader.node("n2");
+        failRebalance(n2);
+        failRebalance(n2);
+        crashAll();
+        run(10);
+        assertEquals(List.of("old", "old"), images());
+    }
+
+    @Test void oldReplicasRestartInTheirOwnVersionWhileAnUpdateIsPaused() {
+        start(3, "", PAUSE);
+        deploy("missing");
+        run(20);
+        assertEquals("paused", updateState());
+        crashAll();
+        run(10);
+        assertEquals(List.of("old", "old", "old"), images());
+        assertEquals("paused", updateState());
+    }
+
+    @Test void aHealthyTaskDoesNotStopForASuccessorThatMustStillWait() {
+        start(1, LONG_DELAY, "'FailureAction':'continue'");
+        deploy("new");
+        leader.report(newest(), TaskState.REJECTED);
+        for (int second = 0; second < 60; second++) {
+            run(1);
+            assertEquals(1, running().size(), "running tasks in second " + second);
+        }
+        assertEquals(List.of("new"), images());
+    }
+
+    @Test void aNewLeaderKeepsTheDelayOfAnUpdate() {
+        start(2, "", "'Delay':60000000000");
+        deploy("new");
+        run(10);
+        leader.elect();
+        run(45);
+        assertEquals(List.of("new", "old"), images());
+        run(20);
+        assertEquals(List.of("new", "new"), images());
+    }
+
+    @Test void theFirstDeployAfterARegistrysOutageCompletes() {
+        start(2, LONG_DELAY, PAUSE);
+        missingImage = "new";
+        deploy("new");
+        run(10);
+        assertEquals("paused", updateState());
+        missingImage = "missing";
+        deploy("new");
+        run(120);
+        assertEquals("completed", updateState());
+        assertEquals(List.of("new", "new"), images());
+    }
+
+    @Test void aTaskThatIsNeverRestartedEndsOnADeadHostAndIsNotRepeated() {
+        start(1, NEVER_RESTARTED, PAUSE);
+        leader.node("n2");
+        leader.setStatus(n1, Node.State.DOWN);
+        run(25);
+        assertEquals(1, leader.desired(app).size());
+        run(10);
+        assertEquals(0, leader.desired(app).size());
+        assertEquals(1, leader.tasks(app).size());
+    }
+
+    @Test void anUpdateThatLosesANewTaskWhichIsNeverRestartedPausesAndKeepsTheReplica() {
+        NodeId n2 = loseTheStartingTaskOfAnUpdate();
+        run(60);
+        assertEquals("paused", updateState());
+        leader.setStatus(n2, Node.State.READY);
+        run(10);
+        assertEquals(List.of("old"), images());
+    }
+
+    @Test void removingTheNodeOfSuchATaskCostsNoReplica() {
+        ask("DELETE", "/nodes/" + loseTheStartingTaskOfAnUpdate().text() + "?force=1", "");
+        run(60);
+        assertEquals(List.of("old"), images());
+        assertEquals("paused", updateState());
+    }
+
+    @Test void theOldTaskOfALostNodeIsReplacedAfterAnUpdateHasUsedUpItsAttempts() {
+        start(1, "'MaxAttempts':1", "'FailureAction':'continue'");
+        deploy("missing");
+        run(60);
+        assertEquals("paused", updateState());
+        leader.node("n2");
+        leader.setStatus(n1, Node.State.DOWN);
+        run(10);
+        assertEquals(List.of("old"), images());
+    }
+
+    @Test void aPinnedSlotStaysWhereItsFirstTaskWasAllowedToStart() {
+        leader.configure(5, true);
+        create(1, "{'Type':'volume','Source':'rows','Target':'/d'}", "", PAUSE);
+        leader.report(newest(), TaskState.READY);
+        assertEquals(TaskState.RUNNING, newest().desiredState());
+        leader.node("n2");
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        run(300);
+        assertEquals(List.of(), images());
+        leader.setStatus(n1, Node.State.READY);
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        run(10);
+        assertEquals(n1, running().getFirst().nodeId().orElseThrow());
+    }
+
+    @Test void aTaskThatIsDrainedBeforeItIsHealthySaysWhyItIsNotRepeated() {
+        create(1, "", NEVER_RESTARTED, PAUSE);
+        leader.report(newest(), TaskState.READY);
+        leader.report(newest(), TaskState.STARTING);
+        leader.node("n2");
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        run(60);
+        assertEquals(List.of(), images());
+        assertNotEquals("", ask("GET", "/tasks/" + newest().id().text(), "").obj("Status")
+                .str("Err"));
+    }
+
+    @Test void scalingDownOnSharedStorageKeepsTheRunningTask() {
+        leader.node("n2");
+        create(2, DataFixture.NFS, "", PAUSE);
+        run(1);
+        Task second = running().getLast();
+        leader.setStatus(running().getFirst().nodeId().orElseThrow(), Node.State.DOWN);
+        run(5);
+        change("\"Replicas\":2", "\"Replicas\":1");
+        run(60);
+        assertEquals(List.of(second.id()), running().stream().map(Task::id).toList());
+    }
+
+    private NodeId loseTheStartingTaskOfAnUpdate() {
+        start(1, NEVER_RESTARTED, START_FIRST);
+        NodeId n2 = leader.node("n2");
+        leader.setStatus(n1, Node.Availability.PAUSE);
+        deploy("new");
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        leader.report(newest(), TaskState.READY);
+        leader.report(newest(), TaskState.STARTING);
+        leader.setStatus(n2, Node.State.DOWN);
+        return n2;
+    }
+
+    private void failRebalance(NodeId target) {
+        List<Task> before = running();
+        Json.Obj plan = ask("GET", "/swarm/rebalance/plan", "");
+        assertFalse(plan.arr("Moves").isEmpty());
+        leader.rejecting.add(target);
+        ask("POST", "/swarm/rebalance", plan.text());
+        run(30);
+        leader.rejecting.clear();
+        assertEquals(before, running());
+    }
+
+    private void start(int replicas, String restart, String update) {
+        create(replicas, "", restart, update);
+        run(1);
+        assertEquals(replicas, running().size());
+    }
+
+    private void create(int replicas, String mount, String restart, String update) {
+        app = new ServiceId(ask("POST", "/services/create", """
+                {'Name':'app','Mode':{'Replicated':{'Replicas':%d}},'TaskTemplate':{
+                'ContainerSpec':{'Image':'old','Mounts':[%s]},'RestartPolicy':{%s}},
+                'UpdateConfig':{'Parallelism':1,%s}}""".formatted(replicas, mount, restart, update))
+                .str("ID"));
+    }
+
+    private void deploy(String image) {
+        change("\"Image\":\"[^\"]*\"", "\"Image\":\"" + image + "\"");
+    }
+
+    /// Updates the service, with a pattern replaced in the JSON of its spec.
+    private void change(String pattern, String replacement) {
+        Json.Obj service = ask("GET", "/services/app", "");
+        ask("POST", "/services/app/update?version=" + service.obj("Version").num("Index"),
+                service.obj("Spec").text().replaceFirst(pattern, replacement));
+    }
+
+    private Json.Obj ask(String method, String target, String body) {
+        ApiResponse answer = LeaderFixtures.ask(leader, method, target, body);
+        assertTrue(answer.status() < 300, answer::message);
+        return Json.parseOrNull(answer.body()).asObj();
+    }
+
+    private void crashAll() {
+        running().forEach(task -> leader.report(task, TaskState.FAILED));
+    }
+
+    private void run(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            while (!unpullable().isEmpty()) {
+                leader.report(unpullable().getFirst(), TaskState.REJECTED);
+            }
+            leader.runAgents(missingImage);
+            leader.pass(1_000);
+        }
+    }
+
+    private List<Task> unpullable() {
+        return leader.desired(app).stream().filter(task -> task.state() == TaskState.ASSIGNED
+                && task.spec().container().image().equals(missingImage)).toList();
+    }
+
+    /// Returns the tasks that run on nodes that are up, by slot.
+    private List<Task> running() {
+        return leader.tasks(app).stream().filter(task -> task.state() == TaskState.RUNNING
+                        && !leader.view.nodeOf(task).orElseThrow().down())
+                .sorted(Comparator.comparing(Task::slot)).toList();
+    }
+
+    private List<String> images() {
+        return running().stream().map(task -> task.spec().container().image()).toList();
+    }
+
+    private Task newest() {
+        return leader.tasks(app).stream().max(Task.BY_AGE).orElseThrow();
+    }
+
+    private String updateState() {
+        return ask("GET", "/services/app", "").obj("UpdateStatus").str("State");
+    }
+}
