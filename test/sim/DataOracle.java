@@ -7,17 +7,15 @@ import java.util.TreeSet;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
-import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
 
-/// Checks one service of the [DataUser], from the committed state:
+/// Checks one service of the [DataUser], from its tasks and their nodes:
 /// - A slot leaves the node with its data, or a node on which its task may still write, only if
 ///   that was drained, removed, excluded, or lost for long. A node that rejects it counts as lost.
-/// - A healthy task is not stopped for a replacement that has not proved itself, and the stored
-///   location moves only to one that has.
+/// - A healthy task is stopped only for a prepared successor, in an update or after its wait.
 /// - A rollback returns to the data.
 /// - At rest a slot is with its data, if its program needs that or it had no reason to leave.
 ///
@@ -25,6 +23,8 @@ import swarm.core.store.View;
 final class DataOracle {
     /// The part of the time of proof that is demanded: a leader counts before it has committed.
     private static final long PROOF_US = 10_000_000;
+    /// A task that has run for this time under one leader has certainly proved itself.
+    private static final long CERTAIN_US = 40_000_000;
 
     /// A slot as it was when last seen with one running task on the available node with its data.
     private static final class Settled {
@@ -63,8 +63,14 @@ final class DataOracle {
     private final TreeSet<TaskId> stopped = new TreeSet<>();
     /// The tasks that ran after the last entry.
     private final TreeMap<TaskId, Run> runs = new TreeMap<>();
-    /// The slots and nodes on which a task has proved itself since the location last moved there.
-    private final TreeSet<String> proofs = new TreeSet<>();
+    /// For each slot, the nodes that can be its home: that of its first start, and those on which
+    /// a task may have proved itself since the home was last certain.
+    private final TreeMap<Long, TreeSet<NodeId>> homes = new TreeMap<>();
+    /// The same before the update that has set a constraint.
+    private final TreeMap<Long, List<NodeId>> formerHomes = new TreeMap<>();
+    /// The number of leaders so far, and since when the last one leads, in virtual µs.
+    private long leaders;
+    private long leaderSinceUs;
     /// The state after the last entry.
     private View last = View.empty();
 
@@ -92,8 +98,16 @@ final class DataOracle {
     /// Returns whether the program of a slot finds its data on a node. If the node with the data is
     /// removed, the operator has restored a backup on all others.
     boolean findsData(long slot, NodeId node) {
-        return Optional.ofNullable(slots.get(slot)).map(its -> its.node.id())
-                .filter(home -> !home.equals(node)).flatMap(last::node).isEmpty();
+        return !slots.containsKey(slot) || homesOf(slot).contains(node)
+                || homesOf(slot).stream().anyMatch(home -> last.node(home).isEmpty());
+    }
+
+    private TreeSet<NodeId> homesOf(long slot) {
+        return homes.computeIfAbsent(slot, _ -> new TreeSet<>());
+    }
+
+    private boolean isCertainlyAtHome(Task task) {
+        return List.copyOf(homesOf(task.slot())).equals(task.nodeId().stream().toList());
     }
 
     Optional<String> whyNotAtRest() {
@@ -112,7 +126,8 @@ final class DataOracle {
     }
 
     private void check(Service service, List<Task> tasks, View view) {
-        followRuns(tasks);
+        followFirstStarts(tasks);
+        followRuns(service, tasks);
         slots.values().forEach(slot -> follow(slot, tasks, view));
         origins.values().forEach(slot -> follow(slot, tasks, view));
         followConstraint(service);
@@ -129,20 +144,39 @@ final class DataOracle {
             Optional<Node> node = view.nodeOf(task).filter(DataOracle::available);
             if (node.isPresent() && wanted(task) && others.stream().noneMatch(DataOracle::wanted)
                     && task.spec().constraints().equals(service.spec().taskTemplate().constraints())
-                    && (shared() || location(task.slot(), view).equals(task.nodeId()))) {
+                    && (shared() || isCertainlyAtHome(task))) {
                 slots.put(task.slot(), new Settled(task, node.get(), world.time.nowUs()));
             }
         }
-        for (long slot = 1; slot <= plan.replicas(); slot++) {
-            checkLocation(slot, view);
+    }
+
+    /// Until a slot has run, any task that was allowed to start may be the first that has written.
+    private void followFirstStarts(List<Task> tasks) {
+        for (Task task : tasks) {
+            if (task.desiredState() == TaskState.RUNNING && !slots.containsKey(task.slot())) {
+                task.nodeId().ifPresent(homesOf(task.slot())::add);
+            }
         }
     }
 
-    private void followRuns(List<Task> tasks) {
+    private void followRuns(Service service, List<Task> tasks) {
         int leaps = world.faults.counts().getOrDefault(ClusterFaults.Kind.CLOCK_LEAP, 0);
         long nowUs = world.time.nowUs();
-        runs.values().stream().filter(run -> nowUs - run.sinceUs >= PROOF_US || leaps > run.leaps)
-                .forEach(run -> proofs.add(place(run.task)));
+        if (leaders != world.oracle.leaders()) {
+            leaders = world.oracle.leaders();
+            leaderSinceUs = nowUs;
+        }
+        for (Run run : runs.values()) {
+            boolean undisputed = last.task(run.task.id()).filter(DataOracle::wanted)
+                    .flatMap(last::nodeOf).filter(DataOracle::available).isPresent()
+                    && !service.rollingBack();
+            if (undisputed && nowUs - Math.max(run.sinceUs, leaderSinceUs) >= CERTAIN_US) {
+                homesOf(run.task.slot()).clear();
+            }
+            if (nowUs - run.sinceUs >= PROOF_US || leaps > run.leaps) {
+                homesOf(run.task.slot()).add(run.task.nodeId().orElseThrow());
+            }
+        }
         List<Task> running =
                 tasks.stream().filter(its -> its.state() == TaskState.RUNNING).toList();
         runs.keySet().retainAll(running.stream().map(Task::id).toList());
@@ -168,11 +202,12 @@ final class DataOracle {
         boolean before = last.service(service.id()).filter(DataOracle::constrained).isPresent();
         if (constrained(service) && !before) {
             origins.putAll(slots);
+            homes.forEach((slot, nodes) -> formerHomes.put(slot, List.copyOf(nodes)));
         } else if (before && !constrained(service)) {
             slots.values().stream().filter(slot -> origins.get(slot.task.slot()) != slot)
                     .forEach(slot -> slot.givenUp = true);
             slots.putAll(origins);
-            origins.values().forEach(origin -> proofs.add(place(origin.task)));
+            formerHomes.forEach((slot, nodes) -> homesOf(slot).addAll(nodes));
             origins.clear();
         }
     }
@@ -196,45 +231,13 @@ final class DataOracle {
                 || task.status().run() > 0) {
             return;
         }
-        List<Task> later = others.stream().filter(other -> newer(other, task)).toList();
-        boolean proved = later.stream().anyMatch(other -> proofs.contains(place(other)));
-        boolean prepared =
-                later.stream().anyMatch(other -> wanted(other) && isPreparedInPlaceOf(slot, other));
-        // A stop-first update begins again if it has lost the node of its new task.
-        boolean elsewhere = !prepared && later.stream().anyMatch(other -> wanted(other)
-                && (plan.overlaps() || last.nodeOf(other).filter(Node::down).isEmpty())
-                && other.nodeId().isPresent() && !other.nodeId().equals(task.nodeId())
-                && (shared() ? slot.node.down() : !other.nodeId().equals(
-                        location(task.slot(), last)) && !service.rollingBack()));
-        boolean asked = !task.spec().equals(service.spec().taskTemplate()) && !elsewhere;
-        Violation.unless(proved || asked,
-                task.containerName() + " was shut down, and no replacement has proved itself");
-    }
-
-    /// Returns whether a stop-first update has excluded a slot's node, and prepared this task.
-    private boolean isPreparedInPlaceOf(Settled slot, Task task) {
-        return !plan.overlaps() && !task.spec().allows(slot.node)
-                && (task.state() == TaskState.READY || task.state() == TaskState.STARTING);
-    }
-
-    private void checkLocation(long slot, View view) {
-        Optional<NodeId> before = location(slot, last);
-        Optional<NodeId> now = location(slot, view);
-        Violation.unless(!shared() || now.isEmpty(), "shared data has a location");
-        if (before.isPresent() && !before.equals(now)) {
-            boolean back = view.slotRecord(key(slot)).orElseThrow().move().isEmpty()
-                    && view.serviceNamed(plan.name()).filter(DataOracle::constrained).isEmpty();
-            Violation.unless(proofs.remove(slot + " " + now) || back,
-                    "the data of " + plan.name() + "." + slot + " has moved without proof");
-        }
-    }
-
-    private Optional<NodeId> location(long slot, View view) {
-        return view.slotRecord(key(slot)).flatMap(SlotRecord::home);
-    }
-
-    private String key(long slot) {
-        return plan.name() + "/" + slot;
+        boolean succeeded = others.stream().anyMatch(other -> newer(other, task) && wanted(other)
+                && !other.state().before(TaskState.READY));
+        Violation.unless(succeeded,
+                task.containerName() + " was shut down, and no successor is prepared");
+        boolean updated = !task.spec().equals(service.spec().taskTemplate());
+        Violation.unless(updated || slot.awaited,
+                task.containerName() + " was shut down before its wait was over");
     }
 
     private boolean shared() {

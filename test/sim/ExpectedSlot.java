@@ -1,6 +1,7 @@
 package sim;
 
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// What a user expects of one slot, from the operations so far and from its containers. An
 /// operation allows exceptions, which last until the swarm is at rest again.
@@ -8,7 +9,8 @@ final class ExpectedSlot {
     /// A slot has a new home when its task has run there for this time.
     static final long NEW_HOME_MS = 30_000;
 
-    /// Whether the slot gets a container when it has none.
+    /// Whether the slot gets a container when it has none. MAY needs an end of its last task that
+    /// can have finished the slot, and is decided by the next rest.
     enum Runs { MUST, MAY, NEVER }
 
     final Workload service;
@@ -25,12 +27,23 @@ final class ExpectedSlot {
     private int failuresBefore;
     private boolean finishedBefore;
 
-    /// Whether it has got its first home since the last rest. The managers may not know that.
-    boolean firstHome;
-    /// Whether an update has asked for other containers.
+    /// The host of its newest task, until the container starts.
+    Optional<SimHost> nextHost = Optional.empty();
+    /// Whether that task has been allowed to start.
+    boolean nextMayStart;
+    /// Whether its task of the last update has failed and need not be tried again.
+    boolean mayStayOutdated;
+
+    /// Whether an update has asked for other containers in place of the outdated ones.
     boolean updated;
-    /// Whether it has had to give up its host, so that its container may be replaced.
-    boolean displaced;
+    /// The names of the containers that an operation has asked to replace.
+    final TreeSet<String> replaced = new TreeSet<>();
+    /// Whether scaling down may remove it.
+    boolean surplus;
+    /// Whether an operation has concerned the host of one of its tasks.
+    boolean disturbed;
+    /// The numbers of the hosts that it has had to give up.
+    final TreeSet<Integer> givenUp = new TreeSet<>();
     /// Whether its host was lost for longer than it waits, so that it may run twice at once.
     boolean lost;
     /// Until when it may start away from its home, in virtual ms.
@@ -42,6 +55,8 @@ final class ExpectedSlot {
     /// The bounds of its next start, in virtual ms.
     long startFrom;
     long startBy = Workload.FOREVER;
+    /// Whether that start waits for the end of a host operation.
+    private boolean suspended;
 
     ExpectedSlot(Workload service, String name) {
         this.service = service;
@@ -52,8 +67,8 @@ final class ExpectedSlot {
         return Long.parseLong(name.substring(name.indexOf('.') + 1));
     }
 
-    long waitMs(boolean pinVolumes) {
-        return service.waitMs(pinVolumes, firstHome ? Workload.Data.SHARE : service.data);
+    boolean displaced() {
+        return !givenUp.isEmpty();
     }
 
     boolean isAwayOn(SimHost host) {
@@ -89,6 +104,12 @@ final class ExpectedSlot {
         }
     }
 
+    /// The slot stays as it was if the update runs out of attempts.
+    void onUpdateMayFail() {
+        mayStayOutdated = true;
+        onRollback();
+    }
+
     /// The slot may be as it was before the update, which need not have reached it.
     void onRollback() {
         failuresMin = -1;
@@ -96,10 +117,18 @@ final class ExpectedSlot {
         runs = finishedBefore ? Runs.MAY : runs;
     }
 
-    /// As in Docker, a task that must not be restarted need not be replaced either.
-    void displace() {
-        displaced = true;
-        if (!service.restarts() && runs == Runs.MUST) {
+    /// Gives up a host. A task that must not run twice may have run once it was allowed to start.
+    void displace(SimHost host) {
+        givenUp.add(host.number);
+        startFrom = 0;
+        if (!service.restarts() && nextMayStart && nextHost.equals(Optional.of(host))) {
+            mayStayOutdated |= updated;
+            mayFinish();
+        }
+    }
+
+    void mayFinish() {
+        if (runs == Runs.MUST) {
             runs = Runs.MAY;
         }
     }
@@ -111,15 +140,31 @@ final class ExpectedSlot {
         mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts();
     }
 
+    void suspendDeadline() {
+        suspended |= startBy != Workload.FOREVER;
+        startBy = Workload.FOREVER;
+    }
+
+    /// A new leader begins the restart delay again.
+    void resumeDeadline(long fromMs) {
+        if (suspended) {
+            startBy = fromMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
+        }
+    }
+
     void dropStartBounds() {
+        suspended = false;
         startFrom = 0;
         startBy = Workload.FOREVER;
     }
 
     void onRest() {
-        firstHome = false;
         updated = false;
-        displaced = false;
+        replaced.clear();
+        surplus = false;
+        disturbed = false;
+        givenUp.clear();
+        nextHost = Optional.empty();
         lost = false;
         mayLeaveUntil = 0;
         excluded = false;

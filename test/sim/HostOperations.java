@@ -13,7 +13,8 @@ import swarm.json.Json;
 /// tells the oracle what it allows, and ends with all hosts up and active.
 final class HostOperations {
     /// How long a host is away: just below and above the waits of [Workload#waitMs].
-    private static final List<Integer> AWAY_MS = List.of(900, 6_400, 6_400, 12_400, 25_400, 50_400);
+    private static final List<Integer> AWAY_MS =
+            List.of(900, 900, 6_400, 6_400, 6_400, 12_400, 12_400, 25_400, 50_400, 50_400, 130_400);
     /// The managers may miss a host for this much longer than it is away.
     private static final long RECONNECT_MS = 2_000;
     /// A silent node is down after three and a half heartbeats. A wait for data begins then.
@@ -48,14 +49,13 @@ final class HostOperations {
     void performAround(SimHost host, Runnable action) {
         meanwhile = Optional.of(action);
         perform(host, false);
-        act();
     }
 
     private void act() {
         meanwhile.ifPresent(action -> {
             action.run();
             oracle.renewExceptions();
-            oracle.slots().forEach(ExpectedSlot::dropStartBounds);
+            suspendDeadlines();
         });
         meanwhile = Optional.empty();
     }
@@ -75,9 +75,10 @@ final class HostOperations {
         int shortMs = Math.min(awayMs, 6_400);
         world.log(kind + " host " + host.number);
         alone = atRest;
-        if (kind != Kind.PRUNE) {
-            oracle.slots().forEach(ExpectedSlot::dropStartBounds);
+        for (SimHost each : concernedHosts(kind, host)) {
+            oracle.allow(each, slot -> slot.disturbed = true);
         }
+        suspendDeadlines();
         switch (kind) {
             case GAP -> gap(host, awayMs);
             case GAPS -> {
@@ -103,15 +104,33 @@ final class HostOperations {
             case PRUNE -> cluster.hosts().forEach(SimHost::prune);
         }
         world.log("end of " + kind);
+        act();
+        oracle.slots().forEach(slot -> slot.resumeDeadline(cluster.ms() + ELECTION_MS));
+    }
+
+    /// Returns the hosts on which an operation may delay a start. All of them need the leader.
+    private List<SimHost> concernedHosts(Kind kind, SimHost host) {
+        return switch (kind) {
+            case PRUNE, PROMOTE -> List.of();
+            case DRAIN, PAUSE_NODE, RESTART_ENGINE, PAUSE_CONTAINERS -> List.of(host);
+            case DRAIN_ALL, UNLABEL, LOSE_LEADER -> cluster.hosts();
+            case GAP, GAPS, REBOOT, POWER, DRAIN_AND_REBOOT, RESTART_DAEMON ->
+                cluster.leader().orElseThrow().host == host ? cluster.hosts() : List.of(host);
+        };
+    }
+
+    private void suspendDeadlines() {
+        oracle.slots().stream().filter(slot -> slot.disturbed)
+                .forEach(ExpectedSlot::suspendDeadline);
     }
 
     /// Allows the replacement of the tasks that do not wait for a host as long as it is away.
     private void allowLoss(SimHost host, long awayMs) {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
-            long waitMs = slot.waitMs(oracle.pinVolumes);
+            long waitMs = slot.service.waitMs(oracle.pinVolumes);
             if (awayMs + RECONNECT_MS > waitMs) {
-                slot.displace();
+                slot.displace(host);
                 slot.lost = true;
                 slot.release(nowMs + waitMs, nowMs + awayMs + RECONNECT_MS);
             }
@@ -128,7 +147,7 @@ final class HostOperations {
 
     private void expectReplacements(SimHost host, long awayMs) {
         for (ExpectedSlot slot : movable(host)) {
-            long waitMs = slot.waitMs(oracle.pinVolumes);
+            long waitMs = slot.service.waitMs(oracle.pinVolumes);
             long noticeMs = (slot.service.data == Workload.Data.NONE ? 0 : DOWN_MS)
                     + (cluster.leader().orElseThrow().host == host ? ELECTION_MS : 0)
                     + MaintenanceOracle.REACTION_MS;
@@ -153,7 +172,7 @@ final class HostOperations {
     private void reboot(SimHost host, boolean inOrder, long awayMs) {
         allowLoss(host, awayMs);
         expectReplacements(host, awayMs);
-        oracle.allow(host, ExpectedSlot::displace);
+        oracle.allow(host, slot -> slot.displace(host));
         if (inOrder) {
             host.kill("to reboot", false);
             host.engine.down(cluster.ms(), 1, false, true);
@@ -174,7 +193,8 @@ final class HostOperations {
         int pauseMs = world.any(List.of(0, 300));
         for (SimHost host : hosts) {
             long nowMs = cluster.ms();
-            oracle.allow(host, slot -> sendAway(slot, nowMs, drainedMs + hosts.size() * pauseMs));
+            oracle.allow(host,
+                    slot -> sendAway(slot, host, nowMs, drainedMs + hosts.size() * pauseMs));
             world.operator.updateNode(host, "Availability", new Json.Str("drain"));
             world.pass(pauseMs);
         }
@@ -186,8 +206,8 @@ final class HostOperations {
         }
     }
 
-    private void sendAway(ExpectedSlot slot, long fromMs, long forMs) {
-        slot.displace();
+    private void sendAway(ExpectedSlot slot, SimHost host, long fromMs, long forMs) {
+        slot.displace(host);
         if (!slot.service.pinned(oracle.pinVolumes)) {
             slot.release(fromMs, fromMs + forMs + MaintenanceOracle.REACTION_MS);
         }
@@ -228,7 +248,7 @@ final class HostOperations {
                 boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
                 if (service.constraints().contains(RandomSpecs.LABELLED)
                         && (service.global() || service.data == Workload.Data.NONE || !stays)) {
-                    sendAway(slot, nowMs, awayMs);
+                    sendAway(slot, host, nowMs, awayMs);
                 }
             });
             world.operator.updateNode(host, "Labels", Json.obj());

@@ -8,15 +8,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sim.ExpectedSlot.Runs;
 import swarm.core.engine.Container;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 
-/// Checks the containers and volumes of a [MaintenanceWorld] against each [ExpectedSlot]. It knows
-/// nothing of the managers' state.
+/// Checks the containers and volumes of a [MaintenanceWorld] against each [ExpectedSlot]. Of the
+/// managers' state it knows only the node and the desired state of a new task.
 /// - A container is stopped or doubled only if an operation has given a reason.
 /// - A slot that has finished does not run again.
 /// - A slot with local data starts at its home.
 /// - A volume has no two writers, unless the user has asked for them.
 /// - A replacement starts neither too early nor too late.
 /// - At rest each service has its containers, in its last version.
+/// - An update keeps its parallelism and its delay ([UpdateOracle]).
 final class MaintenanceOracle {
     /// A working swarm reacts to an event within this time.
     static final long REACTION_MS = 1_000;
@@ -29,6 +32,10 @@ final class MaintenanceOracle {
 
         boolean current() {
             return version().equals(slot.service.version());
+        }
+
+        private boolean isDisplaced() {
+            return slot.givenUp.contains(host.number);
         }
 
         /// Returns whether the container still exists, in such a state.
@@ -109,9 +116,37 @@ final class MaintenanceOracle {
     /// Extends the exceptions to the slots that an operation has added or revived since.
     void renewExceptions() {
         for (Allowance allowance : exceptions) {
-            slots.stream().filter(slot -> slot.runs != Runs.NEVER
-                    && slot.home.equals(Optional.of(allowance.host))).forEach(allowance.exception);
+            Optional<SimHost> host = Optional.of(allowance.host);
+            for (ExpectedSlot slot : slots) {
+                boolean atHome = slot.runs != Runs.NEVER && slot.home.equals(host);
+                if (atHome || slot.nextHost.equals(host)) {
+                    allowance.exception.accept(slot);
+                }
+            }
         }
+    }
+
+    /// Allows the replacement of those running containers of a slot that `which` selects.
+    void allowReplacement(ExpectedSlot slot, Predicate<Run> which) {
+        runsOf(slot).stream().filter(which).forEach(run -> slot.replaced.add(run.container.name()));
+    }
+
+    private List<Run> runsOf(ExpectedSlot slot) {
+        return running.values().stream().filter(run -> run.slot == slot).toList();
+    }
+
+    /// Notes where a slot's next container is to start.
+    void onTask(Task task) {
+        if (task.shouldStop() || task.state().after(TaskState.READY)
+                || running.containsKey(task.containerName())) {
+            return;
+        }
+        slotOf(task.serviceId().text(), task.containerName()).ifPresent(slot -> {
+            slot.nextHost = world.hosts().stream()
+                    .filter(host -> task.nodeId().equals(Optional.of(host.node))).findFirst();
+            slot.nextMayStart = task.desiredState().after(TaskState.READY);
+            renewExceptions();
+        });
     }
 
     /// Lets the program of a container fail. One that is being stopped uses up no attempt.
@@ -120,11 +155,11 @@ final class MaintenanceOracle {
         run.host.wakeAgent();
         end(run, "crashes");
         if (run.is(container -> container.stopping)) {
+            onInterruption(run);
             return;
         }
         boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
-        run.slot.onFailure(world.ms(), run.slot.displaced && (returns
-                || exceptions.stream().anyMatch(allowance -> allowance.host == run.host)));
+        run.slot.onFailure(world.ms(), returns || run.isDisplaced());
     }
 
     /// Compares a host's containers with those that were seen last.
@@ -144,16 +179,20 @@ final class MaintenanceOracle {
 
     private Optional<Run> runOf(SimHost host, Container container) {
         String id = container.labels().get("com.docker.swarm.service.id");
-        String name = container.name().replaceFirst("\\.[^.]*$", "");
-        return services.stream().filter(service -> service.id.equals(id)).findFirst()
-                .map(service -> new Run(slot(service, name), host, container));
+        return slotOf(id, container.name()).map(slot -> new Run(slot, host, container));
+    }
+
+    private Optional<ExpectedSlot> slotOf(String serviceId, String containerName) {
+        return services.stream().filter(service -> service.id.equals(serviceId)).findFirst()
+                .map(service -> slot(service, containerName.replaceFirst("\\.[^.]*$", "")));
     }
 
     private void onStart(Run run) {
         ExpectedSlot slot = run.slot;
         note(run, "starts");
         checkDeadlines();
-        Violation.unless(slot.runs != Runs.NEVER || slot.displaced || !run.current(),
+        boolean endIsUnknown = slot.lost && slot.service.restarts();
+        Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
                 run + " runs again after it has finished");
         Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
         if (slot.isAwayOn(run.host)) {
@@ -161,11 +200,20 @@ final class MaintenanceOracle {
                     run + " starts without its data");
             slot.mayLeaveUntil = Workload.FOREVER;
         } else if (slot.service.local()) {
-            slot.firstHome |= slot.home.isEmpty();
             slot.home = Optional.of(run.host);
+        }
+        if (slot.nextHost.equals(Optional.of(run.host))) {
+            slot.nextHost = Optional.empty();
         }
         exceptions.forEach(allowance -> allowance.apply(run));
         running.values().forEach(other -> checkOverlap(run, other));
+        boolean besideOld = runsOf(slot).stream().anyMatch(other -> !other.current());
+        slot.service.update.onStart(run, besideOld, world.ms());
+        // Either of two tasks may survive if a host returns while its task is being replaced.
+        boolean races = runsOf(slot).stream().anyMatch(Run::isDisplaced);
+        if (races || slot.updated && (!run.current() || slot.service.broken())) {
+            slot.replaced.add(run.container.name());
+        }
         running.put(run.container.name(), run);
         slot.dropStartBounds();
     }
@@ -173,7 +221,8 @@ final class MaintenanceOracle {
     private static void checkOverlap(Run run, Run other) {
         ExpectedSlot slot = run.slot;
         if (other.slot == slot) {
-            Violation.unless(slot.updated || slot.displaced, run + " doubles " + other);
+            Violation.unless(mayStop(other) || mayStop(run) || !run.current(),
+                    run + " doubles " + other);
             Violation.unless(slot.service.data == Workload.Data.NONE || slot.service.startsFirst()
                     || slot.lost && other.host != run.host, run + " writes beside " + other);
         } else if (other.slot.service.removed) {
@@ -191,11 +240,38 @@ final class MaintenanceOracle {
         ExpectedSlot slot = run.slot;
         if (run.is(container -> container.finished)) {
             end(run, "completes");
-            slot.runs = run.current() ? Runs.NEVER : slot.runs;
+            if (run.is(container -> container.stopping)) {
+                slot.mayFinish();
+            } else if (run.current()) {
+                slot.runs = Runs.NEVER;
+            }
         } else {
             end(run, "stops");
-            Violation.unless(slot.updated || slot.displaced || slot.service.removed,
-                    run + " is stopped without a reason");
+            Violation.unless(mayStop(run), run + " is stopped without a reason");
+            slot.service.update.onStop(run, world.ms());
+            onInterruption(run);
+        }
+    }
+
+    private static boolean mayStop(Run run) {
+        ExpectedSlot slot = run.slot;
+        return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())
+                || run.isDisplaced() || slot.isAwayOn(run.host);
+    }
+
+    /// A task with the restart condition `none` is not repeated when it has lost its host. Only a
+    /// global service may return with the host.
+    private void onInterruption(Run run) {
+        ExpectedSlot slot = run.slot;
+        if (slot.service.restarts() || !run.isDisplaced() || !run.current()) {
+            return;
+        }
+        slot.mayStayOutdated |= slot.updated;
+        boolean returnsWithHost = slot.service.global() && !slot.service.job();
+        if (returnsWithHost || slot.replaced.contains(run.container.name())) {
+            slot.mayFinish();
+        } else {
+            slot.runs = Runs.NEVER;
         }
     }
 
@@ -216,12 +292,13 @@ final class MaintenanceOracle {
         }
     }
 
-    /// Returns why the containers are not yet those that the user has asked for.
-    Optional<String> whyNotAtRest() {
-        for (Run run : running.values()) {
+    /// Returns why the containers are not yet those that the user has asked for. An update that
+    /// leaves an old container must say so: it is `paused`.
+    Optional<String> whyNotAtRest(Predicate<Workload> paused) {
+        for (Run run : running()) {
             Workload service = run.slot.service;
-            if (service.removed || service.ends() || !run.current() || running.values().stream()
-                    .anyMatch(other -> other != run && other.slot == run.slot)) {
+            if (service.removed || service.ends() || runsOf(run.slot).size() > 1
+                    || !run.current() && !(run.slot.mayStayOutdated && paused.test(service))) {
                 return Optional.of(run + " still runs");
             }
             if (!run.slot.mayStayAway && run.slot.isAwayOn(run.host)) {
@@ -251,9 +328,10 @@ final class MaintenanceOracle {
     /// that ends by itself never runs for long enough to change a known home.
     void onRest() {
         events.stream().map(Event::run).filter(run -> run.slot.isAwayOn(run.host))
-                .filter(run -> run.slot.firstHome || run.slot.service.job()
-                        || !run.slot.service.ends())
+                .filter(run -> run.slot.service.job() || !run.slot.service.ends())
                 .forEach(run -> run.slot.home = Optional.empty());
+        slots.stream().filter(slot -> slot.runs == Runs.MAY)
+                .forEach(slot -> slot.runs = Runs.NEVER);
         for (Run run : running.values()) {
             run.slot.runs = Runs.MUST;
             run.slot.home = Optional.of(run.host).filter(_ -> run.slot.service.local());

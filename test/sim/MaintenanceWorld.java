@@ -7,6 +7,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.core.model.Task;
+import swarm.core.store.Store;
+import swarm.core.store.StoreEvent;
 import swarm.json.Json;
 
 /// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
@@ -14,7 +17,8 @@ import swarm.json.Json;
 /// rest. With so few faults the [MaintenanceOracle] can demand a reason for every stop.
 ///
 /// A seed is played in two worlds. The second keeps less history, or has wrong wall clocks that
-/// jump, or both. It must start and stop the same containers on the same hosts at the same times.
+/// jump, or both. It may also have [FailedOperations] between the steps. It must start and stop the
+/// same containers on the same hosts at the same times.
 final class MaintenanceWorld {
     private static final int STEPS = 10;
     private static final int TRANSFERS_MAX = 10;
@@ -25,7 +29,7 @@ final class MaintenanceWorld {
     private static final long CLOCK_ERROR_MAX_MS = 600_000;
 
     /// The differences between the worlds of one seed, none of which may change a decision.
-    record Variant(boolean shortHistory, boolean wrongClocks) { }
+    record Variant(boolean shortHistory, boolean wrongClocks, boolean failedOperations) { }
 
     final ClusterWorld cluster;
     final Operator operator;
@@ -34,7 +38,10 @@ final class MaintenanceWorld {
     private final SplittableRandom random;
     private final ServiceOperations services;
     private final HostOperations hosts;
+    private final FailedOperations failures;
     private final Story story;
+    /// The index of the last entry that any manager has applied.
+    private long appliedIndex;
 
     private MaintenanceWorld(long seed, Variant variant) {
         this.variant = variant;
@@ -45,15 +52,29 @@ final class MaintenanceWorld {
         oracle = new MaintenanceOracle(cluster, story::add);
         services = new ServiceOperations(this, random);
         hosts = new HostOperations(this, random);
+        failures = new FailedOperations(this, random.split());
         cluster.onEngineRun = oracle::observe;
-        cluster.onApplied = story::onApplied;
+        cluster.onApplied = this::onApplied;
+    }
+
+    private void onApplied(Store.Applied applied) {
+        if (applied.view().index() <= appliedIndex) {
+            return;
+        }
+        appliedIndex = applied.view().index();
+        story.onApplied(applied);
+        for (StoreEvent event : applied.events()) {
+            if (!(event instanceof StoreEvent.Deleted) && event.object() instanceof Task task) {
+                oracle.onTask(task);
+            }
+        }
     }
 
     /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
     static String run(long seed) {
-        MaintenanceWorld plain = new MaintenanceWorld(seed, new Variant(false, false));
-        MaintenanceWorld other =
-                new MaintenanceWorld(seed, new Variant(seed % 4 != 0, seed % 4 != 1));
+        MaintenanceWorld plain = new MaintenanceWorld(seed, new Variant(false, false, false));
+        MaintenanceWorld other = new MaintenanceWorld(seed,
+                new Variant(seed % 4 != 0, seed % 4 != 1, seed % 3 != 0));
         int events = 0;
         for (int step = 0; step <= STEPS; step++) {
             List<Decision> expected = plain.play(step);
@@ -133,6 +154,13 @@ final class MaintenanceWorld {
     }
 
     private void step() {
+        if (random.nextInt(3) == 0) {
+            long endMs = cluster.ms() + FailedOperations.DURATION_MS;
+            if (variant.failedOperations) {
+                failures.perform();
+            }
+            pass(endMs - cluster.ms());
+        }
         if (random.nextInt(8) == 0) {
             configure();
         }
@@ -192,8 +220,7 @@ final class MaintenanceWorld {
         Optional<String> reason;
         do {
             pass(POLL_MS - cluster.ms() % POLL_MS);
-            oracle.services.forEach(services::repeatIfInterrupted);
-            reason = oracle.whyNotAtRest().or(() -> whyNotQuiet(beganMs));
+            reason = oracle.whyNotAtRest(this::isPaused).or(() -> whyNotQuiet(beganMs));
         } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
         Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));
     }
@@ -212,7 +239,26 @@ final class MaintenanceWorld {
                 .findFirst().map(service -> "the update of " + service.name() + " does not end");
     }
 
-    String updateState(Workload service) {
+    boolean isPaused(Workload service) {
+        return updateState(service).endsWith("paused");
+    }
+
+    /// Rolls an update back, unless it has done so by itself.
+    void rollBack(Workload service) {
+        log("roll back " + service.name());
+        if (!updateState(service).startsWith("rollback")) {
+            operator.update(service.path(), "&rollback=previous", spec -> spec);
+        }
+    }
+
+    Json.Obj rebalancePlan() {
+        cluster.costs.wholeSwarm = true;
+        Json.Obj plan = operator.read("/swarm/rebalance/plan").asObj();
+        cluster.costs.wholeSwarm = false;
+        return plan;
+    }
+
+    private String updateState(Workload service) {
         return operator.read(service.path()).asObj().obj("UpdateStatus").str("State");
     }
 

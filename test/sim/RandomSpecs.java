@@ -49,7 +49,7 @@ final class RandomSpecs {
         spec = with(spec, CONTAINER + "Mounts", mounts(name, data)).with("Labels", labels(data));
         if (!job) {
             Json.Obj config = Users.updateConfig(random.nextInt(3), "continue",
-                    random.nextInt(3) == 0).with("Delay", seconds(0, 2))
+                    random.nextInt(3) == 0).with("Delay", seconds(0, 2, 7))
                     .with("Monitor", seconds(1, 5));
             spec = spec.with("UpdateConfig", config).with("RollbackConfig", config);
         }
@@ -125,6 +125,12 @@ final class RandomSpecs {
     Json.Obj nextVersion(Json.Obj spec) {
         return with(spec, CONTAINER + "Labels." + Workload.VERSION,
                 new Json.Str("v" + ++lastVersion));
+    }
+
+    /// Returns a spec whose image cannot be pulled.
+    static Json.Obj withoutImage(Json.Obj spec, String failureAction) {
+        return with(with(spec, CONTAINER + "Image", new Json.Str("missing")),
+                "UpdateConfig.FailureAction", new Json.Str(failureAction));
     }
 
     /// Gives the secret or config of a service new content, or creates it.

@@ -4,23 +4,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import swarm.json.Json;
 
 /// What the user of a [MaintenanceWorld] does with services. Each operation first tells the oracle
-/// what it allows. A spec that cannot run is always rolled back.
+/// what it allows. A spec that cannot run is rolled back at the end of its step.
 final class ServiceOperations {
     private static final long GIB = 1L << 30;
 
     enum Kind {
         UPDATE, ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, OUTGROW_HOME, EXCLUDE_HOST, SCALE, RELABEL,
-        RECREATE, MOVE, REBALANCE, CRASH, CRASH_OFTEN
+        RECREATE, MOVE, REBALANCE, CRASH, CRASH_OFTEN, MISSING_IMAGE, CRASH_WHILE_PAUSED,
+        REJECTED_ON_HOST
     }
 
     /// The operations that take long, change a wait, or may be refused while a host is away.
     private static final List<Kind> NEED_REST = List.of(Kind.OUTGROW_HOME, Kind.EXCLUDE_HOST,
-            Kind.RELABEL, Kind.MOVE, Kind.REBALANCE, Kind.CRASH_OFTEN);
+            Kind.RELABEL, Kind.MOVE, Kind.REBALANCE, Kind.CRASH_OFTEN, Kind.CRASH_WHILE_PAUSED,
+            Kind.REJECTED_ON_HOST);
 
     private final MaintenanceWorld world;
     private final MaintenanceOracle oracle;
@@ -70,11 +73,11 @@ final class ServiceOperations {
                 update(service, broken(before), _ -> true);
                 end = rollBack;
             }
-            case UNFIT_UPDATE -> {
-                update(service, service.global() || random.nextBoolean() ? reserving(before, 9)
-                        : constrained(service, "node.labels.zone==none"), _ -> false);
-                end = rollBack;
-            }
+            case UNFIT_UPDATE -> end = updateInVain(service, unfit(service));
+            case MISSING_IMAGE ->
+                end = updateInVain(service, RandomSpecs.withoutImage(before, anyFailureAction()));
+            case CRASH_WHILE_PAUSED -> end = crashWhilePaused(service);
+            case REJECTED_ON_HOST -> updateWhileRejected(service);
             case OUTGROW_HOME -> end = outgrowHome(service, rollBack);
             case EXCLUDE_HOST -> {
                 excludeHost(service);
@@ -94,56 +97,108 @@ final class ServiceOperations {
 
     private boolean suits(Kind kind, Workload service) {
         boolean runs = !world.runsOf(service).isEmpty();
+        boolean upToDate = oracle.slotsOf(service).stream().noneMatch(slot -> slot.mayStayOutdated);
         return switch (kind) {
             case UPDATE, RECREATE, REBALANCE -> true;
             case CRASH, CRASH_OFTEN -> runs || service.ends();
-            case ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, EXCLUDE_HOST -> runs;
+            case ROLLBACK, BROKEN_UPDATE, EXCLUDE_HOST -> runs;
+            case REJECTED_ON_HOST -> runs && !service.onePerHost();
+            case UNFIT_UPDATE -> runs && upToDate;
+            case MISSING_IMAGE, CRASH_WHILE_PAUSED ->
+                runs && !service.onePerHost() && upToDate;
             case OUTGROW_HOME, MOVE -> runs && service.local();
             case SCALE -> !service.job() && !service.global();
             case RELABEL -> !service.job();
         };
     }
 
-    /// Sends a spec, which may stop the containers of the slots that it `replaces`.
+    /// Sends a spec, which may stop the containers of the slots that it `replaces`. It also
+    /// resumes a paused update.
     private void update(Workload service, Json.Obj spec, Predicate<ExpectedSlot> replaces) {
         String version = service.version();
         service.spec = spec;
+        service.update = new UpdateOracle();
         for (ExpectedSlot slot : oracle.slotsOf(service)) {
+            slot.updated |= replaces.test(slot) || slot.mayStayOutdated;
+            slot.mayStayOutdated = false;
             slot.onUpdate(!version.equals(service.version()));
-            slot.updated |= replaces.test(slot);
+            oracle.allowReplacement(slot, run -> slot.updated && !run.current());
         }
         oracle.renewExceptions();
         world.log("update " + service);
         operator.update(service.path(), "", _ -> spec);
     }
 
-    /// Rolls an update back after a while, unless it has done so by itself.
     private void rollBack(Workload service, Json.Obj before) {
-        world.pass(world.any(List.of(700, 6_700, 50_700)));
-        world.log("roll back " + service.name());
+        hesitate();
         service.spec = before;
-        oracle.slotsOf(service).forEach(ExpectedSlot::onRollback);
-        if (!world.updateState(service).startsWith("rollback")) {
-            operator.update(service.path(), "&rollback=previous", spec -> spec);
+        service.update = new UpdateOracle();
+        for (ExpectedSlot slot : oracle.slotsOf(service)) {
+            slot.onRollback();
+            oracle.allowReplacement(slot, run -> !run.current());
         }
+        world.rollBack(service);
     }
 
-    /// Repeats an update that is paused because a host has ended a task that is never restarted.
-    void repeatIfInterrupted(Workload service) {
-        if (!service.removed && !service.restarts() && world.runsOf(service).stream()
-                .anyMatch(run -> !run.current() && run.slot().displaced)
-                && world.updateState(service).endsWith("paused")) {
-            update(service, specs.nextVersion(service.spec), _ -> true);
+    private void hesitate() {
+        world.pass(world.any(List.of(700, 6_700, 50_700)));
+    }
+
+    /// Sends a spec that gets no container, and returns its rollback. The oracle is told of
+    /// neither, so the slots must behave as if nothing had been sent.
+    private Runnable updateInVain(Workload service, Json.Obj spec) {
+        world.log("update in vain " + new Workload(service.id, service.data, spec));
+        operator.update(service.path(), "", _ -> spec);
+        return () -> {
+            hesitate();
+            world.rollBack(service);
+        };
+    }
+
+    private Runnable crashWhilePaused(Workload service) {
+        Runnable rollBack = updateInVain(service, RandomSpecs.withoutImage(service.spec, "pause"));
+        await(() -> world.isPaused(service), "the update does not pause");
+        world.runsOf(service).forEach(oracle::crash);
+        world.pass(200);
+        return rollBack;
+    }
+
+    /// Updates a service while one host cannot create its containers.
+    private void updateWhileRejected(Workload service) {
+        SimHost host = world.any(world.runsOf(service)).host();
+        world.log("host " + host.number + " rejects " + service.name());
+        host.engine.refused.add(service.name());
+        update(service, specs.changed(service.spec), _ -> true);
+        if (!service.restarts() || service.restartPolicy().num("MaxAttempts") > 0) {
+            oracle.slotsOf(service).forEach(ExpectedSlot::onUpdateMayFail);
         }
+        world.pass(world.any(List.of(700, 6_700)));
+        host.engine.refused.clear();
+    }
+
+    /// Waits with patience: a host that was often lost takes no new tasks for a while.
+    private void await(BooleanSupplier condition, String failure) {
+        long endMs = world.cluster.ms() + MaintenanceWorld.PATIENCE_MS;
+        do {
+            Violation.unless(world.cluster.ms() < endMs, failure);
+            world.pass(MaintenanceOracle.REACTION_MS);
+        } while (!condition.getAsBoolean());
+    }
+
+    private String anyFailureAction() {
+        return world.any(List.of("pause", "rollback", "continue"));
+    }
+
+    private Json.Obj unfit(Workload service) {
+        return service.global() || random.nextBoolean() ? reserving(service.spec, 9)
+                : constrained(service, "node.labels.zone==none");
     }
 
     private Json.Obj broken(Json.Obj spec) {
-        Json.Obj broken = random.nextInt(3) == 0
-                ? Users.withContainer(spec, "Image", new Json.Str("missing"))
-                : Users.withContainer(spec, "Args",
-                        Users.words(world.any(List.of("broken", "sick 1300"))));
+        Json.Obj broken = Users.withContainer(spec, "Args",
+                Users.words(world.any(List.of("broken", "sick 1300"))));
         return RandomSpecs.with(specs.nextVersion(broken), "UpdateConfig.FailureAction",
-                new Json.Str(world.any(List.of("pause", "rollback", "continue"))));
+                new Json.Str(anyFailureAction()));
     }
 
     /// A host has 8 GiB.
@@ -166,12 +221,7 @@ final class ServiceOperations {
                 reserving(Users.spec("ballast", Users.replicas(1), "run", "any"), 7),
                 RandomSpecs.CONSTRAINTS, Json.arr(List.of("node.id==" + full.node.text()))),
                 Workload.Data.NONE);
-        // A host that was often lost takes no new tasks for a while.
-        for (long ms = 0; world.runsOf(ballast).isEmpty() || ms == 0;
-                ms += MaintenanceOracle.REACTION_MS) {
-            Violation.unless(ms < MaintenanceWorld.PATIENCE_MS, "the ballast does not start");
-            world.pass(MaintenanceOracle.REACTION_MS);
-        }
+        await(() -> !world.runsOf(ballast).isEmpty(), "the ballast does not start");
         update(service, reserving(service.spec, 2), slot -> !slot.home.equals(Optional.of(full)));
         return () -> {
             rollBack.run();
@@ -183,14 +233,17 @@ final class ServiceOperations {
         SimHost host = world.any(world.runsOf(service)).host();
         boolean pinned = service.pinned(oracle.pinVolumes);
         oracle.slotsOf(service).forEach(slot -> slot.excluded = !pinned && !slot.isAwayOn(host));
+        oracle.allow(host, slot -> slot.disturbed |= slot.service == service);
         update(service, constrained(service, "node.id!=" + host.node.text()),
                 slot -> !pinned || slot.isAwayOn(host));
     }
 
     private void scale(Workload service, int replicas) {
         boolean down = replicas < service.slots(0);
-        update(service, service.spec.with("Mode", Users.replicas(replicas)), slot -> down
-                && (service.data == Workload.Data.NONE || slot.number() > replicas));
+        for (ExpectedSlot slot : oracle.slotsOf(service)) {
+            slot.surplus = down && (!service.hasDataBySlot() || slot.number() > replicas);
+        }
+        update(service, service.spec.with("Mode", Users.replicas(replicas)), _ -> false);
     }
 
     private void remove(Workload service) {
@@ -214,7 +267,7 @@ final class ServiceOperations {
 
     private void move(ExpectedSlot slot, SimHost to) {
         world.log("move " + slot.name + " to host " + to.number);
-        slot.updated = true;
+        oracle.allowReplacement(slot, _ -> true);
         slot.onUpdate(false);
         slot.home = Optional.of(to);
         operator.ask("POST", slot.service.path() + "/move?slot=" + slot.number() + "&node="
@@ -222,14 +275,14 @@ final class ServiceOperations {
     }
 
     private void rebalance() {
-        world.cluster.costs.wholeSwarm = true;
-        Json.Obj plan = operator.read("/swarm/rebalance/plan").asObj();
-        world.cluster.costs.wholeSwarm = false;
+        Json.Obj plan = world.rebalancePlan();
         List<String> moved = plan.arr("Moves").stream().map(move -> move.asObj().str("Name"))
                 .toList();
         world.log("rebalance " + moved);
-        oracle.slots().forEach(slot -> slot.updated |= moved.contains(slot.name)
-                && slot.service.restarts() && !slot.service.local());
+        for (ExpectedSlot slot : oracle.slots()) {
+            boolean movable = slot.service.restarts() && !slot.service.local();
+            oracle.allowReplacement(slot, _ -> movable && moved.contains(slot.name));
+        }
         operator.ask("POST", "/swarm/rebalance", plan);
     }
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall.ContainerRequest;
 import swarm.core.model.Mount;
@@ -20,8 +19,6 @@ public final class SimVolumes {
 
     private final SortedMap<String, List<Writer>> wrote = new TreeMap<>();
     private final SortedMap<String, List<Writer>> writing = new TreeMap<>();
-    /// Pairs of a container and a slot whose container has ended beside it on a volume.
-    private final TreeSet<String> outlived = new TreeSet<>();
 
     /// The named volumes that the engine has created.
     private final SortedMap<String, Volume.Driver> created = new TreeMap<>();
@@ -75,15 +72,6 @@ public final class SimVolumes {
         return List.copyOf(writing.getOrDefault(volume, List.of()));
     }
 
-    /// Returns whether an earlier container of the slot of `next` has shared a volume with `old`.
-    boolean hasShared(Writer old, Writer next) {
-        return outlived.contains(old.container + " " + slot(next.container));
-    }
-
-    private static String slot(String container) {
-        return container.substring(0, container.lastIndexOf('.') + 1);
-    }
-
     void onStart(ContainerRequest request, long now) {
         Writer writer = new Writer(request.name(),
                 new TaskId(request.labels().getOrDefault(Container.TASK, "")), now);
@@ -96,8 +84,6 @@ public final class SimVolumes {
     void onExit(ContainerRequest request) {
         for (String volume : writable(request)) {
             writing.get(volume).removeIf(writer -> writer.container.equals(request.name()));
-            writing.get(volume)
-                    .forEach(other -> outlived.add(other.container + " " + slot(request.name())));
         }
     }
 

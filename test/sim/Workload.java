@@ -17,6 +17,8 @@ final class Workload {
     final Data data;
     Json.Obj spec;
     boolean removed;
+    /// Follows the update or rollback that was requested last.
+    UpdateOracle update = new UpdateOracle();
 
     Workload(String id, Data data, Json.Obj spec) {
         this.id = id;
@@ -59,7 +61,20 @@ final class Workload {
 
     /// Whether the program ends by itself.
     boolean ends() {
-        return container().arr("Args").getFirst().asStr().equals("exit");
+        return argument(0).equals("exit");
+    }
+
+    /// Whether no container of this spec becomes healthy.
+    boolean broken() {
+        return argument(0).matches("broken|sick");
+    }
+
+    long healthyAfterMs() {
+        return argument(0).equals("well") ? Long.parseLong(argument(1)) : 0;
+    }
+
+    private String argument(int index) {
+        return container().arr("Args").get(index).asStr();
     }
 
     long graceMs() {
@@ -82,6 +97,25 @@ final class Workload {
         return spec.obj("UpdateConfig").str("Order").equals("start-first");
     }
 
+    long parallelism() {
+        return spec.obj("UpdateConfig").num("Parallelism");
+    }
+
+    long updateDelayMs() {
+        return spec.obj("UpdateConfig").num("Delay") / NS_PER_MS;
+    }
+
+    boolean continuesAfterFailure() {
+        return spec.obj("UpdateConfig").str("FailureAction").equals("continue");
+    }
+
+    /// Whether a new task may need the place of an old one, which must then stop first.
+    boolean onePerHost() {
+        return spec.obj("TaskTemplate").obj("Placement").num("MaxReplicas") > 0
+                || spec.obj("EndpointSpec").arr("Ports").stream()
+                        .anyMatch(port -> port.asObj().str("PublishMode").equals("host"));
+    }
+
     List<String> constraints() {
         return spec.obj("TaskTemplate").obj("Placement").arr("Constraints").stream()
                 .map(Json::asStr).toList();
@@ -92,14 +126,20 @@ final class Workload {
         return !global() && (data == Data.VOLUME || data == Data.BIND);
     }
 
+    /// Whether each slot has data of its own.
+    boolean hasDataBySlot() {
+        return local() || container().arr("Mounts").stream()
+                .anyMatch(mount -> mount.asObj().str("Source").contains("{{"));
+    }
+
     boolean pinned(boolean pinVolumes) {
         String label = spec.obj("Labels").str("swarm.data");
         return local() && (label.equals("pinned")
                 || label.isEmpty() && pinVolumes && data == Data.VOLUME);
     }
 
-    /// Returns how long a task with this kind of data waits for its lost node.
-    long waitMs(boolean pinVolumes, Data kind) {
+    /// Returns how long a task waits for its lost node.
+    long waitMs(boolean pinVolumes) {
         String label = spec.obj("Labels").str("swarm.data-wait");
         if (global() || pinned(pinVolumes) || label.equals("forever")) {
             return FOREVER;
@@ -107,10 +147,10 @@ final class Workload {
         if (!label.isEmpty()) {
             return 1000 * Long.parseLong(label.replace("s", ""));
         }
-        return switch (kind) {
+        return switch (data) {
             case VOLUME, BIND -> 120_000;
             case SHARE -> 30_000;
-            case NONE -> job() || !restarts() ? 15_000 : 3_000;
+            case NONE -> job() || !restarts() ? 30_000 : 3_000;
         };
     }
 

@@ -1,0 +1,57 @@
+package sim;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+import swarm.json.Json;
+
+/// Operations that fail before they start a container. Only one of a seed's two
+/// [MaintenanceWorld]s performs them, and its oracle is not told. So the comparison of the worlds
+/// shows if a failed operation changes a later decision.
+final class FailedOperations {
+    /// Each operation has ended after this time.
+    static final long DURATION_MS = 12_000;
+    private static final long FAILING_MS = 7_000;
+
+    private final MaintenanceWorld world;
+    private final Operator operator;
+    private final RandomGenerator random;
+
+    FailedOperations(MaintenanceWorld world, RandomGenerator random) {
+        this.world = world;
+        this.operator = world.operator;
+        this.random = random;
+    }
+
+    void perform() {
+        List<Workload> services = world.oracle.services.stream().filter(this::suits).toList();
+        if (services.isEmpty() || random.nextBoolean()) {
+            rebalance();
+        } else {
+            update(services.get(random.nextInt(services.size())));
+        }
+    }
+
+    /// Any update runs a job again, and resumes a paused update.
+    private boolean suits(Workload service) {
+        return !service.removed && !service.job() && !service.onePerHost()
+                && !world.isPaused(service);
+    }
+
+    private void rebalance() {
+        Json.Obj plan = world.rebalancePlan();
+        world.log("a rebalance fails, with " + plan.arr("Moves").size() + " moves");
+        List<String> names = world.oracle.services.stream().map(Workload::name).toList();
+        world.cluster.hosts().forEach(host -> host.engine.refused.addAll(names));
+        operator.ask("POST", "/swarm/rebalance", plan);
+        world.pass(FAILING_MS);
+        world.cluster.hosts().forEach(host -> host.engine.refused.clear());
+    }
+
+    private void update(Workload service) {
+        String action = List.of("pause", "rollback", "continue").get(random.nextInt(3));
+        world.log("an update of " + service.name() + " fails, with the action " + action);
+        operator.update(service.path(), "", _ -> RandomSpecs.withoutImage(service.spec, action));
+        world.pass(FAILING_MS);
+        world.rollBack(service);
+    }
+}
