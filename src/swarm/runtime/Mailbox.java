@@ -23,7 +23,7 @@ public final class Mailbox<T> {
     /// could wait for itself forever.
     public synchronized boolean put(T item) {
         Invariant.check(!owner.equals(Optional.of(Thread.currentThread())),
-                "the owner of a mailbox puts nothing into it");
+                "the owner of a mailbox puts nothing into it: {}", owner);
         boolean room = Time.await(this, Long.MAX_VALUE,
                 () -> closed || waiting.size() < CAPACITY);
         if (room && !closed) {

@@ -264,8 +264,12 @@ public final class Manager {
 
     private void onInstalled(Moment moment, ManagerInput.Installed in) {
         in.view().ifPresent(view -> {
-            Invariant.check(view.index() == in.meta().index(), "the view is the snapshot's");
-            Invariant.check(view.index() > committed.index(), "what is committed stays so");
+            Invariant.check(view.index() == in.meta().index(),
+                    "the view is the snapshot's: view {}, snapshot {}",
+                    view.index(), in.meta().index());
+            Invariant.check(view.index() > committed.index(),
+                    "what is committed stays so: view {}, committed {}",
+                    view.index(), committed.index());
             applyQueue.clear();
             committed = view;
             names = names.with(view);
@@ -306,7 +310,8 @@ public final class Manager {
 
     private void onCommitted(Entry entry) {
         Invariant.check(entry.index() == committed.index() + 1,
-                "entries are committed in order, without a gap");
+                "entries are committed in order, without a gap: index {} after {}",
+                entry.index(), committed.index());
         if (entry.kind() != Entry.Kind.COMMAND) {
             committed = Store.skip(committed, entry.index());
             leading.ifPresent(Leadership::onMembersChanged);

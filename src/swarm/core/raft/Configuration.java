@@ -20,7 +20,8 @@ public record Configuration(List<MemberId> voters, List<MemberId> learners) {
     public Configuration {
         TreeSet<MemberId> all = new TreeSet<>(voters);
         all.addAll(learners);
-        Invariant.check(all.size() == voters.size() + learners.size(), "members appear once");
+        Invariant.check(all.size() == voters.size() + learners.size(),
+                "members appear once: voters {}, learners {}", voters, learners);
         voters = voters.stream().sorted().toList();
         learners = learners.stream().sorted().toList();
     }
@@ -91,7 +92,8 @@ public record Configuration(List<MemberId> voters, List<MemberId> learners) {
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Configuration configuration = new Configuration(take(in), take(in));
-        Invariant.check(!in.hasRemaining(), "a configuration ends where its lists end");
+        Invariant.check(!in.hasRemaining(),
+                "a configuration ends where its lists end: {} bytes left", in.remaining());
         return configuration;
     }
 
@@ -105,7 +107,8 @@ public record Configuration(List<MemberId> voters, List<MemberId> learners) {
     private static List<MemberId> take(ByteBuffer in) {
         int count = in.remaining() < 4 ? -1 : in.getInt();
         Invariant.check(count >= 0 && count <= in.remaining() / 8,
-                "a configuration's count is followed by as many members");
+                "a configuration's count is followed by as many members: count {}, {} bytes left",
+                count, in.remaining());
         List<MemberId> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             members.add(new MemberId(in.getLong()));

@@ -115,7 +115,8 @@ final class Follower implements Role {
 
     /// Handles a message from this term's leader. There is only one (Raft §5.2).
     void onLeader(MemberId from, Message.FromLeader message) {
-        Invariant.check(leader.map(from::equals).orElse(true), "one leader per term");
+        Invariant.check(leader.map(from::equals).orElse(true),
+                "one leader per term: {} and {} in term {}", leader, from, state.term());
         if (positions(message).anyMatch(state::contradictsCommitted)) {
             state.diverge(from);
             return;

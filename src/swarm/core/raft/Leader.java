@@ -222,7 +222,9 @@ final class Leader implements Role {
     }
 
     private void onAccepted(Progress f, Message.AppendAccepted reply) {
-        Invariant.check(reply.match() <= state.log.lastIndex(), "nobody has more than I");
+        Invariant.check(reply.match() <= state.log.lastIndex(),
+                "nobody holds more than the leader: member {} has {}, last {}",
+                f.member, reply.match(), state.log.lastIndex());
         if (f.accepted(reply.match(), state.now())) {
             advanceCommit();
         }
@@ -482,6 +484,7 @@ final class Leader implements Role {
 
     private Progress follower(MemberId member) {
         return Optional.ofNullable(followers.get(member)).orElseThrow(
-                () -> new Invariant.Violation("every other member has its progress"));
+                () -> new Invariant.Violation("every other member has its progress: member {}",
+                        member));
     }
 }

@@ -48,8 +48,11 @@ public sealed interface Message {
             long index = previous.index();
             for (Entry entry : entries) {
                 index++;
-                Invariant.check(entry.index() == index, "an append without gaps");
-                Invariant.check(entry.term() <= term, "no entry is from a later term");
+                Invariant.check(entry.index() == index,
+                        "an append without gaps: index {}, expected {}", entry.index(), index);
+                Invariant.check(entry.term() <= term,
+                        "no entry is from a later term: entry's term {}, term {}",
+                        entry.term(), term);
             }
         }
 

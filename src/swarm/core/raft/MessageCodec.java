@@ -125,7 +125,7 @@ public final class MessageCodec {
 
     private static boolean flag(ByteBuffer in) {
         byte found = in.get();
-        Invariant.check(found == 0 || found == 1, "a flag is 0 or 1");
+        Invariant.check(found == 0 || found == 1, "a flag is 0 or 1: found {}", found);
         return found == 1;
     }
 
@@ -135,7 +135,8 @@ public final class MessageCodec {
 
     private static byte[] bytes(ByteBuffer in) {
         int length = in.getInt();
-        Invariant.check(length >= 0 && length <= in.remaining(), "a count of bytes present");
+        Invariant.check(length >= 0 && length <= in.remaining(),
+                "a count of bytes present: count {}, {} bytes left", length, in.remaining());
         byte[] bytes = new byte[length];
         in.get(bytes);
         return bytes;
@@ -156,12 +157,13 @@ public final class MessageCodec {
         long commit = in.getLong();
         int count = in.getInt();
         Invariant.check(count >= 0 && count <= in.remaining() / ENTRY_HEAD,
-                "a count of entries present");
+                "a count of entries present: count {}, {} bytes left", count, in.remaining());
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             long entryTerm = in.getLong();
             int kind = in.get();
-            Invariant.check(kind >= 0 && kind < Entry.Kind.values().length, "a known kind");
+            Invariant.check(kind >= 0 && kind < Entry.Kind.values().length,
+                    "a known kind: found {}", kind);
             entries.add(new Entry(previous.index() + i, entryTerm, Entry.Kind.values()[kind],
                     bytes(in)));
         }

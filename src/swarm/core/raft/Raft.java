@@ -156,7 +156,9 @@ public final class Raft {
                 state.become(follower, "another one leads");
                 follower.onLeader(from, message);
             }
-            case Leader _ -> throw new Invariant.Violation("two leaders in one term");
+            case Leader _ -> throw new Invariant.Violation(
+                    "two leaders in one term: {} and {} in term {}",
+                    state.self, from, state.term());
         }
     }
 
@@ -263,7 +265,9 @@ public final class Raft {
     /// Returns the metadata for a snapshot of the state at `index`. That entry must be
     /// applied and not compacted.
     public SnapshotMeta snapshotMetaAt(long index) {
-        Invariant.check(index <= state.commitIndex(), "a snapshot of committed state");
+        Invariant.check(index <= state.commitIndex(),
+                "a snapshot of committed state: index {}, committed {}",
+                index, state.commitIndex());
         return new SnapshotMeta(index, state.log.termAt(index),
                 state.log.configurationAt(index).encode());
     }

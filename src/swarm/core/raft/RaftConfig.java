@@ -22,11 +22,14 @@ public record RaftConfig(Timing timing, Limits limits, boolean fullChecks) {
 
         public Timing {
             Invariant.check(heartbeatMs > 0 && heartbeatMs < electionMinMs,
-                    "a heartbeat must be shorter than an election");
+                    "a heartbeat must be shorter than an election: {} and {} ms",
+                    heartbeatMs, electionMinMs);
             Invariant.check(electionMinMs < electionMaxMs,
-                    "an election must have room for chance");
+                    "an election must have room for chance: {} to {} ms",
+                    electionMinMs, electionMaxMs);
             Invariant.check(quorumCheckMs > heartbeatMs && resendMs > 0,
-                    "a quorum check must be longer than a heartbeat");
+                    "a quorum check must be longer than a heartbeat: {} and {} ms, resend {} ms",
+                    quorumCheckMs, heartbeatMs, resendMs);
         }
     }
 
@@ -41,8 +44,10 @@ public record RaftConfig(Timing timing, Limits limits, boolean fullChecks) {
 
         public Limits {
             Invariant.check(appendBytesMax > 0 && appendsInFlightMax > 0 && chunkBytes > 0,
-                    "an append and a chunk must be able to carry something");
-            Invariant.check(uncommittedBytesMax > 0, "a leader must be able to take something");
+                    "an append and a chunk must be able to carry something: {} x {}, {} bytes",
+                    appendsInFlightMax, appendBytesMax, chunkBytes);
+            Invariant.check(uncommittedBytesMax > 0,
+                    "a leader must be able to take something: {} bytes", uncommittedBytesMax);
         }
     }
 }

@@ -49,7 +49,9 @@ final class RaftLog {
         if (first == snapshot.index() + 1) {
             return true;
         }
-        Invariant.check(first <= snapshot.index(), "no entries are missing after a snapshot");
+        Invariant.check(first <= snapshot.index(),
+                "no entries are missing after a snapshot: first {}, snapshot {}",
+                first, snapshot.index());
         return last >= snapshot.index()
                 && found.get((int) (snapshot.index() - first)).term() == snapshot.term();
     }
@@ -81,7 +83,8 @@ final class RaftLog {
     }
 
     Entry entry(long index) {
-        Invariant.check(index > base.index() && index <= lastIndex(), "an entry in the log");
+        Invariant.check(index > base.index() && index <= lastIndex(),
+                "an entry in the log: base {}, last {}, index {}", base, lastIndex(), index);
         return entries.get((int) (index - base.index() - 1));
     }
 
@@ -115,8 +118,10 @@ final class RaftLog {
     }
 
     private void add(Entry entry) {
-        Invariant.check(entry.index() == lastIndex() + 1, "entries have no gaps");
-        Invariant.check(entry.term() >= last().term(), "terms never fall along a log");
+        Invariant.check(entry.index() == lastIndex() + 1, "entries have no gaps: index {} after {}",
+                entry.index(), lastIndex());
+        Invariant.check(entry.term() >= last().term(),
+                "terms never fall along a log: term {} after {}", entry.term(), last().term());
         entries.add(entry);
         if (entry.kind() == Entry.Kind.CONFIGURATION) {
             configurations.put(entry.index(), Configuration.decode(entry.data()));
@@ -125,7 +130,8 @@ final class RaftLog {
 
     /// Removes the entries from `index` on, and their configurations (F43).
     void truncateFrom(long index) {
-        Invariant.check(index > base.index(), "a snapshot is never cut");
+        Invariant.check(index > base.index(), "a snapshot is never cut: index {}, base {}",
+                index, base.index());
         entries.subList((int) (index - base.index() - 1), entries.size()).clear();
         configurations.tailMap(index, true).clear();
         durable = Math.min(durable, lastIndex());

@@ -69,7 +69,8 @@ final class RaftState {
         snapshot = found.snapshot();
         commitIndex = snapshot.index();
         toldConfiguration = log.configuration();
-        Invariant.check(log.last().term() <= term(), "no entry is later than the saved term");
+        Invariant.check(log.last().term() <= term(),
+                "no entry is later than the saved term: entry {}, term {}", log.last(), term());
         boolean empty = found.entries().isEmpty() && snapshot.index() > 0;
         if (empty || !RaftLog.continues(snapshot, found.entries())) {
             out(new RaftOutput.ResetLog(snapshot.index() + 1));
@@ -79,7 +80,7 @@ final class RaftState {
     }
 
     void begin(long stepNow) {
-        Invariant.check(stepNow >= now, "time does not run backwards");
+        Invariant.check(stepNow >= now, "time does not run backwards: from {} to {}", now, stepNow);
         now = stepNow;
     }
 
@@ -166,7 +167,7 @@ final class RaftState {
     /// "If RPC contains term T > currentTerm: set currentTerm = T, convert to follower". A follower
     /// keeps its timer, so that a candidate that cannot win does not delay the others. (Raft §5.1)
     void advanceTerm(long term) {
-        Invariant.check(term > term(), "terms only grow");
+        Invariant.check(term > term(), "terms only grow: from {} to {}", term(), term);
         long deadline = role instanceof Follower follower
                 ? follower.electionDeadline() : electionDeadline();
         become(new Follower(this, Optional.empty(), deadline), "a later term");
@@ -181,7 +182,7 @@ final class RaftState {
     /// Votes for a candidate. One vote per term, first come first served. (Raft §5.2)
     void vote(MemberId candidate) {
         Invariant.check(hardState.votedFor().map(candidate::equals).orElse(true),
-                "one vote per term");
+                "one vote per term: {}, then {}", hardState, candidate);
         hardState = hardState.withVote(term(), Optional.of(candidate));
     }
 
@@ -231,14 +232,16 @@ final class RaftState {
         if (index <= commitIndex) {
             return;
         }
-        Invariant.check(index <= log.lastIndex(), "what commits is in the log");
+        Invariant.check(index <= log.lastIndex(), "what commits is in the log: index {}, last {}",
+                index, log.lastIndex());
         out(new RaftOutput.Committed(log.between(commitIndex + 1, index)));
         commitIndex = index;
     }
 
     /// Removes entries of an earlier leader, but never committed ones. (Raft §5.3)
     void truncateFrom(long index) {
-        Invariant.check(index > commitIndex, "a committed entry is never cut");
+        Invariant.check(index > commitIndex,
+                "a committed entry is never cut: index {}, committed {}", index, commitIndex);
         tell(new RaftEvent.Truncated(index, log.lastIndex()));
         log.truncateFrom(index);
         out(new RaftOutput.TruncateFrom(index));
@@ -254,8 +257,12 @@ final class RaftState {
         if (meta.index() <= snapshot.index()) {
             return;
         }
-        Invariant.check(meta.index() <= commitIndex, "a snapshot holds committed state only");
-        Invariant.check(log.termAt(meta.index()) == meta.term(), "a snapshot of this log");
+        Invariant.check(meta.index() <= commitIndex,
+                "a snapshot holds committed state only: index {}, committed {}",
+                meta.index(), commitIndex);
+        Invariant.check(log.termAt(meta.index()) == meta.term(),
+                "a snapshot of this log: index {} has term {}, not {}",
+                meta.index(), log.termAt(meta.index()), meta.term());
         snapshot = meta;
         log.compactTo(meta.index() - kept);
         out(new RaftOutput.DropBefore(log.base().index() + 1));
@@ -275,8 +282,12 @@ final class RaftState {
     /// nothing would have been installed. (Raft §7)
     void onSnapshotInstalled(SnapshotMeta meta, boolean installed) {
         Installing begun = installing.orElseThrow(
-                () -> new Invariant.Violation("a snapshot was installed that was never received"));
-        Invariant.check(begun.meta().index() == meta.index(), "the snapshot that was received");
+                () -> new Invariant.Violation(
+                        "a snapshot was installed that was never received: index {}",
+                        meta.index()));
+        Invariant.check(begun.meta().index() == meta.index(),
+                "the snapshot that was received: index {}, not {}",
+                begun.meta().index(), meta.index());
         installing = Optional.empty();
         if (!installed) {
             return;

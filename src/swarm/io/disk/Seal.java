@@ -41,7 +41,8 @@ public final class Seal {
     /// Seals with the first of the `dataKeys`, and opens with any. Salts come from `random`, which
     /// is a SecureRandom in a daemon.
     public Seal(byte[] dataKeys, RandomGenerator random) {
-        Invariant.check(areKeys(dataKeys), "a data key has 32 bytes");
+        Invariant.check(areKeys(dataKeys), "a data key has 32 bytes: {} bytes of keys",
+                dataKeys.length);
         this.dataKeys = dataKeys.clone();
         this.random = random;
     }

@@ -138,7 +138,9 @@ public final class Wal implements AutoCloseable {
     private void buffer(LogRecord unit) throws IOException {
         requireUsable();
         int room = next.fileBytes() - SegmentWriter.overheadBytes();
-        Invariant.check(RecordHeader.bytesOf(unit.bytes()) <= room, "a record fits into a segment");
+        Invariant.check(RecordHeader.bytesOf(unit.bytes()) <= room,
+                "a record fits into a segment: {} bytes, room for {}",
+                RecordHeader.bytesOf(unit.bytes()), room);
         pending.add(unit);
     }
 
