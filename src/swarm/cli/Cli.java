@@ -122,11 +122,11 @@ public final class Cli {
         List<Command> commands = commands(group);
         String typed = words.isEmpty() ? "--help" : words.getFirst();
         if (typed.equals("--help")) {
-            environment.print(Help.of(Command.find(COMMANDS, "swarm", group), commands, List.of()));
+            environment.print(Help.of(find(COMMANDS, "swarm", group), commands, List.of()));
             return;
         }
         String name = typed.equals("list") ? "ls" : typed.equals("remove") ? "rm" : typed;
-        Command command = Command.find(commands, path, name);
+        Command command = find(commands, path, name);
         Args args = new Args(command, outer.args.global, environment);
         if (!args.parse(words.subList(1, words.size()))) {
             List<Flag> global = name.equals("daemon") ? GlobalFlags.table(environment) : List.of();
@@ -135,6 +135,20 @@ public final class Cli {
         }
         args.global.complete(environment);
         command.action().run(new CommandContext(args, environment));
+    }
+
+    /// Returns the command of that name in a group, which the words in `path` select.
+    static Command find(List<Command> group, String path, String name) throws CommandException {
+        for (Command row : group) {
+            if (row.name().equals(name)) {
+                return new Command(path + " " + name, row.arguments(), row.purpose(), row.action(),
+                        row.flags());
+            }
+        }
+        String hint = "\n\nRun '" + path + " --help' for more information";
+        throw name.startsWith("-") ? CommandException.badFlags("unknown flag: " + name + hint)
+                : CommandException.of("swarm: unknown command: " + path + " " + name
+                        + Suggestion.of(name, known(path, group)) + hint);
     }
 
     private static void version(CommandContext context) {
@@ -169,7 +183,7 @@ public final class Cli {
 
     /// Returns the command lines that a user may have meant at `path`, whose own commands are
     /// `commands`. At the top level that includes commands whose group was left out.
-    static List<String> known(String path, List<Command> commands) {
+    private static List<String> known(String path, List<Command> commands) {
         boolean top = path.equals(PROGRAM.name());
         ArrayList<String> known = new ArrayList<>();
         (top ? topLevel() : commands).forEach(command -> known.add(path + " " + command.name()));

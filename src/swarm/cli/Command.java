@@ -3,7 +3,7 @@ package swarm.cli;
 import java.util.List;
 
 /// One row of a table of commands: what its help shows, what it does, and the table of its flags
-/// (`Flag`). In a table `name` is one word; [#find] adds the words before it.
+/// (`Flag`). In a table `name` is one word; `Cli.find` adds the words before it.
 ///
 /// Usage errors have Docker's messages and exit codes.
 record Command(String name, String arguments, String purpose, Action action, List<Flag> flags) {
@@ -17,20 +17,6 @@ record Command(String name, String arguments, String purpose, Action action, Lis
 
     Command(String name, String arguments, String purpose, Action action) {
         this(name, arguments, purpose, action, List.of());
-    }
-
-    /// Returns the command of that name in a group, which the words in `path` select.
-    static Command find(List<Command> group, String path, String name) throws CommandException {
-        for (Command row : group) {
-            if (row.name.equals(name)) {
-                return new Command(path + " " + name, row.arguments, row.purpose, row.action,
-                        row.flags);
-            }
-        }
-        String hint = "\n\nRun '" + path + " --help' for more information";
-        throw name.startsWith("-") ? CommandException.badFlags("unknown flag: " + name + hint)
-                : CommandException.of("swarm: unknown command: " + path + " " + name
-                        + Suggestion.of(name, Cli.known(path, group)) + hint);
     }
 
     boolean flagsEndAtArgument() {

@@ -121,7 +121,7 @@ final class CommandContext {
             try {
                 return call("POST", at + "/update?" + query + "version="
                         + old.obj("Version").num("Index"), spec,
-                        login(SpecPatch.at(spec, ServiceCommands.IMAGE).asStr())).asObj();
+                        login(SpecPatch.at(spec, SpecPatch.IMAGE).asStr())).asObj();
             } catch (CommandException commandException) {
                 if (tries == TRIES_MAX || !Phrases.saysOutOfSequence(commandException.error)) {
                     throw commandException;

@@ -48,10 +48,10 @@ final class Export {
 
     static void run(CommandContext context, String file) throws CommandException {
         Environment environment = context.environment;
-        boolean piped = BackupCommands.isPiped(environment, file, "export");
+        boolean piped = SealedFiles.isPiped(environment, file, "export");
         List<Json.Obj> nodes = context.list("/nodes");
         Export export = new Export(context, SwarmCopy.read(context));
-        String passphrase = BackupCommands.newPassphrase(environment, "export");
+        String passphrase = SealedFiles.newPassphrase(environment, "export");
         Json.Obj content = Json.obj().with(FORMAT, 1).with("Nodes", nodes(nodes))
                 .with("Networks", export.networks()).with("Services", export.services(nodes))
                 .with("Configs", export.configs()).with("Secrets", export.secrets())
@@ -142,7 +142,7 @@ final class Export {
     /// Whether the digest of a service's image is the id of a build on this node. With the
     /// containerd store, an import into Docker cannot tell that from a registry's digest.
     private boolean runsBuild(Json.Obj spec) throws CommandException {
-        String[] image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr().split("@", 2);
+        String[] image = SpecPatch.at(spec, SpecPatch.IMAGE).asStr().split("@", 2);
         if (image.length == 1) {
             return false;
         }
@@ -162,7 +162,7 @@ final class Export {
         if (!update.matches("|.*completed")) {
             warnings.add("the update of service " + spec.str("Name") + " has not ended (" + update
                     + "), and the file has only the " + (back ? "previous" : "present")
-                    + " spec, with image " + SpecPatch.at(spec, ServiceCommands.IMAGE).asStr()
+                    + " spec, with image " + SpecPatch.at(spec, SpecPatch.IMAGE).asStr()
                     + "; for another, update the service and export again");
         }
         return spec;

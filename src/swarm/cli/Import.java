@@ -42,7 +42,7 @@ final class Import {
 
     static void run(CommandContext context, String file) throws CommandException {
         context.get("/swarm");
-        Json.Obj content = Export.parse(BackupCommands.open(context.environment, file, "import",
+        Json.Obj content = Export.parse(SealedFiles.open(context.environment, file, "import",
                 "an export")).orElseThrow(() -> CommandException.of("cannot import: " + file
                         + " is a backup; use `swarm restore`"));
         if (content.num(Export.FORMAT) > 1) {

@@ -27,7 +27,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
         for (Json slot : service.arr("DataSlots")) {
             slots.add(slot.asObj().with("NodeID", id("node", slot.asObj().str("Hostname"))));
         }
-        String image = SpecPatch.at(spec, ServiceCommands.IMAGE).asStr();
+        String image = SpecPatch.at(spec, SpecPatch.IMAGE).asStr();
         if (target.isDocker()) {
             return send("create",
                     forDocker(constrained(spec, slots), image, service.bool("Built")), image);
@@ -121,7 +121,7 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
         boolean byId = finds("/images/", parts[1]);
         if (built || byId && !byDigest) {
             warn(needs + parts[0]);
-            return SpecPatch.put(full, ServiceCommands.IMAGE, new Json.Str(parts[0]));
+            return SpecPatch.put(full, SpecPatch.IMAGE, new Json.Str(parts[0]));
         }
         // The containerd store finds every image both ways. A registry may be slow: ask it once.
         if (isTrial && byId == byDigest && !finds("/distribution/", image)) {

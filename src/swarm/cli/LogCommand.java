@@ -134,7 +134,7 @@ final class LogCommand {
                 names.putAll(TaskCommands.names(context));
             }
             titles.put(id, TaskCommands.name(task, names) + (args.isSet("no-task-ids") ? ""
-                    : "." + (args.isSet("no-trunc") ? id : TaskCommands.shortened(id))) + "@"
+                    : "." + (args.isSet("no-trunc") ? id : Rows.shortId(id))) + "@"
                     + Text.line(names.get(node)));
         }
         return titles.get(id);

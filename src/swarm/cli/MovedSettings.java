@@ -101,7 +101,7 @@ final class MovedSettings {
 
     private static Optional<Flag> flag(String name) {
         Rule sets = new Rule(Rule.Operator.SET, "Spec." + name);
-        return SwarmCommands.SETTINGS.stream()
+        return SettingFlags.SETTINGS.stream()
                 .filter(flag -> flag.rule().equals(sets)).findFirst();
     }
 

@@ -69,37 +69,9 @@ final class NodeCommands {
                 : context.get("/info?swarmOnly=1").obj("Swarm");
         ArrayList<Json.Obj> rows = new ArrayList<>();
         for (Json.Obj node : nodes) {
-            rows.add(row(node, swarm, args.text("format")));
+            rows.add(Rows.node(node, swarm, args.text("format")));
         }
         KIND.list(context, rows);
-    }
-
-    static Json.Obj row(Json.Obj node, Json.Obj swarm, String format) {
-        Json.Obj description = node.obj("Description");
-        Json.Obj manager = node.obj("ManagerStatus");
-        String reachability = manager.bool("Leader") ? "leader" : manager.str("Reachability");
-        boolean self = node.str("ID").equals(swarm.str("NodeID"));
-        boolean marked = !swarm.isEmpty() && (format.isEmpty() || format.equals("table"));
-        return Json.obj()
-                .with("Availability", HumanFormat.capital(node.obj("Spec").str("Availability")))
-                .with("EngineVersion", description.obj("Engine").str("EngineVersion"))
-                .with("Hostname", description.str("Hostname"))
-                .with("ID", node.str("ID") + (marked ? self ? " *" : "  " : ""))
-                .with("ManagerStatus", HumanFormat.capital(reachability))
-                .with("Self", self)
-                .with("Status", HumanFormat.capital(node.obj("Status").str("State")))
-                .with("TLSStatus",
-                        tlsStatus(description.obj("TLSInfo"), swarm.obj("Cluster").obj("TLSInfo")));
-    }
-
-    /// Compares field by field, because the first `equals` or `text` of an object generates code.
-    private static String tlsStatus(Json.Obj node, Json.Obj swarm) {
-        for (String field : node.members().keySet()) {
-            if (!node.str(field).equals(swarm.str(field))) {
-                return "Needs Rotation";
-            }
-        }
-        return node.isEmpty() ? "Unknown" : "Ready";
     }
 
     /// Sets the role of each node. After a promotion waits until the nodes are managers.

@@ -55,8 +55,8 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
 
     /// Returns the spec of a service with the digest and the platforms.
     Json.Obj into(Json.Obj spec) {
-        Json.Obj pinned = digest.isEmpty() ? spec : SpecPatch.put(spec, ServiceCommands.IMAGE,
-                new Json.Str(SpecPatch.at(spec, ServiceCommands.IMAGE).asStr() + "@" + digest));
+        Json.Obj pinned = digest.isEmpty() ? spec : SpecPatch.put(spec, SpecPatch.IMAGE,
+                new Json.Str(SpecPatch.at(spec, SpecPatch.IMAGE).asStr() + "@" + digest));
         return platforms.isEmpty() ? pinned : SpecPatch.put(pinned,
                 "TaskTemplate.Placement.Platforms", new Json.Arr(platforms));
     }

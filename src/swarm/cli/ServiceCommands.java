@@ -44,7 +44,6 @@ final class ServiceCommands {
                     List.of(DETACH)),
             new Command("update", "SERVICE", "Change a service", ServiceCommands::change,
                     ServiceFlags.of(ServiceFlags.Scope.UPDATE)));
-    static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
     private ServiceCommands() {
     }
@@ -55,26 +54,14 @@ final class ServiceCommands {
         for (Json.Obj service : KIND.find(context, counts ? "status=true" : "")) {
             Json.Obj spec = service.obj("Spec");
             String mode = String.join("", spec.obj("Mode").members().keySet());
-            rows.add(Json.obj().with("ID", TaskCommands.shortened(service.str("ID")))
+            rows.add(Json.obj().with("ID", Rows.shortId(service.str("ID")))
                     .with("Image", TaskCommands.tagged(spec.obj("TaskTemplate")))
                     .with("Mode", mode.replace("Job", " job").toLowerCase(Locale.ROOT))
                     .with("Name", spec.str("Name"))
                     .with("Ports", TaskCommands.ports(service.obj("Endpoint"), "ingress", ", "))
-                    .with("Replicas", replicas(service.obj("ServiceStatus"), spec)));
+                    .with("Replicas", Rows.replicas(service.obj("ServiceStatus"), spec)));
         }
         KIND.list(context, rows);
-    }
-
-    static String replicas(Json.Obj status, Json.Obj spec) {
-        Json.Obj job = spec.obj("Mode").obj("ReplicatedJob");
-        long desired = job.isEmpty() ? status.num("DesiredTasks") : job.num("MaxConcurrent");
-        long completed = status.num("CompletedTasks");
-        long total = job.isEmpty() ? desired + completed : job.num("TotalCompletions");
-        long most = spec.obj("TaskTemplate").obj("Placement").num("MaxReplicas");
-        return status.num("RunningTasks") + "/" + desired
-                + (spec.obj("Mode").members().keySet().toString().contains("Job")
-                ? " (" + completed + "/" + total + " completed)"
-                : most > 0 ? " (max " + most + " per node)" : "");
     }
 
     private static void create(CommandContext context) throws CommandException {
@@ -82,14 +69,15 @@ final class ServiceCommands {
         Json.Obj spec = Json.obj().with("Mode", mode(args));
         // Without a placement, Docker's client crashes in `update --replicas-max-per-node`.
         spec = SpecPatch.put(spec, "TaskTemplate.Placement", Json.obj());
-        spec = SpecPatch.put(spec, IMAGE,
+        spec = SpecPatch.put(spec, SpecPatch.IMAGE,
                 ValueParser.read(ValueType.IMAGE, args.first(), context.environment));
         spec = SpecPatch.put(spec, "TaskTemplate.ContainerSpec.Args",
                 Json.arr(args.positional.subList(1, args.positional.size())));
         spec = changed(context, spec);
-        ResolvedImage image = ResolvedImage.of(context, SpecPatch.at(spec, IMAGE).asStr());
+        ResolvedImage image =
+                ResolvedImage.of(context, SpecPatch.at(spec, SpecPatch.IMAGE).asStr());
         Json.Obj created = context.call("POST", "/services/create", image.into(spec),
-                context.login(SpecPatch.at(spec, IMAGE).asStr())).asObj();
+                context.login(SpecPatch.at(spec, SpecPatch.IMAGE).asStr())).asObj();
         done(context, image.warned(created), created.str("ID"));
         watch(context, List.of(created.str("ID")));
     }

@@ -8,6 +8,7 @@ import swarm.json.Json;
 
 /// Stores the values of flags in a request, with one [Rule] for each flag.
 final class SpecPatch {
+    static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
     private static final long SECOND = 1_000_000_000L;
     private static final Json NOTHING = new Json.Str("");
 

@@ -118,7 +118,7 @@ final class StatusScreen {
         Map<String, Long> running = state.runningByNode();
         ArrayList<Json.Obj> rows = new ArrayList<>();
         for (Json.Obj node : state.nodes()) {
-            rows.add(NodeCommands.row(node, Json.obj(), "")
+            rows.add(Rows.node(node, Json.obj(), "")
                     .with("Name", shortened(SwarmState.hostname(node), nameMax))
                     .with("Tasks", Long.toString(running.getOrDefault(node.str("ID"), 0L)))
                     .with("Version", version(node).isEmpty() ? "unknown"
@@ -133,7 +133,7 @@ final class StatusScreen {
         int counts = ListFormatter.width("REPLICAS");
         for (Json.Obj service : state.services().stream().limit(most).toList()) {
             Json.Obj row = Json.obj().with("Name", shortened(SwarmState.name(service), NAME_MAX))
-                    .with("Replicas", ServiceCommands.replicas(
+                    .with("Replicas", Rows.replicas(
                             service.obj("ServiceStatus"), service.obj("Spec")));
             names = Math.max(names, ListFormatter.width(row.str("Name")));
             counts = Math.max(counts, ListFormatter.width(row.str("Replicas")));

@@ -55,6 +55,6 @@ final class SupersededFiles {
     private static String name(Dependency old) {
         String name = old.spec().name();
         return name.substring(0, Math.min(name.length(), NAME_CHARS)) + "-"
-                + TaskCommands.shortened(old.id());
+                + Rows.shortId(old.id());
     }
 }

@@ -1,9 +1,6 @@
 package swarm.cli;
 
 import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.DURATION;
-import static swarm.cli.ValueType.EXTERNAL_CA;
-import static swarm.cli.ValueType.INT;
 import static swarm.cli.ValueType.LIST;
 import static swarm.cli.ValueType.PEM;
 import static swarm.cli.ValueType.STRING;
@@ -17,26 +14,6 @@ import swarm.json.Json;
 
 /// `swarm …`: the swarm itself, this node's membership, the tokens, keys and settings.
 final class SwarmCommands {
-    private static final List<Flag> CERTIFICATES = List.of(
-            flag("cert-expiry", DURATION, "Lifetime of node certificates (default 2160h0m0s)")
-                    .sets("Spec.CAConfig.NodeCertExpiry"),
-            flag("external-ca", EXTERNAL_CA,
-                    "Certificate authority outside the swarm (not supported)")
-                    .adds("Spec.CAConfig.ExternalCAs"));
-    static final List<Flag> SETTINGS = Flag.concat(CERTIFICATES,
-            flag("autolock", SWITCH,
-                    "Lock managers when they stop, so that a key is needed to start them")
-                    .sets("Spec.EncryptionConfig.AutoLockManagers"),
-            flag("dispatcher-heartbeat", DURATION, "Heartbeat interval of nodes")
-                    .sets("Spec.Dispatcher.HeartbeatPeriod"),
-            flag("max-snapshots", UINT, "Accepted for compatibility: one snapshot is kept")
-                    .sets("Spec.Raft.KeepOldSnapshots"),
-            flag("pin-volumes", SWITCH, "Keep each slot with a named local volume on its node")
-                    .sets("Spec.Orchestration.PinVolumes"),
-            flag("snapshot-interval", UINT, "Log entries between snapshots (default 10000)")
-                    .sets("Spec.Raft.SnapshotInterval"),
-            flag("task-history-limit", INT, "How many old tasks of a slot to keep (default 5)")
-                    .sets("Spec.Orchestration.TaskHistoryRetentionLimit"));
     private static final List<Flag> JOINING = List.of(
             flag("advertise-addr", STRING, "Address or interface that others reach this node at")
                     .sets("AdvertiseAddr"),
@@ -45,7 +22,7 @@ final class SwarmCommands {
                     .sets("DataPathAddr"),
             flag("listen-addr", STRING, "Address or interface to listen at (default 0.0.0.0:2377)")
                     .sets("ListenAddr"));
-    private static final List<Flag> CA_FLAGS = Flag.concat(CERTIFICATES,
+    private static final List<Flag> CA_FLAGS = Flag.concat(SettingFlags.CERTIFICATES,
             flag("ca-cert", PEM, "Root certificate to use (default: a new one)")
                     .sets("Spec.CAConfig.SigningCACert"),
             flag("ca-key", PEM, "Key of that certificate (ECDSA on P-256)")
@@ -69,7 +46,8 @@ final class SwarmCommands {
                     "Let each host run its own build of an image without a registry"),
             flag("partial", SWITCH, "Leave out what cannot be created, or needs a missing host"),
             flag("with-registry-auth", SWITCH, "Send your registry logins with the services"));
-    private static final List<Flag> INIT_FLAGS = Flag.concat(Flag.concat(JOINING, SETTINGS),
+    private static final List<Flag> INIT_FLAGS = Flag.concat(
+            Flag.concat(JOINING, SettingFlags.SETTINGS),
             flag("data-path-port", UINT, "UDP port for networks (default 4789)")
                     .sets("DataPathPort"),
             flag("default-addr-pool", LIST, "Addresses for networks").adds("DefaultAddrPool"),
@@ -95,7 +73,7 @@ final class SwarmCommands {
     private static final List<Flag> UPDATE_FLAGS = Flag.concat(List.of(
             flag("port-forwarding", STRING,
                     "\"kernel\" or \"proxy\": what forwards published ports")),
-            SETTINGS);
+            SettingFlags.SETTINGS);
     static final List<Command> COMMANDS = List.of(
             new Command("backup", "FILE", "Write the whole state of the swarm to a sealed file",
                     context -> BackupCommands.backup(context, context.args.first())),

@@ -19,7 +19,6 @@ final class TaskCommands {
     private static final String COLUMNS = "ID=ID,Name=NAME,Image=IMAGE,Node=NODE,"
             + "DesiredState=DESIRED STATE,CurrentState=CURRENT STATE,Error=ERROR,Ports=PORTS";
     private static final int ERROR_MAX = 30;
-    private static final int ID_SHOWN = 12;
 
     private TaskCommands() {
     }
@@ -75,7 +74,7 @@ final class TaskCommands {
                         + HumanFormat.ago(now, status.str("Timestamp")))
                 .with("DesiredState", HumanFormat.capital(task.str("DesiredState")))
                 .with("Error", error.isEmpty() ? "" : "\"" + error + "\"")
-                .with("ID", full ? task.str("ID") : shortened(task.str("ID")))
+                .with("ID", full ? task.str("ID") : Rows.shortId(task.str("ID")))
                 .with("Image", full ? task.obj("Spec").obj("ContainerSpec").str("Image")
                         : tagged(task.obj("Spec")))
                 .with("Name", "").with("Node", "")
@@ -110,10 +109,6 @@ final class TaskCommands {
         int digest = image.indexOf("@sha256:");
         return digest > 0 && image.lastIndexOf(':', digest) > image.lastIndexOf('/')
                 ? image.substring(0, digest) : image;
-    }
-
-    static String shortened(String id) {
-        return id.substring(0, Math.min(id.length(), ID_SHOWN));
     }
 
     /// Returns the ports that are published in this mode.

@@ -54,7 +54,7 @@ public final class FieldWalk {
 
     private void create(String path, String value) {
         String name = "s" + specs.size();
-        Json.Obj plain = SpecPatch.put(Json.obj().with("Name", name), ServiceCommands.IMAGE,
+        Json.Obj plain = SpecPatch.put(Json.obj().with("Name", name), SpecPatch.IMAGE,
                 new Json.Str("busybox:lab"));
         old.call("POST /services/create",
                 SpecPatch.put(plain, path, Mover.parse(value.replace('\'', '"'))).text());

@@ -25,7 +25,7 @@ final class Mover {
         world.err.setLength(0);
         world.daemon = Optional.of(swarm);
         try {
-            Args args = new Args(Command.find(SwarmCommands.COMMANDS, "swarm", "import"),
+            Args args = new Args(Cli.find(SwarmCommands.COMMANDS, "swarm", "import"),
                     new GlobalFlags(), world);
             args.parse(Stream.concat(Stream.of(flags), Stream.of("f")).toList());
             Import.run(new CommandContext(args, world).newest(swarm),

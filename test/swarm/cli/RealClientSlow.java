@@ -94,7 +94,7 @@ class RealClientSlow {
                 .replace("CONFIG", client.read("/configs/f1").str("ID")).lines().toList());
         for (String row : rows) {
             client.swarm.call("POST /services/create", with(SpecPatch.put(Json.obj()
-                    .with("Name", "web"), ServiceCommands.IMAGE, new Json.Str("i:1")), row));
+                    .with("Name", "web"), SpecPatch.IMAGE, new Json.Str("i:1")), row));
             Service before = web();
             String spec = client.read("/services/web").obj("Spec").text();
             if (!row.startsWith("Mode")) {

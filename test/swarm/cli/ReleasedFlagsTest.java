@@ -49,7 +49,7 @@ class ReleasedFlagsTest {
     private static void checkCommand(List<String> words) throws CommandException {
         List<String> path = words.stream().filter(word -> !word.startsWith("-")).toList();
         List<Flag> table = path.isEmpty() ? Cli.PROGRAM.flags()
-                : Command.find(Cli.commands(path.getFirst()), "swarm", path.getLast()).flags();
+                : Cli.find(Cli.commands(path.getFirst()), "swarm", path.getLast()).flags();
         List<Flag> flags = Flag.concat(table, GlobalFlags.TABLE);
         for (String word : words.subList(path.size(), words.size())) {
             String name = word.replaceAll("^--?|=$", "");
