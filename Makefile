@@ -198,6 +198,7 @@ uninstall:                ## stop the systemd unit, remove what `make install` p
 	rm -f $(DESTDIR)$(PREFIX)/bin/swarm $(DESTDIR)$(UNITDIR)/swarm.service
 	rm -f $(DESTDIR)$(UNITDIR)/swarm-tasks.service
 	rm -f $(patsubst man/%,$(DESTDIR)$(PREFIX)/share/man/man*/%,$(wildcard man/*.[1-9]))
+	rm -f $(DESTDIR)$(PREFIX)/share/man/man7/swarm-faults.7 # installed up to version 0.6.0
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/share/,$(COMPLETIONS))
 
 bundle: $(BUNDLE)         ## make an archive with its own Java runtime, for hosts without a JDK

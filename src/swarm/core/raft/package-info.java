@@ -5,7 +5,7 @@
 /// before visible: one sync covers a round's writes before its messages are sent. AppendEntries do
 /// not wait for it.
 ///
-/// F and a number, here and elsewhere, name a fault listed in swarm-faults(7).
+/// F and a number, here and elsewhere, name a fault listed in test/FAULTS.md.
 ///
 /// Start with [swarm.core.raft.Raft], then RaftState, Follower, Candidate and Leader, next
 /// to Figure 2 of the paper.
