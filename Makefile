@@ -211,7 +211,8 @@ $(BUNDLE): swarm.jar $(wildcard src/install/* man/*)
 		UNITDIR=/usr/local/lib/systemd/system
 	@mv build/bundle/usr/local build/bundle/swarm
 	@$(JDK)/bin/jlink --add-modules $$($(JDK)/bin/jdeps --print-module-deps swarm.jar) \
-		--strip-debug --no-header-files --no-man-pages --output build/bundle/swarm/lib/swarm/java
+		--strip-java-debug-attributes --no-header-files --no-man-pages \
+		--output build/bundle/swarm/lib/swarm/java
 	@sh src/install/cache.sh build/bundle/swarm/lib/swarm/java/bin/java build/bundle/swarm/lib/swarm
 	@JDK_TOOL=javac; . src/install/jdk.sh; \
 		echo 'JDK=$$lib/java' feature=$$feature > build/bundle/swarm/lib/swarm/jdk.sh
