@@ -6,7 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
+import e2e.TestCluster;
+import e2e.examples.Document;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The root certificate is replaced while the swarm runs. Every node gets a certificate from the
@@ -31,6 +36,36 @@ class CaSlow {
                     "protocol=cfssl,url=https://localhost");
             assertNotEquals(0, refused.status());
             assertTrue(refused.err().contains("ExternalCAs"), refused.err());
+        }
+    }
+
+    /// The steps are the example in swarm-security(7).
+    @Test
+    void workerLearnsNoKeysAndTheStepsAfterALossReplaceThem() throws IOException {
+        String page = Files.readString(
+                Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-security.7"));
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab manager = cluster.node(0);
+            Lab worker = cluster.node(1);
+            for (String command : List.of("join-token manager", "unlock-key", "secret ls",
+                    "backup " + worker.dir().resolve("backup"), "service create -d image",
+                    "node promote " + cluster.id(1),
+                    "node update --label-add trusted=yes " + cluster.id(1))) {
+                CommandResult refused = worker.swarm(command.split(" "));
+                assertTrue(refused.err().contains("not a swarm manager"), command + ": " + refused);
+            }
+            List<String> lostTokens = List.of(cluster.token("worker"), cluster.token("manager"));
+            String lostRoot = manager.swarm("ca").ok().text();
+            manager.shell(Document.plain(page.split("\n\\.E[XE]\n")[1])).ok();
+            String root = manager.swarm("ca").ok().text();
+            assertNotEquals(lostRoot, root);
+            Lab.await("the worker trusts only the new root", () ->
+                    Files.readString(worker.state().resolve("root.crt")).strip().equals(root));
+            worker.swarm("leave").ok();
+            for (String token : lostTokens) {
+                assertEquals(1, cluster.join(1, token).status());
+            }
+            cluster.join(1, cluster.token("worker")).ok();
         }
     }
 

@@ -25,7 +25,7 @@ public record Document(String name, boolean processes, List<String> scripts) {
     /// Commands that only a person runs: tests, installation, benchmarks, the lab.
     private static final Pattern LEFT_OUT = Pattern.compile(
             "(?m)^((sudo |git |cd )?make (lab|test|e2e|bench|sim|mutants|install|uninstall|clean)"
-            + "|apt-get |systemctl ).*$");
+            + "|make bundle|for host in |tar |apt-get |systemctl ).*$");
 
     static Document readme(Path file) throws IOException {
         return of(file, blocks(BLOCK, Files.readString(file)));

@@ -104,6 +104,7 @@ class ReadmeSlow {
                         .replaceFirst(join(second.start(), 2) + join(third.start(), 3));
                 CommandResult result = lab.shell("cd '" + ROOT + "'\n"
                         + typed.replace("unix:///run/swarm.sock", lab.host())
+                        .replace("-c stack.yml", "-c examples/stack.yml")
                         .replace("192.168.1.10", "127.0.0.1")
                         .replace(" nginx", " busybox sleep 1d"));
                 assertEquals(0, result.status(), () -> script + "\n" + result.out() + result.err());

@@ -37,18 +37,35 @@ record DebianHost(TestNetwork net, int number, Path dir) {
         return found.group(1);
     }
 
-    /// Starts a new host, installs it as the README says, and gives it the image `busybox`. Its
-    /// clone has the sources and one `further` file or folder of this tree.
-    void install(String further) throws IOException {
+    /// Starts a new host, installs it as the README says, and gives it the image `busybox`.
+    void installFromClone() throws IOException {
+        startWithClone("test");
+        for (String line : readme("In a clone on each host").lines().toList()) {
+            sh("cd swarm; " + line);
+        }
+        sh(IMAGE);
+    }
+
+    /// The same with the bundle, which the host builds itself before it loses its JDK.
+    void installFromBundle() throws IOException {
+        startWithClone("swarm.jar");
+        for (String line : readme("Once").lines().toList()) {
+            sh("cd swarm; " + line.replace("scp", "cp").replace("$host:", "/root"));
+        }
+        sh("rm -r swarm; apt-get autopurge -y make 'openjdk-25-*'");
+        for (String line : readme("On every host").lines().toList()) {
+            sh(line);
+        }
+        sh(IMAGE);
+    }
+
+    /// The clone has the sources and one `further` file or folder of this tree.
+    private void startWithClone(String further) throws IOException {
         Path clone = Files.createDirectories(file("/root/swarm"));
         CommandResult.run("sh", "-ec", "cp $(command -v busybox) \"$1/..\"; cd \"$0\"; "
                 + "cp -r Makefile examples man src $2 \"$1\"", ROOT.toString(), clone.toString(),
                 further).ok();
         start();
-        for (String line : readme("On every host").lines().toList()) {
-            sh("cd swarm; " + line);
-        }
-        sh(IMAGE);
     }
 
     void start() throws IOException {

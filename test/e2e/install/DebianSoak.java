@@ -46,7 +46,7 @@ class DebianSoak {
         client = net.addStranger(CLIENT);
         first = new DebianHost(net, 0, dir.resolve("1"));
         second = new DebianHost(net, 1, dir.resolve("2"));
-        first.install("test");
+        first.installFromClone();
         first.stop();
         first.copyTo(second);
         for (DebianHost host : List.of(first, second)) {
@@ -58,7 +58,7 @@ class DebianSoak {
         second.sh(printed.substring(printed.lastIndexOf("swarm join --token")).lines().findFirst()
                 .orElseThrow());
         first.sh("swarm update --dispatcher-heartbeat 10s");
-        second.run("cd swarm; " + readme("On any of them"));
+        second.run("cd swarm/examples; " + readme("On any of them"));
         first.sh("swarm node demote node2");
         String create = "swarm service create -d --no-resolve-image --stop-grace-period 1s "
                 + "--constraint node.hostname==node2 --restart-delay 1s --name ";

@@ -2,6 +2,7 @@ package e2e.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -40,12 +41,29 @@ class GuideSoak {
             apt-get install -y --no-install-recommends curl openssh-server
             ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
             cp .ssh/id_ed25519.pub .ssh/authorized_keys
-            echo "node3 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > .ssh/known_hosts
-            echo 10.77.0.3 node3 >> /etc/hosts
+            echo "node? $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > .ssh/known_hosts
+            for n in 1 2 3; do echo 10.77.0.$n node$n >> /etc/hosts; done
             tar -ch traefik /lib*/ld-linux* | docker import -c 'ENTRYPOINT ["/traefik"]' - \
             traefik:v3
             rm traefik
             """;
+    /// Counts what a host sends on the LAN, except ICMP, ssh, TLS, WireGuard and its answers.
+    private static final String COUNT_CLEAR = """
+            iptables -t mangle -N CLEAR; iptables -t mangle -A CLEAR
+            count='iptables -t mangle -A POSTROUTING -o eth0 ! -d 10.77.0.200 -j CLEAR'
+            $count -p tcp -m multiport ! --ports 22,2377
+            $count -p udp ! --dport 51820
+            """;
+    /// A page of many packets on node2, and a client's task on node1.
+    private static final String LARGE_PAGE = """
+            swarm network create -d overlay plain
+            create='swarm service create -d --no-resolve-image --init --network plain'
+            $create --name client --constraint node.hostname==node1 busybox sleep 1d
+            $create --name large --constraint node.hostname==node2 -p 8080:80 busybox \
+            sh -c 'printf %0100000d 0 > /index.html; exec httpd -f -h /'
+            """;
+    private static final String FETCH_IN_TASK =
+            "docker exec $(docker ps -qf name=client) timeout 5 wget -qO- large | wc -c";
 
     private static final List<DebianHost> HOSTS = new ArrayList<>();
     /// The recipes that no test has begun, by their titles.
@@ -58,7 +76,7 @@ class GuideSoak {
     /// The result of the last command.
     private static CommandResult last;
 
-    @BeforeAll static void startThreeManagers() throws IOException {
+    @BeforeAll static void startThreeHosts() throws IOException {
         TestEngine.need(DebianHost.isFetched() && Files.exists(TRAEFIK),
                 "this needs `sh test/run/needs.sh soak`");
         Recipe.read(PAGE).forEach(recipe -> UNTRIED.put(recipe.title(), recipe));
@@ -71,17 +89,12 @@ class GuideSoak {
             net.sh(host, "ip route add default via " + INSIDE);
         }
         Files.copy(TRAEFIK, Files.createDirectories(node(4).file("/root")).resolve("traefik"));
-        node(4).install("swarm.jar");
+        node(4).installFromBundle();
         node(4).sh(PREPARE);
         node(4).stop();
         for (DebianHost host : HOSTS.subList(0, MANAGERS)) {
             node(4).copyTo(host);
             host.start();
-        }
-        node(1).sh("swarm init --dispatcher-heartbeat 5s --advertise-addr " + node(1).address());
-        for (DebianHost host : HOSTS.subList(1, MANAGERS)) {
-            host.sh("swarm join --token " + node(1).sh("swarm join-token -q manager") + " "
-                    + node(1).address());
         }
     }
 
@@ -95,8 +108,45 @@ class GuideSoak {
         }
     }
 
+    /// The hosts cannot load a module, so `wg-quick` starts wireguard-go unless the kernel has it.
+    @Order(0)
+    @Test void trafficCrossesTheLanOnlyInsideWireGuard() throws IOException {
+        List<DebianHost> hosts = HOSTS.subList(0, MANAGERS);
+        for (DebianHost host : hosts) {
+            host.sh("apt-get install -y --no-install-recommends wireguard-go\n" + COUNT_CLEAR);
+        }
+        try {
+            follow("ENCRYPT TRAFFIC WITH WIREGUARD");
+            node(1).sh("swarm update --dispatcher-heartbeat 5s\n" + LARGE_PAGE);
+            awaitLargePage();
+            node(1).sh("systemctl stop wg-quick@wg0");
+            Lab.await("the tunnel is missed", () -> node(1).run("swarm status").out()
+                    .contains("cannot reach the containers on node2"));
+            assertEquals("", page(1, INSIDE));
+            assertEquals("0", node(1).sh(FETCH_IN_TASK));
+            node(1).sh("systemctl start wg-quick@wg0");
+            awaitLargePage();
+            for (DebianHost host : hosts) {
+                String counted = host.sh("iptables -t mangle -vS CLEAR");
+                assertTrue(counted.contains("-c 0 0"), counted);
+            }
+            node(2).reboot();
+            awaitLargePage();
+        } finally {
+            for (DebianHost host : hosts) {
+                host.run("systemctl disable --now wg-quick@wg0; swarm leave --force");
+                host.run("iptables -t raw -F PREROUTING");
+            }
+        }
+    }
+
     @Order(1)
     @Test void exampleSiteStarts() throws IOException {
+        node(1).sh("swarm init --dispatcher-heartbeat 5s --advertise-addr " + node(1).address());
+        for (DebianHost host : HOSTS.subList(1, MANAGERS)) {
+            host.sh("swarm join --token " + node(1).sh("swarm join-token -q manager") + " "
+                    + node(1).address());
+        }
         follow("THE EXAMPLE SITE");
         awaitSite();
     }
@@ -164,7 +214,9 @@ class GuideSoak {
         net.sh(node(3).number(), "ip link set eth0 down");
         node(3).stop();
         node(4).start();
+        String root = node(1).sh("swarm ca");
         follow("REPLACE A DEAD MANAGER");
+        assertNotEquals(root, node(4).sh("swarm ca"));
         Lab.await("the new host serves the page", () -> page(4, INSIDE).equals("hello"));
     }
 
@@ -212,6 +264,12 @@ class GuideSoak {
             token = last.text();
         }
         return last.status() == 0 && command.agreesWith(last.out() + last.err());
+    }
+
+    private static void awaitLargePage() throws IOException {
+        Lab.await("the network carries the page", () -> node(1).sh(FETCH_IN_TASK).equals("100000"));
+        Lab.await("the published port carries it", () -> page(1, INSIDE).length() == 100_000);
+        Lab.await("nothing is wrong", () -> node(1).run("swarm status --check").status() == 0);
     }
 
     private static void awaitSite() throws IOException {

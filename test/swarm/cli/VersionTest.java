@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,10 +31,12 @@ class VersionTest {
     }
 
     @Test
-    void manualShowsIt() throws IOException {
-        String page = Files.readString(
-                Path.of(System.getProperty("test.dir", "test")).resolveSibling("man/swarm.1"));
+    void pagesShowIt() throws IOException {
+        Path tests = Path.of(System.getProperty("test.dir", "test"));
+        String page = Files.readString(tests.resolveSibling("man/swarm.1"));
         assertEquals(List.of(Program.VERSION), Pattern.compile("swarm (\\d[\\d.]*\\d)")
                 .matcher(page).results().map(found -> found.group(1)).distinct().toList());
+        assertTrue(Files.readString(tests.resolveSibling("README.md"))
+                .contains("This is swarm " + Program.VERSION + ","));
     }
 }
