@@ -198,6 +198,7 @@ uninstall:                ## stop the systemd unit, remove what `make install` p
 	rm -f $(DESTDIR)$(PREFIX)/bin/swarm $(DESTDIR)$(UNITDIR)/swarm.service
 	rm -f $(DESTDIR)$(UNITDIR)/swarm-tasks.service
 	rm -f $(patsubst man/%,$(DESTDIR)$(PREFIX)/share/man/man*/%,$(wildcard man/*.[1-9]))
+	rm -f $(DESTDIR)$(PREFIX)/share/man/man7/swarm-faults.7 # installed up to version 0.6.0
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/share/,$(COMPLETIONS))
 
 bundle: $(BUNDLE)         ## make an archive with its own Java runtime, for hosts without a JDK
@@ -210,7 +211,8 @@ $(BUNDLE): swarm.jar $(wildcard src/install/* man/*)
 		UNITDIR=/usr/local/lib/systemd/system
 	@mv build/bundle/usr/local build/bundle/swarm
 	@$(JDK)/bin/jlink --add-modules $$($(JDK)/bin/jdeps --print-module-deps swarm.jar) \
-		--strip-debug --no-header-files --no-man-pages --output build/bundle/swarm/lib/swarm/java
+		--strip-java-debug-attributes --no-header-files --no-man-pages \
+		--output build/bundle/swarm/lib/swarm/java
 	@sh src/install/cache.sh build/bundle/swarm/lib/swarm/java/bin/java build/bundle/swarm/lib/swarm
 	@JDK_TOOL=javac; . src/install/jdk.sh; \
 		echo 'JDK=$$lib/java' feature=$$feature > build/bundle/swarm/lib/swarm/jdk.sh
