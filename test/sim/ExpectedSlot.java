@@ -25,7 +25,7 @@ final class ExpectedSlot {
     int failuresMax;
     /// The state before the last new version.
     private int failuresBefore;
-    private boolean finishedBefore;
+    boolean finishedBefore;
 
     /// The host of its newest task, until the container starts.
     Optional<SimHost> nextHost = Optional.empty();
@@ -159,6 +159,7 @@ final class ExpectedSlot {
     }
 
     void onRest() {
+        mayStayOutdated &= service.paused;
         updated = false;
         replaced.clear();
         surplus = false;

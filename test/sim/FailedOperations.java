@@ -33,8 +33,7 @@ final class FailedOperations {
 
     /// Any update runs a job again, and resumes a paused update.
     private boolean suits(Workload service) {
-        return !service.removed && !service.job() && !service.onePerHost()
-                && !world.isPaused(service);
+        return !service.removed && !service.job() && !service.onePerHost() && !service.paused;
     }
 
     private void rebalance() {

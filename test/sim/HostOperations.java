@@ -132,7 +132,9 @@ final class HostOperations {
             if (awayMs + RECONNECT_MS > waitMs) {
                 slot.displace(host);
                 slot.lost = true;
-                slot.release(nowMs + waitMs, nowMs + awayMs + RECONNECT_MS);
+                if (!slot.service.pinned(oracle.pinVolumes)) {
+                    slot.release(nowMs + waitMs, nowMs + awayMs + RECONNECT_MS);
+                }
             }
         });
     }

@@ -135,7 +135,7 @@ final class MaintenanceOracle {
         return running.values().stream().filter(run -> run.slot == slot).toList();
     }
 
-    /// Notes where a slot's next container is to start.
+    /// Notes where a slot's next container is to start. The first permission gives it its home.
     void onTask(Task task) {
         if (task.shouldStop() || task.state().after(TaskState.READY)
                 || running.containsKey(task.containerName())) {
@@ -145,6 +145,9 @@ final class MaintenanceOracle {
             slot.nextHost = world.hosts().stream()
                     .filter(host -> task.nodeId().equals(Optional.of(host.node))).findFirst();
             slot.nextMayStart = task.desiredState().after(TaskState.READY);
+            if (slot.nextMayStart && slot.home.isEmpty() && slot.service.local()) {
+                slot.home = slot.nextHost;
+            }
             renewExceptions();
         });
     }
@@ -263,7 +266,11 @@ final class MaintenanceOracle {
     /// global service may return with the host.
     private void onInterruption(Run run) {
         ExpectedSlot slot = run.slot;
-        if (slot.service.restarts() || !run.isDisplaced() || !run.current()) {
+        if (slot.service.restarts() || !run.isDisplaced()) {
+            return;
+        }
+        if (!run.current()) {
+            slot.finishedBefore = true;
             return;
         }
         slot.mayStayOutdated |= slot.updated;

@@ -155,11 +155,7 @@ final class MaintenanceWorld {
 
     private void step() {
         if (random.nextInt(3) == 0) {
-            long endMs = cluster.ms() + FailedOperations.DURATION_MS;
-            if (variant.failedOperations) {
-                failures.perform();
-            }
-            pass(endMs - cluster.ms());
+            failOrWait();
         }
         if (random.nextInt(8) == 0) {
             configure();
@@ -182,6 +178,18 @@ final class MaintenanceWorld {
             }
         }
         ends.forEach(Runnable::run);
+    }
+
+    /// Afterwards both worlds have the same time, and draw the same ids, which break ties.
+    private void failOrWait() {
+        long endMs = cluster.ms() + FailedOperations.DURATION_MS;
+        if (variant.failedOperations) {
+            failures.perform();
+        }
+        pass(endMs - cluster.ms());
+        for (SimHost host : cluster.hosts()) {
+            ((SteadyRandom) host.random).restartIds(random.nextLong());
+        }
     }
 
     private void setClock(SimHost host) {
@@ -223,6 +231,7 @@ final class MaintenanceWorld {
             reason = oracle.whyNotAtRest(this::isPaused).or(() -> whyNotQuiet(beganMs));
         } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
         Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));
+        oracle.services.forEach(service -> service.paused = !service.removed && isPaused(service));
     }
 
     private Optional<String> whyNotQuiet(long sinceMs) {

@@ -97,16 +97,17 @@ final class ServiceOperations {
 
     private boolean suits(Kind kind, Workload service) {
         boolean runs = !world.runsOf(service).isEmpty();
-        boolean upToDate = oracle.slotsOf(service).stream().noneMatch(slot -> slot.mayStayOutdated);
+        // After a paused update, a rollback may lead to the spec before that one.
+        boolean upToDate = !service.paused;
         return switch (kind) {
             case UPDATE, RECREATE, REBALANCE -> true;
             case CRASH, CRASH_OFTEN -> runs || service.ends();
-            case ROLLBACK, BROKEN_UPDATE, EXCLUDE_HOST -> runs;
+            case ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, EXCLUDE_HOST -> runs && upToDate;
             case REJECTED_ON_HOST -> runs && !service.onePerHost();
-            case UNFIT_UPDATE -> runs && upToDate;
             case MISSING_IMAGE, CRASH_WHILE_PAUSED ->
                 runs && !service.onePerHost() && upToDate;
-            case OUTGROW_HOME, MOVE -> runs && service.local();
+            case OUTGROW_HOME -> runs && upToDate && service.local();
+            case MOVE -> runs && service.local();
             case SCALE -> !service.job() && !service.global();
             case RELABEL -> !service.job();
         };

@@ -8,13 +8,18 @@ import java.util.random.RandomGenerator;
 /// the later delays nor the later ids.
 final class SteadyRandom implements RandomGenerator {
     private final SplittableRandom numbers;
-    private final SplittableRandom ids;
+    /// Replaced when one of the runs has drawn more ids than the other.
+    private SplittableRandom ids;
     private final double fraction;
 
     SteadyRandom(SplittableRandom source, double fraction) {
         this.numbers = source;
         this.ids = source.split();
         this.fraction = fraction;
+    }
+
+    void restartIds(long seed) {
+        ids = new SplittableRandom(seed);
     }
 
     @Override public long nextLong() {

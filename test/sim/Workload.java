@@ -17,6 +17,8 @@ final class Workload {
     final Data data;
     Json.Obj spec;
     boolean removed;
+    /// Whether its update was paused at the last rest.
+    boolean paused;
     /// Follows the update or rollback that was requested last.
     UpdateOracle update = new UpdateOracle();
 
@@ -141,14 +143,15 @@ final class Workload {
     /// Returns how long a task waits for its lost node.
     long waitMs(boolean pinVolumes) {
         String label = spec.obj("Labels").str("swarm.data-wait");
-        if (global() || pinned(pinVolumes) || label.equals("forever")) {
+        boolean staysForItsNode = restarts() && (global() || pinned(pinVolumes));
+        if (staysForItsNode || label.equals("forever")) {
             return FOREVER;
         }
         if (!label.isEmpty()) {
             return 1000 * Long.parseLong(label.replace("s", ""));
         }
         return switch (data) {
-            case VOLUME, BIND -> 120_000;
+            case VOLUME, BIND -> global() ? 30_000 : 120_000;
             case SHARE -> 30_000;
             case NONE -> job() || !restarts() ? 30_000 : 3_000;
         };
