@@ -71,7 +71,9 @@ final class Events {
     private static Container report(Container task, World w) {
         Container known = task.at(task.trueStage());
         new Promises(w).onReport(known);
-        w.slot = w.slot.onAgentRestarts(task.restarts());
+        for (int i = 0; i < task.restarts(); i++) {
+            w.slot = w.slot.onAgentRestart();
+        }
         w.homeWaitOver &= !(task.isAlive() && task.node().equals(w.home()));
         return known.withRestarts(0);
     }
@@ -150,7 +152,7 @@ final class Events {
         boolean due = task.program() == Program.EXIT_1 && !w.own.runsOnce()
                 || task.program() == Program.EXIT_0 && w.own.restart() == Condition.ANY;
         boolean allowed = !w.own.limitsAttempts()
-                || task.restarts() < w.slot.attemptsLeft(w.own.maxAttempts());
+                || w.slot.attempts() + task.restarts() < w.own.maxAttempts();
         return due && allowed && !w.setup.job() && task.stage().mayRun() && !w.reports(task.node());
     }
 

@@ -52,11 +52,6 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
         return equals(empty(version).withHome(home).withRoles(Optional.empty(), Optional.empty()));
     }
 
-    /// Returns how often an agent without a manager may restart the current task, under a limit.
-    public long attemptsLeft(long maxAttempts) {
-        return maxAttempts - attempts;
-    }
-
     /// Gives a turn, replaces it, or takes it back.
     public StoredSlot onTurn(Turn next) {
         return new StoredSlot(version, next, current, candidate, phase, attempts, home);
@@ -71,9 +66,9 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
         return phase == Phase.DELAYED ? withPhase(Phase.OPEN) : this;
     }
 
-    /// Counts the restarts of the current task that its agent reports, under a limit.
-    public StoredSlot onAgentRestarts(long restarts) {
-        return withAttempts(attempts + restarts);
+    /// Counts a restart of the current task that its agent reports, under a limit.
+    public StoredSlot onAgentRestart() {
+        return withAttempts(attempts + 1);
     }
 
     /// Handles an attempt that leaves the policy's window. A finished slot stays finished.
