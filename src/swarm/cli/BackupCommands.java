@@ -1,6 +1,11 @@
 package swarm.cli;
 
 import java.nio.charset.StandardCharsets;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.cli.command.SealedFiles;
+import swarm.cli.export.Export;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;

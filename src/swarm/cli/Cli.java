@@ -1,13 +1,23 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import swarm.Program;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.cli.command.Flag;
+import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.Help;
+import swarm.cli.command.Suggestion;
+import swarm.cli.command.Text;
 
 /// The command line program. Finds and runs the command, and converts its result to an exit status.
 /// The commands of Docker's group `swarm` exist at the top level too: `swarm init` and

@@ -4,6 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.GlobalFlags;
 
 /// Writes the completion script for a shell.
 ///

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.GlobalFlags;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
 import swarm.http.HttpClient;

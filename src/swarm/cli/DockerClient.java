@@ -3,6 +3,8 @@ package swarm.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.GlobalFlags;
 import swarm.io.engine.docker.DockerContext;
 
 /// Runs Docker's client against the daemon, for the commands that only it has.

@@ -1,8 +1,8 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -18,6 +18,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.Rows;
+import swarm.cli.command.Text;
+import swarm.cli.command.ValueParser;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.io.engine.LogFrame;

@@ -1,12 +1,19 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.LIST;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.LIST;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
 import java.util.List;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.Rows;
+import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
 
 /// `swarm node …`: the nodes of the swarm.

@@ -1,10 +1,9 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.field;
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
-import static swarm.cli.ValueType.UINT;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
+import static swarm.cli.command.ValueType.UINT;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +11,13 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.ListFormatter;
+import swarm.cli.command.Text;
 import swarm.http.Headers;
 import swarm.json.Json;
 

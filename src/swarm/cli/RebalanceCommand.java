@@ -3,6 +3,8 @@ package swarm.cli;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.json.Json;
 
 /// `swarm service rebalance`: shows the leader's plan, has it carried out, and checks the result.

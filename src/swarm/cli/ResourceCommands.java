@@ -1,13 +1,20 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.FILTER;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.FILTER;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.ListFormatter;
+import swarm.cli.command.Text;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;

@@ -1,13 +1,20 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.LIST;
-import static swarm.cli.ValueType.STRING;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.LIST;
+import static swarm.cli.command.ValueType.STRING;
 
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
 
 /// `secret …` and `config …`, which differ only in a word, and the references of services to both.

@@ -6,6 +6,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
+import swarm.cli.command.Passphrase;
 
 /// Reads a token, key or passphrase as one line of bytes. A terminal does not show what is typed.
 ///

@@ -3,6 +3,9 @@ package swarm.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
 
 /// Applies the flags of `service create` and `service update` to a spec: the rules of

@@ -1,11 +1,22 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.NetworkFlags;
+import swarm.cli.command.ResolvedImage;
+import swarm.cli.command.Rows;
+import swarm.cli.command.SpecPatch;
+import swarm.cli.command.ValueParser;
+import swarm.cli.command.ValueType;
 import swarm.json.Json;
 
 /// `swarm service …`: services and their tasks.

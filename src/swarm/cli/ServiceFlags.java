@@ -1,37 +1,38 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.BYTES;
-import static swarm.cli.ValueType.CAP;
-import static swarm.cli.ValueType.COMMAND;
-import static swarm.cli.ValueType.CONFIG;
-import static swarm.cli.ValueType.DECIMAL;
-import static swarm.cli.ValueType.DOMAIN;
-import static swarm.cli.ValueType.DRIVER;
-import static swarm.cli.ValueType.DURATION;
-import static swarm.cli.ValueType.ENV;
-import static swarm.cli.ValueType.ENV_FILE;
-import static swarm.cli.ValueType.FLOAT;
-import static swarm.cli.ValueType.HOST;
-import static swarm.cli.ValueType.IMAGE;
-import static swarm.cli.ValueType.INT;
-import static swarm.cli.ValueType.IP;
-import static swarm.cli.ValueType.KEY;
-import static swarm.cli.ValueType.LIST;
-import static swarm.cli.ValueType.MOUNT;
-import static swarm.cli.ValueType.NETWORK;
-import static swarm.cli.ValueType.PORT;
-import static swarm.cli.ValueType.PREF;
-import static swarm.cli.ValueType.RESOURCE;
-import static swarm.cli.ValueType.SECRET;
-import static swarm.cli.ValueType.SHELL;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
-import static swarm.cli.ValueType.UINT;
-import static swarm.cli.ValueType.ULIMIT;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.BYTES;
+import static swarm.cli.command.ValueType.CAP;
+import static swarm.cli.command.ValueType.COMMAND;
+import static swarm.cli.command.ValueType.CONFIG;
+import static swarm.cli.command.ValueType.DECIMAL;
+import static swarm.cli.command.ValueType.DOMAIN;
+import static swarm.cli.command.ValueType.DRIVER;
+import static swarm.cli.command.ValueType.DURATION;
+import static swarm.cli.command.ValueType.ENV;
+import static swarm.cli.command.ValueType.ENV_FILE;
+import static swarm.cli.command.ValueType.FLOAT;
+import static swarm.cli.command.ValueType.HOST;
+import static swarm.cli.command.ValueType.IMAGE;
+import static swarm.cli.command.ValueType.INT;
+import static swarm.cli.command.ValueType.IP;
+import static swarm.cli.command.ValueType.KEY;
+import static swarm.cli.command.ValueType.LIST;
+import static swarm.cli.command.ValueType.MOUNT;
+import static swarm.cli.command.ValueType.NETWORK;
+import static swarm.cli.command.ValueType.PORT;
+import static swarm.cli.command.ValueType.PREF;
+import static swarm.cli.command.ValueType.RESOURCE;
+import static swarm.cli.command.ValueType.SECRET;
+import static swarm.cli.command.ValueType.SHELL;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
+import static swarm.cli.command.ValueType.UINT;
+import static swarm.cli.command.ValueType.ULIMIT;
 
 import java.util.ArrayList;
 import java.util.List;
+import swarm.cli.command.Flag;
 
 /// The flags of `service create` and `service update`, and the field of the
 /// request that each one sets.

@@ -7,6 +7,12 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.cli.command.Text;
+import swarm.cli.status.ReportedProblems;
+import swarm.cli.status.SwarmState;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 

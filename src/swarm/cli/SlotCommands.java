@@ -3,6 +3,8 @@ package swarm.cli;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.http.Request;
 import swarm.json.Json;
 

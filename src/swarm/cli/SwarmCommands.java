@@ -1,14 +1,27 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.LIST;
-import static swarm.cli.ValueType.PEM;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
-import static swarm.cli.ValueType.UINT;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.LIST;
+import static swarm.cli.command.ValueType.PEM;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
+import static swarm.cli.command.ValueType.UINT;
 
 import java.util.List;
 import java.util.Locale;
+import swarm.cli.command.Args;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.Help;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.SettingFlags;
+import swarm.cli.command.SpecPatch;
+import swarm.cli.command.Text;
+import swarm.cli.export.Export;
+import swarm.cli.export.Import;
+import swarm.cli.status.StatusCommand;
 import swarm.core.model.Phrases;
 import swarm.json.Json;
 

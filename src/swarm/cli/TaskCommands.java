@@ -1,13 +1,21 @@
 package swarm.cli;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.ListFormatter;
+import swarm.cli.command.Rows;
+import swarm.cli.status.SwarmState;
 import swarm.json.Json;
 
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,

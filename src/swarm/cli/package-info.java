@@ -8,10 +8,10 @@
 /// this program's own. Stacks, networks and `exec` are left to the `docker` command, which is run
 /// against the daemon's socket.
 ///
-/// Everything depends only on the arguments and a [swarm.cli.Environment]; the tests have one in
-/// memory. A process runs one command, so most of its time is spent on loading classes. For this
-/// reason `node ls` uses no streams, regular expressions or templates.
+/// Everything depends only on the arguments and a [swarm.cli.command.Environment]; the tests have
+/// one in memory. A process runs one command, so most of its time is spent on loading classes. For
+/// this reason `node ls` uses no streams, regular expressions or templates.
 ///
 /// Start with [swarm.cli.Cli], then one of the groups, such as [swarm.cli.NodeCommands].
-/// Next: `http`.
+/// Next: `cli.command`.
 package swarm.cli;

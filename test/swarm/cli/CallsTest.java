@@ -11,6 +11,11 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import run.Fuzz;
+import swarm.cli.command.Command;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.ValueParser;
 import swarm.json.Json;
 
 /// The parts of the command line that Docker's client lacks: the options of the program, the

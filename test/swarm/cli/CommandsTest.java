@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.cli.command.Environment;
+import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
 
 /// One command does the whole job: networks of services, the commands that are left to Docker's

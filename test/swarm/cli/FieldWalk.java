@@ -13,6 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import swarm.cli.command.Api;
+import swarm.cli.command.Environment;
+import swarm.cli.command.SpecPatch;
 import swarm.core.api.ApiResponse;
 import swarm.json.Json;
 

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.ValueParser;
 import swarm.http.Headers;
 import swarm.json.Json;
 import swarm.json.JsonException;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import swarm.cli.command.Environment;
 
 /// `service logs` copies any bytes, and asks for names once. Texts here have a character per byte.
 class LogCommandTest {

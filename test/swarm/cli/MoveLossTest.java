@@ -17,6 +17,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import swarm.cli.command.Environment;
+import swarm.cli.export.Import;
 import swarm.core.model.ClusterSpec;
 import swarm.core.model.Dependency;
 import swarm.core.model.ServiceSpec;

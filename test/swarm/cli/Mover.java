@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
+import swarm.cli.command.Api;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.GlobalFlags;
+import swarm.cli.export.Import;
 import swarm.json.Json;
 
 /// Runs an export and its import without the sealed file, whose key takes a second to derive.

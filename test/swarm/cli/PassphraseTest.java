@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import swarm.cli.command.Passphrase;
 import swarm.io.disk.Backup;
 import swarm.json.Json;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.cli.command.ValueParser;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import swarm.cli.command.SpecPatch;
 import swarm.core.model.Service;
 import swarm.json.Json;
 

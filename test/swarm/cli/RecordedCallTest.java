@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.ValueParser;
 import swarm.json.Json;
 import swarm.json.JsonException;
 

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import swarm.cli.command.Environment;
 
 /// `--with-registry-auth` finds the login that Docker's client finds. JSON is written with `'`.
 class RegistryLoginTest {

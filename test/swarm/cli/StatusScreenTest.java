@@ -3,6 +3,7 @@ package swarm.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
+import swarm.cli.command.Help;
 
 /// How `swarm status` wraps a remedy.
 class StatusScreenTest {

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,24 +13,24 @@ import swarm.json.Json;
 /// a flag with the same name.
 ///
 /// Source: POSIX utility syntax with GNU's long options, in the messages of Go's pflag.
-final class Args {
+public final class Args {
     /// What word processors and web pages make of `-` and `--`.
     private static final String DASHES = "\u2010\u2011\u2012\u2013\u2014\u2212";
 
-    final Command command;
-    final List<Flag> flags;
-    final GlobalFlags global;
+    public final Command command;
+    public final List<Flag> flags;
+    public final GlobalFlags global;
     private final Environment environment;
     /// The values of each flag, in the order of its first use. Filled by `parse`.
     private final LinkedHashMap<String, List<Json>> given = new LinkedHashMap<>();
     /// The arguments that are not flags. Filled by `parse`.
-    final List<String> positional = new ArrayList<>();
+    public final List<String> positional = new ArrayList<>();
     /// Whether help was requested. Set by `parse`.
     private boolean help;
     /// The index in `words` of the next word to read.
     private int next;
 
-    Args(Command command, GlobalFlags global, Environment environment) {
+    public Args(Command command, GlobalFlags global, Environment environment) {
         this.command = command;
         this.flags = command.flags();
         this.global = global;
@@ -38,7 +38,7 @@ final class Args {
     }
 
     /// Parses the words. Returns false if help is requested; the other words are then ignored.
-    boolean parse(List<String> words) throws CommandException {
+    public boolean parse(List<String> words) throws CommandException {
         boolean flagsEnded = false;
         while (next < words.size() && !help) {
             String word = words.get(next++);
@@ -108,42 +108,42 @@ final class Args {
         }
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return given.containsKey(name);
     }
 
     /// Returns whether any flag with this prefix was given.
-    boolean hasAny(String prefix) {
+    public boolean hasAny(String prefix) {
         return given.keySet().stream().anyMatch(name -> name.startsWith(prefix));
     }
 
     /// Returns whether only flags with these names were given.
-    boolean hasOnly(String... names) {
+    public boolean hasOnly(String... names) {
         return List.of(names).containsAll(given.keySet());
     }
 
-    boolean isSet(String name) {
+    public boolean isSet(String name) {
         return last(name).asBool();
     }
 
     /// Returns the last value of the flag. "" if it was not given.
-    String text(String name) {
+    public String text(String name) {
         return last(name).asStr();
     }
 
-    String text(String name, String otherwise) {
+    public String text(String name, String otherwise) {
         return has(name) ? text(name) : otherwise;
     }
 
-    Json last(String name) {
+    public Json last(String name) {
         return has(name) ? given.get(name).getLast() : Json.NULL;
     }
 
-    List<Json> all(String name) {
+    public List<Json> all(String name) {
         return given.getOrDefault(name, List.of());
     }
 
-    List<String> texts(String name) {
+    public List<String> texts(String name) {
         List<String> texts = new ArrayList<>();
         for (Json one : all(name)) {
             texts.add(one.asStr());
@@ -152,7 +152,7 @@ final class Args {
     }
 
     /// Returns those of these flags that were given, as words of a command line.
-    List<String> words(String... names) {
+    public List<String> words(String... names) {
         ArrayList<String> words = new ArrayList<>();
         for (String name : names) {
             words.addAll(has(name) ? List.of("--" + name, text(name)) : List.of());
@@ -160,7 +160,7 @@ final class Args {
         return words;
     }
 
-    String first() {
+    public String first() {
         return positional.getFirst();
     }
 }

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.List;
 
@@ -6,16 +6,17 @@ import java.util.List;
 /// (`Flag`). In a table `name` is one word; `Cli.find` adds the words before it.
 ///
 /// Usage errors have Docker's messages and exit codes.
-record Command(String name, String arguments, String purpose, Action action, List<Flag> flags) {
+public record Command(String name, String arguments, String purpose, Action action,
+        List<Flag> flags) {
     /// At the end of `arguments`: flags end at the first argument, because the rest
     /// belongs to the container.
     private static final String TRAILING = "[ARG...]";
 
-    interface Action {
+    public interface Action {
         void run(CommandContext context) throws CommandException;
     }
 
-    Command(String name, String arguments, String purpose, Action action) {
+    public Command(String name, String arguments, String purpose, Action action) {
         this(name, arguments, purpose, action, List.of());
     }
 
@@ -29,7 +30,7 @@ record Command(String name, String arguments, String purpose, Action action, Lis
     }
 
     /// Returns the exception for invalid flags.
-    CommandException usageError(String reason) {
+    public CommandException usageError(String reason) {
         return CommandException.badFlags(reason + "\n\n" + usage());
     }
 

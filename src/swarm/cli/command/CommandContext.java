@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,14 +16,14 @@ import swarm.json.Json;
 /// Source: the paths contain version 1.41, the last one before tasks lost fields that are
 /// printed here. The daemon negotiates the version, so the initial `HEAD /_ping` of
 /// Docker's client is not needed.
-final class CommandContext {
+public final class CommandContext {
     private static final String VERSION = "/v1.41";
     private static final long POLL_MS = 100;
     /// Maximum number of attempts while others change the same object.
     private static final int TRIES_MAX = 10;
 
-    final Args args;
-    final Environment environment;
+    public final Args args;
+    public final Environment environment;
     private final Api api;
     /// The beginning of every path.
     private final String version;
@@ -32,7 +32,7 @@ final class CommandContext {
     /// The results of `login` by server, so that a helper is asked, and a warning is printed, once.
     private final TreeMap<String, Headers> logins;
 
-    CommandContext(Args args, Environment environment) {
+    public CommandContext(Args args, Environment environment) {
         this(args, environment, environment, VERSION, new TreeMap<>());
     }
 
@@ -46,12 +46,12 @@ final class CommandContext {
     }
 
     /// Returns a context for the newest version of an API, in which specs have all their fields.
-    CommandContext newest(Api other) {
+    public CommandContext newest(Api other) {
         return new CommandContext(args, environment, other, "", logins);
     }
 
     /// Sends a request. Returns the reply with its body still to be read.
-    Environment.Answer ask(String method, String path, Json body, Headers headers)
+    public Environment.Answer ask(String method, String path, Json body, Headers headers)
             throws CommandException {
         String asked = !args.isSet("stale") || path.startsWith("/info") ? path
                 : path + (path.indexOf('?') < 0 ? "?" : "&") + "stale=1";
@@ -59,7 +59,7 @@ final class CommandContext {
     }
 
     /// Sends a POST request with bytes that are not JSON.
-    Json upload(String path, byte[] body) throws CommandException {
+    public Json upload(String path, byte[] body) throws CommandException {
         return Json.parseOrNull(checked(environment.upload(version + path, body)).bytes());
     }
 
@@ -77,23 +77,24 @@ final class CommandContext {
         return answer;
     }
 
-    Json call(String method, String path, Json body, Headers headers) throws CommandException {
+    public Json call(String method, String path, Json body, Headers headers)
+            throws CommandException {
         return Json.parseOrNull(ask(method, path, body, headers).bytes());
     }
 
-    Json.Obj get(String path) throws CommandException {
+    public Json.Obj get(String path) throws CommandException {
         return call("GET", path, Json.NULL, Headers.NONE).asObj();
     }
 
     /// Returns the object with this name or id below a path such as `/services/`.
-    Json.Obj get(String path, String name) throws CommandException {
+    public Json.Obj get(String path, String name) throws CommandException {
         if (name.isEmpty() && path.endsWith("/")) {
             throw CommandException.of("invalid name or ID: the argument is empty");
         }
         return get(path + Request.escaped(name));
     }
 
-    List<Json.Obj> list(String path) throws CommandException {
+    public List<Json.Obj> list(String path) throws CommandException {
         List<Json.Obj> objects = new ArrayList<>();
         for (Json item : call("GET", path, Json.NULL, Headers.NONE).asArr()) {
             objects.add(item.asObj());
@@ -101,19 +102,20 @@ final class CommandContext {
         return objects;
     }
 
-    Json post(String path, Json body) throws CommandException {
+    public Json post(String path, Json body) throws CommandException {
         return call("POST", path, body, Headers.NONE);
     }
 
     /// Changes an object's spec.
-    interface Change {
+    public interface Change {
         Json.Obj of(Json.Obj spec) throws CommandException;
     }
 
     /// Changes the spec of the swarm (without a name) or of a named object below a
     /// path. Repeats this if another client changes the object at the same time.
     /// `query` is empty or ends with `&`.
-    Json.Obj update(String path, String name, String query, Change change) throws CommandException {
+    public Json.Obj update(String path, String name, String query, Change change)
+            throws CommandException {
         for (int tries = 1;; tries++) {
             Json.Obj old = get(path, name);
             String at = name.isEmpty() ? path : path + old.str("ID");
@@ -133,7 +135,7 @@ final class CommandContext {
 
     /// Returns the header with the user's login for the image's registry, if the user wants to send
     /// it.
-    Headers login(String image) throws CommandException {
+    public Headers login(String image) throws CommandException {
         String server = RegistryLogin.server(image);
         if (args.isSet("with-registry-auth") && !logins.containsKey(server)) {
             logins.put(server, RegistryLogin.header(server, environment));
@@ -141,13 +143,13 @@ final class CommandContext {
         return logins.getOrDefault(server, Headers.NONE);
     }
 
-    void print(String text) {
+    public void print(String text) {
         environment.print(text);
     }
 
     /// Replaces `self` by this node's id; other names are returned unchanged. If this node is not
     /// in a swarm, listing the nodes fails with an error that explains it.
-    String node(String name) throws CommandException {
+    public String node(String name) throws CommandException {
         String id = name.equals("self") ? get("/info").obj("Swarm").str("NodeID") : name;
         if (id.isEmpty()) {
             get("/nodes");
@@ -157,7 +159,7 @@ final class CommandContext {
 
     /// Returns the query for `name=value` filters, which Docker expects as a map of
     /// maps. "" if there are none.
-    static String filters(List<String> pairs) {
+    public static String filters(List<String> pairs) {
         Json.Obj all = Json.obj();
         for (String pair : new TreeSet<>(pairs)) {
             int equals = pair.indexOf('=');
@@ -168,12 +170,12 @@ final class CommandContext {
     }
 
     /// An operation on one of several names.
-    interface Work {
+    public interface Work {
         void on(String name) throws CommandException;
     }
 
     /// Performs the operation for every name, even if some fail. Returns the errors, one per line.
-    static String each(List<String> names, Work work) {
+    public static String each(List<String> names, Work work) {
         StringBuilder problems = new StringBuilder();
         for (String name : names) {
             try {

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -9,16 +9,16 @@ import swarm.core.model.Phrases;
 /// `Cli` catches it, except in commands that continue with their next argument.
 ///
 /// Source: Docker's client exits with 125 for invalid flags and with 1 otherwise.
-final class CommandException extends Exception {
+public final class CommandException extends Exception {
     private static final long serialVersionUID = 1;
     static final int BAD_FLAGS = 125;
 
     /// The exit status of the process.
-    final int exit;
+    public final int exit;
     /// The status of the HTTP response that caused it. 0 if there was none.
-    final int answered;
+    public final int answered;
     /// The error in that response. Empty if there was none.
-    final String error;
+    public final String error;
 
     private CommandException(String message, int exit, int answered, String error) {
         super(message);
@@ -27,13 +27,13 @@ final class CommandException extends Exception {
         this.error = error;
     }
 
-    static CommandException of(String message) {
+    public static CommandException of(String message) {
         return new CommandException(message, 1, 0, "");
     }
 
     /// Creates the exception for a failed file operation. The JDK's message is often only the
     /// file's name, so the kind of error is added.
-    static CommandException of(String tried, IOException why) {
+    public static CommandException of(String tried, IOException why) {
         String kind = why.getClass().getSimpleName().replace("Exception", "");
         boolean bare = why instanceof FileSystemException said && said.getReason() == null;
         return of("cannot " + tried + ": " + (bare
@@ -41,22 +41,22 @@ final class CommandException extends Exception {
     }
 
     /// Creates the exception for a failure that another program has already reported.
-    static CommandException silent(int exit) {
+    public static CommandException silent(int exit) {
         return new CommandException("", exit, 0, "");
     }
 
-    static CommandException badFlags(String message) {
+    public static CommandException badFlags(String message) {
         return new CommandException(message, BAD_FLAGS, 0, "");
     }
 
     /// Creates the exception for a refusal by the daemon.
-    static CommandException answered(int status, String message) {
+    public static CommandException answered(int status, String message) {
         return new CommandException("Error response from daemon: " + message
                 + Phrases.remedy(message), 1, status, message);
     }
 
     /// Throws an exception if there were problems.
-    static void unless(String problems) throws CommandException {
+    public static void unless(String problems) throws CommandException {
         if (!problems.isEmpty()) {
             throw of(problems);
         }

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /// Everything that a command uses: the daemon, the terminal, files and the clock. `HostEnvironment`
 /// is the real one. Tests use one with prepared replies that records the output.
-interface Environment extends Api {
+public interface Environment extends Api {
     /// In place of a file's name: standard input or output.
     String STANDARD = "-";
 
@@ -18,7 +18,7 @@ interface Environment extends Api {
     /// old the data may be, or a problem of the node that replied. "" if there is none.
     record Answer(int status, InputStream body, String mark) {
         /// Reads the whole body.
-        byte[] bytes() throws CommandException {
+        public byte[] bytes() throws CommandException {
             try (body) {
                 return body.readAllBytes();
             } catch (IOException broken) {

@@ -1,20 +1,20 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
-import swarm.cli.Rule.Operator;
+import swarm.cli.command.Rule.Operator;
 
 /// One flag of a command: its names, the type of its value, its help, and the [Rule] that stores
 /// the value in the request. A flag without a rule is read by its name. `letter` may be empty.
-record Flag(String letter, String name, ValueType type, String text, Rule rule) {
+public record Flag(String letter, String name, ValueType type, String text, Rule rule) {
     /// The result of `find` if there is no such flag. Compared by identity.
-    static final Flag NONE = field("", ValueType.SWITCH);
+    public static final Flag NONE = field("", ValueType.SWITCH);
 
-    static Flag flag(String name, ValueType type, String text) {
+    public static Flag flag(String name, ValueType type, String text) {
         return new Flag("", name, type, text, Rule.NONE);
     }
 
-    static Flag flag(char letter, String name, ValueType type, String text) {
+    public static Flag flag(char letter, String name, ValueType type, String text) {
         return new Flag(String.valueOf(letter), name, type, text, Rule.NONE);
     }
 
@@ -23,31 +23,31 @@ record Flag(String letter, String name, ValueType type, String text, Rule rule) 
         return flag(name, type, "");
     }
 
-    Flag sets(String path) {
+    public Flag sets(String path) {
         return with(new Rule(Operator.SET, path));
     }
 
-    Flag adds(String path, String... identity) {
+    public Flag adds(String path, String... identity) {
         return with(new Rule(Operator.ADD, path, List.of(identity)));
     }
 
-    Flag removes(String path, String... identity) {
+    public Flag removes(String path, String... identity) {
         return with(new Rule(Operator.REMOVE, path, List.of(identity)));
     }
 
-    Flag addsVariable(String path) {
+    public Flag addsVariable(String path) {
         return with(new Rule(Operator.ADD_VARIABLE, path));
     }
 
-    Flag removesVariable(String path) {
+    public Flag removesVariable(String path) {
         return with(new Rule(Operator.REMOVE_VARIABLE, path));
     }
 
-    Flag putsKey(String path) {
+    public Flag putsKey(String path) {
         return with(new Rule(Operator.PUT_KEY, path));
     }
 
-    Flag removesKey(String path) {
+    public Flag removesKey(String path) {
         return with(new Rule(Operator.REMOVE_KEY, path));
     }
 
@@ -55,23 +55,23 @@ record Flag(String letter, String name, ValueType type, String text, Rule rule) 
         return new Flag(letter, name, type, text, stored);
     }
 
-    static List<Flag> concat(List<Flag> first, List<Flag> second) {
+    public static List<Flag> concat(List<Flag> first, List<Flag> second) {
         ArrayList<Flag> flags = new ArrayList<>(first);
         flags.addAll(second);
         return List.copyOf(flags);
     }
 
-    static List<Flag> concat(List<Flag> first, Flag... more) {
+    public static List<Flag> concat(List<Flag> first, Flag... more) {
         return concat(first, List.of(more));
     }
 
     /// Returns the flags as they are typed: `--name`.
-    static List<String> names(List<Flag> flags) {
+    public static List<String> names(List<Flag> flags) {
         return flags.stream().map(flag -> "--" + flag.name()).toList();
     }
 
     /// Returns the flag with this name or letter.
-    static Flag find(List<Flag> flags, String name, boolean letter) {
+    public static Flag find(List<Flag> flags, String name, boolean letter) {
         for (Flag flag : flags) {
             if (name.equals(letter ? flag.letter() : flag.name())) {
                 return flag;
@@ -80,7 +80,7 @@ record Flag(String letter, String name, ValueType type, String text, Rule rule) 
         return NONE;
     }
 
-    boolean isSwitch() {
+    public boolean isSwitch() {
         return type == ValueType.SWITCH;
     }
 

@@ -1,7 +1,7 @@
-package swarm.cli;
+package swarm.cli.command;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.STRING;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /// The options of the whole program: the daemon to use, and the settings for a daemon that is
 /// started. The command line takes precedence over environment variables, and these over the
 /// defaults, which differ for root and other users.
-final class GlobalFlags {
-    static final List<Flag> TABLE = List.of(
+public final class GlobalFlags {
+    public static final List<Flag> TABLE = List.of(
             flag("data-dir", STRING,
                     "Where the daemon keeps its state (SWARM_DATA_DIR; default @data-dir)"),
             flag("engine", STRING, "What runs containers: \"docker\", \"process\" or \"none\" "
@@ -39,7 +39,7 @@ final class GlobalFlags {
     }
 
     /// The flags as shown by `--help`, with the defaults of this user.
-    static List<Flag> table(Environment environment) {
+    public static List<Flag> table(Environment environment) {
         GlobalFlags usual = new GlobalFlags();
         usual.defaults(environment);
         List<Flag> shown = new ArrayList<>();
@@ -52,7 +52,7 @@ final class GlobalFlags {
 
     /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local
     /// daemon, which cannot be reached by ssh. An ssh address there means a remote daemon.
-    void complete(Environment environment) throws CommandException {
+    public void complete(Environment environment) throws CommandException {
         for (String name : List.of("host", "data-dir", "engine", "group", "hostname", "api-addr",
                 "metrics-addr", "tlscacert", "tlscert", "tlskey")) {
             otherwise(name, environment.env("SWARM_" + name.toUpperCase(Locale.ROOT)
@@ -84,7 +84,7 @@ final class GlobalFlags {
 
     /// Returns whether these are the settings of the host's own daemon: root's defaults, and no
     /// engine that the environment names.
-    boolean standard(Environment environment) {
+    public boolean standard(Environment environment) {
         GlobalFlags usual = new GlobalFlags();
         usual.defaults(environment);
         return environment.root() && values.equals(usual.values)
@@ -93,7 +93,7 @@ final class GlobalFlags {
     }
 
     /// Whether the daemon is reached over TCP, and so is not this program's to start or stop.
-    boolean remote() {
+    public boolean remote() {
         return text("host").startsWith("tcp://");
     }
 
@@ -104,13 +104,13 @@ final class GlobalFlags {
         }
     }
 
-    String text(String name) {
+    public String text(String name) {
         return values.getOrDefault(name, "");
     }
 
     /// Returns the values as flags for a daemon, in pairs. The daemon
     /// determines missing ones itself.
-    List<String> daemonFlags() {
+    public List<String> daemonFlags() {
         ArrayList<String> words = new ArrayList<>();
         values.forEach((name, value) -> words.addAll(List.of("--" + name, value)));
         return words;

@@ -1,10 +1,10 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.List;
 
 /// Formats help texts like Docker: usage, purpose, and commands and options in two columns,
 /// wrapped at 80 characters.
-final class Help {
+public final class Help {
     private static final int WIDTH = 80;
     private static final int COMMANDS_COLUMN = 16;
 
@@ -12,7 +12,7 @@ final class Help {
     }
 
     /// Returns the help for one command, or for a group with these `commands`.
-    static String of(Command command, List<Command> commands, List<Flag> flags) {
+    public static String of(Command command, List<Command> commands, List<Flag> flags) {
         StringBuilder out = new StringBuilder(command.usage());
         out.append('\n').append(command.purpose()).append('\n');
         out.append(commands.isEmpty() ? "" : "\nCommands:\n");
@@ -30,7 +30,7 @@ final class Help {
 
     /// Appends a text that is wrapped from `column` on, after `name`. A word that is longer than a
     /// line is broken, unless it is a command in backticks.
-    static void row(StringBuilder out, String name, int column, String text) {
+    public static void row(StringBuilder out, String name, int column, String text) {
         out.append(name).repeat(' ', column - name.length());
         String left = text;
         while (left.length() > WIDTH - column) {

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -11,7 +11,7 @@ import swarm.json.Json;
 import swarm.json.Template;
 
 /// Formats values for people, and expands templates with them.
-final class HumanFormat {
+public final class HumanFormat {
     /// Fields of objects that may be absent.
     private static final List<String> OPTIONAL = List.of("Description", "Endpoint", "JobStatus",
             "ManagerStatus", "PreviousSpec", "ServiceStatus", "UpdateStatus");
@@ -30,7 +30,8 @@ final class HumanFormat {
 
     /// Expands a template for an object. The template may call `nano`
     /// (billionths), `size` and `ago`.
-    static String object(String template, Json.Obj object, Instant now) throws CommandException {
+    public static String object(String template, Json.Obj object, Instant now)
+            throws CommandException {
         TreeMap<String, UnaryOperator<Json>> functions = new TreeMap<>();
         functions.put("nano", value -> new Json.Str(plain(BigDecimal.valueOf(value.asNum(), 9))));
         functions.put("size", value -> new Json.Str(size(BigDecimal.valueOf(value.asNum()), 0)));
@@ -42,7 +43,7 @@ final class HumanFormat {
         }
     }
 
-    static String capital(String text) {
+    public static String capital(String text) {
         return text.isEmpty() ? text
                 : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
@@ -61,7 +62,7 @@ final class HumanFormat {
 
     /// Returns the time between `then` and `now` in the largest suitable unit, in Docker's words.
     /// Empty if `then` is empty.
-    static String ago(Instant now, String then) {
+    public static String ago(Instant now, String then) {
         if (then.isEmpty()) {
             return "";
         }

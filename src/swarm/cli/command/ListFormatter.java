@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import swarm.json.Json;
 /// A row is an object with the fields that a template can use, sorted by name. The default table
 /// shows some of them, given as `Field=HEADER` pairs. It is built without the template classes,
 /// because loading them takes longer than the rest of `node ls`.
-final class ListFormatter {
+public final class ListFormatter {
     private static final int CELL_MIN = 10;
     private static final int GAP = 3;
     private static final String TABLE = "table ";
@@ -20,7 +20,8 @@ final class ListFormatter {
     private ListFormatter() {
     }
 
-    static String of(String format, String columns, List<Json.Obj> rows) throws CommandException {
+    public static String of(String format, String columns, List<Json.Obj> rows)
+            throws CommandException {
         boolean plain = format.isEmpty() || format.equals("table");
         boolean table = plain || format.startsWith(TABLE);
         String template = format.substring(table && !plain ? TABLE.length() : 0)
@@ -44,7 +45,7 @@ final class ListFormatter {
 
     /// Returns a value as shown by `--format json`: on one line, with characters escaped
     /// that are special in HTML.
-    static String escaped(Json value) {
+    public static String escaped(Json value) {
         return value.text().replace("<", "\\u003c").replace(">", "\\u003e")
                 .replace("&", "\\u0026");
     }
@@ -78,7 +79,7 @@ final class ListFormatter {
     }
 
     /// Returns the width of a column that has this cell, with the gap behind it.
-    static int width(String cell) {
+    public static int width(String cell) {
         return Math.max(CELL_MIN, cell.length() + GAP);
     }
 
@@ -105,7 +106,7 @@ final class ListFormatter {
     }
 
     /// Compares names by the number at their end: `web.2` comes before `web.10`.
-    static int compare(String a, String b) {
+    public static int compare(String a, String b) {
         String nameA = a.substring(0, digitsAt(a));
         String nameB = b.substring(0, digitsAt(b));
         return !nameA.equals(nameB) ? nameA.compareTo(nameB)

@@ -1,7 +1,7 @@
-package swarm.cli;
+package swarm.cli.command;
 
-import static swarm.cli.Flag.field;
-import static swarm.cli.ValueType.STRING;
+import static swarm.cli.command.Flag.field;
+import static swarm.cli.command.ValueType.STRING;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import swarm.json.Json;
 /// so each name is looked up.
 ///
 /// Source: the requests of Docker's own client.
-final class NetworkFlags {
+public final class NetworkFlags {
     private static final String PATH = "TaskTemplate.Networks";
     private static final List<Flag> FIELDS = List.of(
             field("name", STRING).sets("Target"),
@@ -32,7 +32,7 @@ final class NetworkFlags {
         return network;
     }
 
-    static Json.Obj apply(CommandContext context, Json.Obj spec) throws CommandException {
+    public static Json.Obj apply(CommandContext context, Json.Obj spec) throws CommandException {
         Args args = context.args;
         if (!args.hasAny("network")) {
             return spec;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 /// The text does not depend on the locale, or on how a keyboard composes accented letters.
 ///
 /// Source: RFC 8265 §4.2 (passwords are UTF-8 in normalization form C).
-final class Passphrase {
+public final class Passphrase {
     /// Far more than any secret. It ends the reading of a device that has no lines.
     private static final int LINE_BYTES_MAX = 1 << 20;
 
@@ -22,7 +22,7 @@ final class Passphrase {
     }
 
     /// Returns the bytes before the first line break.
-    static byte[] line(InputStream in) throws IOException {
+    public static byte[] line(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b >= 0 && b != '\n' && b != '\r'; b = in.read()) {
             if (line.size() == LINE_BYTES_MAX) {
@@ -35,7 +35,7 @@ final class Passphrase {
 
     /// Returns the text that seals a file. Bytes that are not UTF-8 are read as Latin-1, which has
     /// a character for each byte.
-    static String text(byte[] given) {
+    public static String text(byte[] given) {
         String utf8 = new String(given, StandardCharsets.UTF_8);
         boolean valid = Arrays.equals(utf8.getBytes(StandardCharsets.UTF_8), given);
         return Normalizer.normalize(valid ? utf8 : new String(given, StandardCharsets.ISO_8859_1),
@@ -46,7 +46,7 @@ final class Passphrase {
     /// come those of version 0.1, which decoded the bytes by the locale and did not normalize them.
     /// The last are for a pasted unlock key, and for a line that was saved with a byte order mark.
     /// `locale` is the encoding of the present locale.
-    static List<String> candidates(byte[] given, Charset locale) {
+    public static List<String> candidates(byte[] given, Charset locale) {
         String text = text(given);
         List<String> candidates = new ArrayList<>(List.of(text));
         for (byte[] bytes : List.of(given, text.getBytes(StandardCharsets.UTF_8),
@@ -64,7 +64,7 @@ final class Passphrase {
     }
 
     /// Whether characters were lost from a text, so that other passphrases lead to it too.
-    static boolean weakened(String text) {
+    public static boolean weakened(String text) {
         return text.indexOf(Text.LOST) >= 0;
     }
 }

@@ -1,8 +1,8 @@
-package swarm.cli;
+package swarm.cli.command;
 
-import static swarm.cli.Flag.field;
-import static swarm.cli.ValueType.LOWER;
-import static swarm.cli.ValueType.UINT;
+import static swarm.cli.command.Flag.field;
+import static swarm.cli.command.ValueType.LOWER;
+import static swarm.cli.command.ValueType.UINT;
 
 import java.util.ArrayList;
 import java.util.List;

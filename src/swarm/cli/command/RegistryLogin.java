@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

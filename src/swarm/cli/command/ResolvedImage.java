@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +10,9 @@ import swarm.json.Json;
 /// so that all nodes run the same image. `warning` is empty unless the daemon knows no digest.
 ///
 /// Source: moby client/service_create.go.
-record ResolvedImage(String digest, List<Json> platforms, String warning) {
+public record ResolvedImage(String digest, List<Json> platforms, String warning) {
     /// Leaves a spec as it is.
-    static final ResolvedImage NONE = new ResolvedImage("", List.of(), "");
+    public static final ResolvedImage NONE = new ResolvedImage("", List.of(), "");
     /// The status from a daemon whose engine has no images.
     private static final int NO_IMAGES = 501;
     private static final String UNRESOLVED = """
@@ -23,12 +23,13 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
         """;
 
     /// Asks the daemon, unless the image is named by a digest or an id, or the user declines.
-    static ResolvedImage of(CommandContext context, String image) throws CommandException {
+    public static ResolvedImage of(CommandContext context, String image) throws CommandException {
         return of(context, image, "");
     }
 
     /// Like `of`, but only an image that was built on this node has a digest.
-    static ResolvedImage ofBuild(CommandContext context, String image) throws CommandException {
+    public static ResolvedImage ofBuild(CommandContext context, String image)
+            throws CommandException {
         return of(context, image, "?local=1");
     }
 
@@ -54,7 +55,7 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
     }
 
     /// Returns the spec of a service with the digest and the platforms.
-    Json.Obj into(Json.Obj spec) {
+    public Json.Obj into(Json.Obj spec) {
         Json.Obj pinned = digest.isEmpty() ? spec : SpecPatch.put(spec, SpecPatch.IMAGE,
                 new Json.Str(SpecPatch.at(spec, SpecPatch.IMAGE).asStr() + "@" + digest));
         return platforms.isEmpty() ? pinned : SpecPatch.put(pinned,
@@ -63,7 +64,7 @@ record ResolvedImage(String digest, List<Json> platforms, String warning) {
 
     /// Returns the daemon's answer to a create or update with the warning, unless it has its own
     /// about the image.
-    Json.Obj warned(Json.Obj answer) {
+    public Json.Obj warned(Json.Obj answer) {
         List<Json> all = new ArrayList<>(answer.arr("Warnings"));
         if (warning.isEmpty() || all.stream().anyMatch(its -> its.asStr().contains("image "))) {
             return answer;

@@ -1,15 +1,15 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import swarm.json.Json;
 
 /// The rows and cells that several commands show.
-final class Rows {
+public final class Rows {
     private static final int ID_SHOWN = 12;
 
     private Rows() {
     }
 
-    static Json.Obj node(Json.Obj node, Json.Obj swarm, String format) {
+    public static Json.Obj node(Json.Obj node, Json.Obj swarm, String format) {
         Json.Obj description = node.obj("Description");
         Json.Obj manager = node.obj("ManagerStatus");
         String reachability = manager.bool("Leader") ? "leader" : manager.str("Reachability");
@@ -37,7 +37,7 @@ final class Rows {
         return node.isEmpty() ? "Unknown" : "Ready";
     }
 
-    static String replicas(Json.Obj status, Json.Obj spec) {
+    public static String replicas(Json.Obj status, Json.Obj spec) {
         Json.Obj job = spec.obj("Mode").obj("ReplicatedJob");
         long desired = job.isEmpty() ? status.num("DesiredTasks") : job.num("MaxConcurrent");
         long completed = status.num("CompletedTasks");
@@ -49,7 +49,7 @@ final class Rows {
                 : most > 0 ? " (max " + most + " per node)" : "");
     }
 
-    static String shortId(String id) {
+    public static String shortId(String id) {
         return id.substring(0, Math.min(id.length(), ID_SHOWN));
     }
 }

@@ -1,15 +1,15 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.List;
 
 /// Where and how [SpecPatch] stores the values of a flag. `path` names members of the request,
 /// separated by dots. Two objects in a list are the same item if they agree in the members of
 /// `identity`; if that is empty, they must be equal.
-record Rule(Operator operator, String path, List<String> identity) {
+public record Rule(Operator operator, String path, List<String> identity) {
     /// The rule of a flag that is not stored. Compared by identity.
     static final Rule NONE = new Rule(Operator.SET, "");
 
-    enum Operator {
+    public enum Operator {
         /// Replaces the value with the last one given.
         SET,
         /// For a list. An added item replaces the same item.
@@ -20,7 +20,7 @@ record Rule(Operator operator, String path, List<String> identity) {
         PUT_KEY, REMOVE_KEY
     }
 
-    Rule(Operator operator, String path) {
+    public Rule(Operator operator, String path) {
         this(operator, path, List.of());
     }
 }

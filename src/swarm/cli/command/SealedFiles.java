@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -8,7 +8,7 @@ import java.util.List;
 import swarm.io.disk.Backup;
 
 /// What backups and exports share: the place of the file, its passphrase, and how it is opened.
-final class SealedFiles {
+public final class SealedFiles {
     private static final String PROMPT = "Passphrase or unlock key: ";
     /// A backup begins within this many bytes of the input. The rest of other input is not read.
     private static final int HEAD_BYTES = 1 << 16;
@@ -17,7 +17,7 @@ final class SealedFiles {
     }
 
     /// Returns whether a file to write is standard output. `noun` is `backup` or `export`.
-    static boolean isPiped(Environment environment, String file, String noun)
+    public static boolean isPiped(Environment environment, String file, String noun)
             throws CommandException {
         boolean piped = List.of(Environment.STANDARD, "/dev/stdout").contains(file);
         if (piped && environment.terminal()) {
@@ -27,7 +27,8 @@ final class SealedFiles {
         return piped;
     }
 
-    static String newPassphrase(Environment environment, String noun) throws CommandException {
+    public static String newPassphrase(Environment environment, String noun)
+            throws CommandException {
         String passphrase =
                 Passphrase.text(environment.readHidden("Passphrase for the " + noun + ": "));
         if (passphrase.isEmpty()) {
@@ -46,7 +47,7 @@ final class SealedFiles {
 
     /// Returns the content of a sealed file. On standard input the passphrase may precede it.
     /// `purpose` and `expected` are for errors.
-    static byte[] open(Environment environment, String file, String purpose, String expected)
+    public static byte[] open(Environment environment, String file, String purpose, String expected)
             throws CommandException {
         boolean piped = List.of(Environment.STANDARD, "/dev/stdin").contains(file);
         String place = piped ? "standard input" : file;

@@ -1,23 +1,23 @@
-package swarm.cli;
+package swarm.cli.command;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.DURATION;
-import static swarm.cli.ValueType.EXTERNAL_CA;
-import static swarm.cli.ValueType.INT;
-import static swarm.cli.ValueType.SWITCH;
-import static swarm.cli.ValueType.UINT;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.DURATION;
+import static swarm.cli.command.ValueType.EXTERNAL_CA;
+import static swarm.cli.command.ValueType.INT;
+import static swarm.cli.command.ValueType.SWITCH;
+import static swarm.cli.command.ValueType.UINT;
 
 import java.util.List;
 
 /// The flags that set the swarm's spec. An import names settings by these flags too.
-final class SettingFlags {
-    static final List<Flag> CERTIFICATES = List.of(
+public final class SettingFlags {
+    public static final List<Flag> CERTIFICATES = List.of(
             flag("cert-expiry", DURATION, "Lifetime of node certificates (default 2160h0m0s)")
                     .sets("Spec.CAConfig.NodeCertExpiry"),
             flag("external-ca", EXTERNAL_CA,
                     "Certificate authority outside the swarm (not supported)")
                     .adds("Spec.CAConfig.ExternalCAs"));
-    static final List<Flag> SETTINGS = Flag.concat(CERTIFICATES,
+    public static final List<Flag> SETTINGS = Flag.concat(CERTIFICATES,
             flag("autolock", SWITCH,
                     "Lock managers when they stop, so that a key is needed to start them")
                     .sets("Spec.EncryptionConfig.AutoLockManagers"),

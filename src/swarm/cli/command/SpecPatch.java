@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import swarm.json.Json;
 
 /// Stores the values of flags in a request, with one [Rule] for each flag.
-final class SpecPatch {
-    static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
+public final class SpecPatch {
+    public static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
     private static final long SECOND = 1_000_000_000L;
     private static final Json NOTHING = new Json.Str("");
 
@@ -16,7 +16,7 @@ final class SpecPatch {
     }
 
     /// Applies the given flags, in the order of the command's table.
-    static Json.Obj apply(Json.Obj spec, Args args) {
+    public static Json.Obj apply(Json.Obj spec, Args args) {
         Json.Obj changed = spec;
         for (Flag flag : args.flags) {
             if (args.has(flag.name()) && flag.rule() != Rule.NONE) {
@@ -26,7 +26,7 @@ final class SpecPatch {
         return changed;
     }
 
-    static Json.Obj apply(Json.Obj spec, Rule rule, List<Json> given) {
+    public static Json.Obj apply(Json.Obj spec, Rule rule, List<Json> given) {
         Json old = at(spec, rule.path());
         return put(spec, rule.path(), switch (rule.operator()) {
             case SET -> given.getLast();
@@ -39,7 +39,7 @@ final class SpecPatch {
         });
     }
 
-    static Json at(Json.Obj spec, String path) {
+    public static Json at(Json.Obj spec, String path) {
         int dot = path.indexOf('.');
         return dot < 0 ? spec.find(path).orElse(Json.NULL)
                 : at(spec.obj(path.substring(0, dot)), path.substring(dot + 1));
@@ -47,7 +47,7 @@ final class SpecPatch {
 
     /// Returns the spec with `value` at `path`. Missing objects on the path are created. An
     /// empty text removes the value.
-    static Json.Obj put(Json.Obj spec, String path, Json value) {
+    public static Json.Obj put(Json.Obj spec, String path, Json value) {
         int dot = path.indexOf('.');
         if (dot < 0) {
             return value.equals(NOTHING) ? spec.without(path) : spec.with(path, value);

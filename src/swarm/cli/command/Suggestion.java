@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,7 +6,7 @@ import java.util.List;
 /// Finds the command or flag that was probably meant by one that does not exist.
 ///
 /// Source: the optimal string alignment distance (Damerau 1964), as in git's help.c.
-final class Suggestion {
+public final class Suggestion {
     /// One typing error is tolerated in this many letters.
     private static final int LETTERS_PER_ERROR = 4;
     private static final int SHOWN_MAX = 4;
@@ -17,7 +17,7 @@ final class Suggestion {
     /// Returns a paragraph with the known words that are nearest to the typed one; "" if none is
     /// near. Only the last word of a known text is compared. A word that continues the typed one,
     /// as `--env-add` does `--env`, counts as one error.
-    static String of(String typed, List<String> known) {
+    public static String of(String typed, List<String> known) {
         int least = Math.max(1, typed.replace("-", "").length() / LETTERS_PER_ERROR);
         ArrayList<String> nearest = new ArrayList<>();
         for (String text : known) {

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +8,7 @@ import swarm.json.Json;
 
 /// Text that comes from outside: saved by an editor, pasted from a mail, or written by others and
 /// shown on the user's terminal. It gives the result of clean text, or is refused with the cause.
-final class Text {
+public final class Text {
     /// The character that a decoder puts in place of bytes that it cannot read.
     static final char LOST = '\ufffd';
     private static final String BYTE_ORDER_MARK = "\ufeff";
@@ -38,12 +38,12 @@ final class Text {
     }
 
     /// Returns the content of a text file, with Unix line ends.
-    static String file(String path, Environment environment) throws CommandException {
+    public static String file(String path, Environment environment) throws CommandException {
         return String.join("\n", lines(path, environment)) + "\n";
     }
 
     /// Returns an argument or the value of a variable, unless the JVM could not decode it.
-    static String intact(String text) throws CommandException {
+    public static String intact(String text) throws CommandException {
         if (text.indexOf(LOST) >= 0) {
             throw CommandException.of("cannot read \"" + text + "\": it is not UTF-8; convert it, "
                     + "or set LC_ALL to an installed locale with its encoding");
@@ -52,18 +52,18 @@ final class Text {
     }
 
     /// Returns a token, key or address without spaces, line breaks and invisible characters.
-    static String pasted(String text) {
+    public static String pasted(String text) {
         return text.replaceAll("[\\p{Z}\\p{Cc}\\p{Cf}]", "");
     }
 
     /// Returns the text on one line, with a space for each character that could move the cursor,
     /// change the terminal or reverse the direction of writing.
-    static String line(String text) {
+    public static String line(String text) {
         return printable(text).replace('\n', ' ').replace('\t', ' ');
     }
 
     /// Like `line`, but keeps line breaks and tabs.
-    static String printable(String text) {
+    public static String printable(String text) {
         char[] chars = text.toCharArray();
         for (int at = 0; at < chars.length; at++) {
             char c = chars[at];
@@ -76,7 +76,7 @@ final class Text {
     }
 
     /// Returns an object in which every name and text is `printable`.
-    static Json printable(Json value) {
+    public static Json printable(Json value) {
         if (value instanceof Json.Arr list) {
             return new Json.Arr(list.items().stream().map(Text::printable).toList());
         }

@@ -1,13 +1,13 @@
-package swarm.cli;
+package swarm.cli.command;
 
-import static swarm.cli.Flag.field;
-import static swarm.cli.ValueType.BYTES;
-import static swarm.cli.ValueType.LOWER;
-import static swarm.cli.ValueType.OCTAL;
-import static swarm.cli.ValueType.PATH;
-import static swarm.cli.ValueType.PEM;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.field;
+import static swarm.cli.command.ValueType.BYTES;
+import static swarm.cli.command.ValueType.LOWER;
+import static swarm.cli.command.ValueType.OCTAL;
+import static swarm.cli.command.ValueType.PATH;
+import static swarm.cli.command.ValueType.PEM;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.math.BigDecimal;
 import java.net.InetAddress;
@@ -23,7 +23,7 @@ import swarm.json.Json;
 ///
 /// Some values have fields of their own, `type=bind,source=/here,target=/there`. Their names are
 /// defined like flags, with types and rules.
-final class ValueParser {
+public final class ValueParser {
     private static final List<Flag> MOUNT_FIELDS = List.of(
             field("type", LOWER).sets("Type"),
             field("source", PATH).sets("Source"),
@@ -66,7 +66,7 @@ final class ValueParser {
     private ValueParser() {
     }
 
-    static Json read(ValueType type, String text, Environment environment)
+    public static Json read(ValueType type, String text, Environment environment)
             throws CommandException {
         return switch (type) {
             case STRING, LIST -> new Json.Str(text);
@@ -200,7 +200,7 @@ final class ValueParser {
     }
 
     /// Parses a duration in Go's format, such as `1h30m`.
-    static long nanos(String text) throws CommandException {
+    public static long nanos(String text) throws CommandException {
         Matcher part = DURATION.matcher(text);
         double sum = 0;
         int end = 0;
@@ -252,7 +252,7 @@ final class ValueParser {
     }
 
     /// Splits `name=value` at the first `=`.
-    static String[] pair(String text) throws CommandException {
+    public static String[] pair(String text) throws CommandException {
         return formed(text, "(?s).*=.*", "of the form NAME=VALUE").split("=", 2);
     }
 
@@ -311,7 +311,7 @@ final class ValueParser {
     }
 
     /// Splits words like a shell, with quotes and backslashes.
-    static List<String> words(String text) throws CommandException {
+    public static List<String> words(String text) throws CommandException {
         ArrayList<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();
         boolean begun = false;

@@ -1,9 +1,9 @@
-package swarm.cli;
+package swarm.cli.command;
 
 import java.util.Locale;
 
 /// The type of a flag's value. [ValueParser] converts each to JSON.
-enum ValueType {
+public enum ValueType {
     /// Needs no value, and accepts `=true` or `=false`.
     SWITCH,
     /// Text as it is given. LIST tells the reader of the help that the flag may be repeated.

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +7,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.ResolvedImage;
+import swarm.cli.command.SealedFiles;
+import swarm.cli.command.SpecPatch;
 import swarm.core.model.Network;
 import swarm.core.model.StoredObject;
 import swarm.core.routes.RouteTables;
@@ -22,7 +29,7 @@ import swarm.net.kernel.UserRules;
 ///
 /// Leaves to others: the secrets of Docker's swarm (`SecretReader`), the hosts of data
 /// (`DataHosts`), and the rules of what this program can run (`Import`, tried on an empty swarm).
-final class Export {
+public final class Export {
     /// The first member, with the version of the format.
     static final String FORMAT = "SwarmExport";
     static final String NETWORKS = "TaskTemplate.Networks";
@@ -46,7 +53,7 @@ final class Export {
         this.superseded = new SupersededFiles(state);
     }
 
-    static void run(CommandContext context, String file) throws CommandException {
+    public static void run(CommandContext context, String file) throws CommandException {
         Environment environment = context.environment;
         boolean piped = SealedFiles.isPiped(environment, file, "export");
         List<Json.Obj> nodes = context.list("/nodes");
@@ -68,11 +75,11 @@ final class Export {
     }
 
     /// Returns the content of a sealed file if it is an export.
-    static Optional<Json.Obj> parse(byte[] content) {
+    public static Optional<Json.Obj> parse(byte[] content) {
         return Optional.of(Json.parseOrNull(content).asObj()).filter(json -> json.num(FORMAT) > 0);
     }
 
-    static String hostname(Json.Obj node) {
+    public static String hostname(Json.Obj node) {
         return node.obj("Description").str("Hostname");
     }
 

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.SealedFiles;
 import swarm.core.model.Dependency;
 import swarm.core.model.Subnet;
 import swarm.core.store.View;
@@ -18,7 +22,7 @@ import swarm.json.Json;
 ///
 /// Leaves to others: what changes in the spec of a service (`ImportedService`), the settings
 /// (`MovedSettings`), and the refusals that a copy does not show (`ImportTarget`).
-final class Import {
+public final class Import {
     /// The status of a refusal, also of one that the client finds.
     static final int INVALID = 400;
     private static final int CREATED = 201;
@@ -40,7 +44,7 @@ final class Import {
         this.shown = shown;
     }
 
-    static void run(CommandContext context, String file) throws CommandException {
+    public static void run(CommandContext context, String file) throws CommandException {
         context.get("/swarm");
         Json.Obj content = Export.parse(SealedFiles.open(context.environment, file, "import",
                 "an export")).orElseThrow(() -> CommandException.of("cannot import: " + file
@@ -51,7 +55,7 @@ final class Import {
         run(context, content);
     }
 
-    static void run(CommandContext context, Json.Obj content) throws CommandException {
+    public static void run(CommandContext context, Json.Obj content) throws CommandException {
         Optional<View> state = SwarmCopy.read(context);
         ImportTarget target = ImportTarget.read(context, state);
         List<String> problems = new Import(state.map(view -> SwarmCopy.trial(context, view))
@@ -244,7 +248,7 @@ final class Import {
         return content.arr(HumanFormat.capital(kind) + "s").stream().map(Json::asObj).toList();
     }
 
-    static String name(Json.Obj object) {
+    public static String name(Json.Obj object) {
         return object.str("Name") + object.obj("Spec").str("Name");
     }
 

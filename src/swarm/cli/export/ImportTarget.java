@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.core.store.View;
 import swarm.json.Json;
 

@@ -1,9 +1,15 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.HumanFormat;
+import swarm.cli.command.ResolvedImage;
+import swarm.cli.command.Rule;
+import swarm.cli.command.SpecPatch;
 import swarm.core.model.Constraint;
 import swarm.http.Headers;
 import swarm.json.Json;

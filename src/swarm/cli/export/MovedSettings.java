@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.Rule;
+import swarm.cli.command.SettingFlags;
+import swarm.cli.command.ValueType;
 import swarm.core.model.ClusterSpec;
 import swarm.core.store.View;
 import swarm.json.Json;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.http.Headers;
 import swarm.io.engine.LogFrame;
 import swarm.json.Json;
@@ -20,9 +22,9 @@ import swarm.json.Json;
 ///
 /// Invariants: service, container and image are removed after an error and an interrupt too. The
 /// next run removes those of a process that was killed.
-final class SecretReader {
+public final class SecretReader {
     /// The name of the service and its image, and their label.
-    static final String NAME = "swarm-export-secrets";
+    public static final String NAME = "swarm-export-secrets";
     private static final List<String> PROGRAMS = List.of("/usr", "/lib", "/lib64", "/bin");
     /// An archive without files is two blocks of zeros. (POSIX ustar)
     private static final int EMPTY_TAR_BYTES = 1024;

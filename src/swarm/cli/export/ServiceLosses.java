@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,10 +1,12 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.cli.command.Rows;
+import swarm.cli.command.SpecPatch;
 import swarm.core.model.Dependency;
 import swarm.core.model.StoredObject;
 import swarm.core.store.View;

@@ -1,10 +1,13 @@
-package swarm.cli;
+package swarm.cli.export;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.DryRun;
 import swarm.core.store.Snapshot;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.status;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +8,7 @@ import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// Reads the typed problems in the daemon's answers. A message without one counts as `OTHER`.
-final class ReportedProblems {
+public final class ReportedProblems {
     private static final String PROBLEMS = "Problems";
 
     private ReportedProblems() {
@@ -28,7 +28,7 @@ final class ReportedProblems {
     }
 
     /// Returns the error of a task of this service, if it is of this kind.
-    static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
+    public static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
         return ofTask(service, task).filter(problem -> problem.is(kind));
     }
 

@@ -1,14 +1,20 @@
-package swarm.cli;
+package swarm.cli.status;
 
-import static swarm.cli.Flag.flag;
-import static swarm.cli.ValueType.STRING;
-import static swarm.cli.ValueType.SWITCH;
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.cli.command.Flag;
+import swarm.cli.command.Text;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
@@ -17,8 +23,8 @@ import swarm.json.Json;
 /// `--watch` shows the screen again whenever it differs. It polls, because the event stream has no
 /// changes of tasks on other nodes. The pause between two polls grows with the time that the daemon
 /// takes, so that a large swarm is not kept busy.
-final class StatusCommand {
-    static final List<Flag> FLAGS = List.of(
+public final class StatusCommand {
+    public static final List<Flag> FLAGS = List.of(
             flag("check", SWITCH, "Exit with 1 if there is a problem; works on workers too"),
             flag("format", STRING, "\"json\" prints all of it on one line; works on workers too"),
             flag('w', "watch", SWITCH, "Show it again after each change"));
@@ -36,7 +42,7 @@ final class StatusCommand {
     private StatusCommand() {
     }
 
-    static void run(CommandContext context) throws CommandException {
+    public static void run(CommandContext context) throws CommandException {
         Environment environment = context.environment;
         int rows = environment.terminal() && environment.rows() > 0 ? environment.rows() : ROWS;
         Args args = context.args;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.status;
 
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.status;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,15 @@
-package swarm.cli;
+package swarm.cli.status;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Help;
+import swarm.cli.command.ListFormatter;
+import swarm.cli.command.Rows;
+import swarm.cli.command.Text;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 

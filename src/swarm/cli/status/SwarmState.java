@@ -1,22 +1,23 @@
-package swarm.cli;
+package swarm.cli.status;
 
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import swarm.cli.command.ListFormatter;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
 /// and of the managers. A worker has only those. `services` are the items of `/tasks?summary=1`.
-record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
+public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
         List<Json.Obj> services, Instant now) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 
-    SwarmState {
+    public SwarmState {
         nodes = nodes.stream().sorted(BY_ROLE.thenComparing(SwarmState::hostname,
                 ListFormatter::compare)).toList();
         services = services.stream().sorted(Comparator.comparing(SwarmState::name,
@@ -27,15 +28,15 @@ record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
         return info.obj("Swarm").bool("ControlAvailable");
     }
 
-    static String hostname(Json.Obj node) {
+    public static String hostname(Json.Obj node) {
         return node.obj("Description").str("Hostname");
     }
 
-    static String name(Json.Obj service) {
+    public static String name(Json.Obj service) {
         return service.obj("Spec").str("Name");
     }
 
-    static boolean isDown(Json.Obj node) {
+    public static boolean isDown(Json.Obj node) {
         return node.obj("Status").str("State").equals("down");
     }
 
