@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.TaskId;
+import swarm.runtime.Invariant;
 
 /// The engine calls in progress, with their callers, and the limits for each kind of call. More
 /// than eight ordinary calls at once do not speed up an engine. Stops mostly wait for the grace
@@ -75,7 +76,17 @@ final class PendingCalls {
     Optional<Pending> end(long id) {
         Optional<Pending> ended = Optional.ofNullable(pending.remove(id));
         ended.ifPresent(call -> busy.merge(lane(call.call()), -1, Integer::sum));
+        checkLanes();
         return ended;
+    }
+
+    private void checkLanes() {
+        int counted = 0;
+        for (int calls : busy.values()) {
+            counted += calls;
+        }
+        Invariant.check(counted == pending.size(), "the lanes count each call once: {}, {} of {}",
+                busy, counted, pending.size());
     }
 
     boolean anyInspection() {

@@ -488,6 +488,9 @@ final class TaskMachine {
 
     /// Records that the call from [#nextCall] was made.
     void onCallStarted(long id, EngineCall made) {
+        Invariant.check(call.isEmpty(), "one call at a time: task {}, calls {} and {}",
+                id(), callId, id);
+        TaskInvariants.checkCall(this, made);
         callId = id;
         call = Optional.of(made);
         run.onCallStarted(made);
@@ -570,7 +573,9 @@ final class TaskMachine {
     }
 
     private void move(TaskStatus next) {
-        Invariant.check(next.newerThan(status), "a task's (run, state) only goes forward");
+        Invariant.check(next.newerThan(status),
+                "a task's (run, state) only goes forward: task {} from ({}, {}) to ({}, {})",
+                id(), status.run(), state(), next.run(), next.state());
         status = next;
         moves.add(next);
     }

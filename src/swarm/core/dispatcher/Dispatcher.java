@@ -29,6 +29,7 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeLoop;
+import swarm.runtime.Invariant;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -286,6 +287,9 @@ public final class Dispatcher implements ControlLoop {
 
     private void sendAssignments(View committed, long now) {
         for (NodeSession session : busy.values()) {
+            NodeId node = session.agent().node();
+            Invariant.check(session == sessions.get(node),
+                    "only a node's present session is sent tasks: node {}", node);
             send(session, session.assign(committed, fullSets, periodMs, now));
         }
         busy.values().removeIf(NodeSession::idle);

@@ -5,6 +5,7 @@ import static swarm.runtime.Deadline.NEVER;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import swarm.core.model.NodeId;
+import swarm.runtime.Invariant;
 
 /// Limits the full sets of tasks and routes that are sent at a time. After an election all agents
 /// need one, and on a large site each has megabytes. Sent at once, they would make a long step, and
@@ -59,6 +60,8 @@ final class FullSets {
 
     void onAcknowledged(NodeId node) {
         size -= Optional.ofNullable(awaited.remove(node)).map(Sent::size).orElse(0);
+        Invariant.check(awaited.isEmpty() ? size == 0 : size >= 0,
+                "only awaited sets count: size {} of {} sets", size, awaited.size());
     }
 
     long deadline() {

@@ -20,6 +20,7 @@ import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
 import swarm.core.store.View;
+import swarm.runtime.Invariant;
 
 /// The session of one agent: the node's description, the assignments sent, and the statuses that
 /// wait to be committed. The first assignments are complete, later ones are numbered differences.
@@ -243,7 +244,19 @@ final class NodeSession {
             told.add(changes(committed, now));
         }
         files(committed, now, told);
+        checkWindow();
         return told;
+    }
+
+    /// `acknowledged` is the agent's number, so it is not certain to be at most `sent`.
+    private void checkWindow() {
+        long open = sent - acknowledged;
+        Invariant.check(open <= WINDOW,
+                "assignments stay within the window: node {}, sent {}, acknowledged {}",
+                node, sent, acknowledged);
+        Invariant.check(open == WINDOW || changed.isEmpty() && needed.isEmpty(),
+                "only a full window delays assignments: node {}, {} tasks, {} files",
+                node, changed.size(), needed.size());
     }
 
     /// The data that is the same for all agents: the managers' addresses, the heartbeat period, the

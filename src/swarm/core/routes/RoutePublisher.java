@@ -77,7 +77,7 @@ public final class RoutePublisher {
         return !isBehind();
     }
 
-    private boolean isBehind() {
+    boolean isBehind() {
         return !unread.isEmpty() || stale.anyUnread();
     }
 

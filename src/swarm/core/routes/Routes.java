@@ -21,6 +21,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.runtime.Invariant;
 
 /// Where this node routes traffic: the tasks behind the published ports, and the containers on its
 /// networks. Merges the managers' differences and outputs the whole state, which `mesh` and
@@ -186,7 +187,18 @@ public final class Routes {
                     () -> local.remove(task.id()));
             onLocalChange(task.id());
         }
+        if (state.terminal()) {
+            checkEnded(task.id());
+        }
         return !now.equals(before);
+    }
+
+    private void checkEnded(TaskId task) {
+        boolean hasPorts = local.containsKey(task) || planned.containsKey(task);
+        boolean mayRun = alive.contains(task) || unseen.contains(task);
+        Invariant.check(!hasPorts && !mayRun,
+                "an ended task has no routes: task {}, has ports {}, may run {}",
+                task, hasPorts, mayRun);
     }
 
     private void setAlive(TaskId task, boolean runs) {

@@ -6,6 +6,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.runtime.Invariant;
 
 /// The tasks that new clients are routed to, by published ports and on networks, as committed:
 /// tasks that are running and should keep running. Health needs no separate check, because a task
@@ -66,7 +67,10 @@ final class ServingTasks {
 
     private void count(Candidate candidate, int change) {
         TreeMap<ServiceId, Integer> counts = candidate.silent() ? silent : heard;
-        if (counts.merge(candidate.service(), change, Integer::sum) == 0) {
+        int count = counts.merge(candidate.service(), change, Integer::sum);
+        Invariant.check(count >= 0 && count <= candidates.size(),
+                "each candidate counts once: {}, {} of {}", candidate, count, candidates.size());
+        if (count == 0) {
             counts.remove(candidate.service());
         }
     }

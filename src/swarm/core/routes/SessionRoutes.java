@@ -6,6 +6,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
+import swarm.runtime.Invariant;
 
 /// What one agent was sent of the [RoutePublisher]'s state, and what it still has to be sent.
 public final class SessionRoutes {
@@ -46,6 +47,8 @@ public final class SessionRoutes {
     /// Returns the messages that are due, with the complete state if `all` is set.
     public List<AgentMessage.ToAgent> messages(View committed, Node.Description description,
             boolean all) {
+        Invariant.check(!publisher.isBehind(), "only complete routes are sent: node {}, view {}",
+                node, committed.index());
         List<AgentMessage.ToAgent> told = new ArrayList<>();
         if (description.dataPath().isPresent()) {
             publisher.peers.since(all ? -1 : peersVersion).ifPresent(told::add);

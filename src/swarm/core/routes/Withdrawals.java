@@ -8,6 +8,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.store.StoreEvent;
+import swarm.runtime.Invariant;
 
 /// The tasks that should stop, but to which some node may still route clients. Their agents keep
 /// them running until they are released here.
@@ -81,6 +82,8 @@ final class Withdrawals {
             });
             held.values().removeIf(tasks -> tasks.isEmpty());
         }
+        Invariant.check(anyHeld() || held.isEmpty(),
+                "no task outlasts the last round: {}, released {} of {}", held, released, round);
         return nodes;
     }
 }
