@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.http.Request;
 import swarm.json.Json;
 

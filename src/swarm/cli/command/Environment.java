@@ -1,0 +1,120 @@
+package swarm.cli.command;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// Everything that a command uses: the daemon, the terminal, files and the clock. `HostEnvironment`
+/// is the real one. Tests use one with prepared replies that records the output.
+public interface Environment extends Api {
+    /// In place of a file's name: standard input or output.
+    String STANDARD = "-";
+
+    /// A reply of the daemon, with its body still to be read. `mark` is a note for the user: how
+    /// old the data may be, or a problem of the node that replied. "" if there is none.
+    record Answer(int status, InputStream body, String mark) {
+        /// Reads the whole body.
+        public byte[] bytes() throws CommandException {
+            try (body) {
+                return body.readAllBytes();
+            } catch (IOException broken) {
+                throw CommandException.of("connection to the daemon lost: "
+                        + broken.getMessage());
+            }
+        }
+    }
+
+    /// Sends a POST request with bytes that are not JSON.
+    Answer upload(String target, byte[] body) throws CommandException;
+
+    /// Writes to standard output, or to standard error.
+    void write(boolean error, byte[] bytes);
+
+    /// Prints text, always in UTF-8, as Docker's client does.
+    default void print(String text) {
+        write(false, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Prints a message without control characters, since it may quote what others wrote.
+    default void printError(String text) {
+        write(true, Text.printable(text).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns whether standard output is a terminal.
+    boolean terminal();
+
+    /// Returns the number of lines of the terminal. 0 if it is not known.
+    int rows();
+
+    /// Returns whether standard input is a terminal.
+    boolean interactive();
+
+    /// Reads one line of standard input. A terminal shows `prompt`, and not what is typed.
+    byte[] readHidden(String prompt) throws CommandException;
+
+    /// Like `readHidden`, from the terminal, for a command whose standard input has other data.
+    byte[] readHiddenFromTerminal(String prompt) throws CommandException;
+
+    /// Reads a token or key, which the user may have pasted.
+    default String readSecret(String prompt) throws CommandException {
+        return Text.pasted(Passphrase.text(readHidden(prompt)));
+    }
+
+    /// Returns the encoding of the user's locale.
+    Charset localeEncoding();
+
+    boolean exists(String path);
+
+    byte[] file(String path) throws CommandException;
+
+    /// Opens a file, or `STANDARD` input.
+    InputStream open(String path) throws CommandException;
+
+    /// Seals the content with the passphrase, and writes it to `STANDARD` output or as a file that
+    /// only the user can read. If that fails, any older file stays.
+    void writeBackup(String path, String passphrase, InputStream content) throws CommandException;
+
+    /// Returns an environment variable. "" if it is not set.
+    String env(String name);
+
+    Instant now();
+
+    void pause(long ms);
+
+    /// Makes an interrupt print `farewell` and end the process with status 0. It also follows the
+    /// error of a lost connection.
+    void onInterrupt(String farewell);
+
+    /// Gives the command time to clean up after an interrupt. Returns the test for an interrupt.
+    BooleanSupplier deferInterrupt();
+
+    /// The exit status and the standard output of a program.
+    record Output(int status, String text) { }
+
+    /// Runs a program with this standard input.
+    Output output(List<String> command, String input) throws CommandException;
+
+    /// Runs Docker's client against the daemon, with the user's terminal. Returns its exit status.
+    int runDocker(List<String> words) throws CommandException;
+
+    /// Runs the daemon in this process until it ends, with these additional flags.
+    void runDaemon(List<String> flags) throws CommandException;
+
+    /// Starts a daemon in the background if none responds, and waits until it responds. Returns
+    /// whether one was started for a node that was already in a swarm.
+    boolean startDaemon() throws CommandException;
+
+    /// Stops the daemon of the state directory and waits until it has ended. Returns what happened
+    /// as a sentence.
+    String stopDaemon() throws CommandException;
+
+    /// Returns whether the user is root.
+    boolean root();
+
+    /// Returns the command that starts this program.
+    String program();
+}

@@ -1,0 +1,118 @@
+package swarm.cli.command;
+
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+
+/// The options of the whole program: the daemon to use, and the settings for a daemon that is
+/// started. The command line takes precedence over environment variables, and these over the
+/// defaults, which differ for root and other users.
+public final class GlobalFlags {
+    public static final List<Flag> TABLE = List.of(
+            flag("data-dir", STRING,
+                    "Where the daemon keeps its state (SWARM_DATA_DIR; default @data-dir)"),
+            flag("engine", STRING, "What runs containers: \"docker\", \"process\" or \"none\" "
+                    + "(SWARM_ENGINE; default docker)"),
+            flag("group", STRING,
+                    "Group that may use the daemon's socket (SWARM_GROUP; default the engine's)"),
+            flag('H', "host", STRING,
+                    "The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)"),
+            flag("hostname", STRING, "This node's name (SWARM_HOSTNAME)"));
+    /// The values by the flags' names. Filled by the parser, then by `complete`.
+    private final TreeMap<String, String> values = new TreeMap<>();
+
+    Flag find(String name, boolean letter) {
+        return Flag.find(TABLE, name, letter);
+    }
+
+    /// Stores the value if it belongs to one of these flags. Returns whether it does.
+    boolean take(Flag flag, String value) {
+        boolean mine = flag == find(flag.name(), false);
+        if (mine && !value.isEmpty()) {
+            values.put(flag.name(), value);
+        }
+        return mine;
+    }
+
+    /// The flags as shown by `--help`, with the defaults of this user.
+    public static List<Flag> table(Environment environment) {
+        GlobalFlags usual = new GlobalFlags();
+        usual.defaults(environment);
+        List<Flag> shown = new ArrayList<>();
+        for (Flag flag : TABLE) {
+            String text = flag.text().replace("@" + flag.name(), usual.text(flag.name()));
+            shown.add(new Flag(flag.letter(), flag.name(), flag.type(), text, flag.rule()));
+        }
+        return shown;
+    }
+
+    /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local
+    /// daemon, which cannot be reached by ssh. An ssh address there means a remote daemon.
+    public void complete(Environment environment) throws CommandException {
+        for (String name : List.of("host", "data-dir", "engine", "group", "hostname", "api-addr",
+                "metrics-addr", "tlscacert", "tlscert", "tlskey")) {
+            otherwise(name, environment.env("SWARM_" + name.toUpperCase(Locale.ROOT)
+                    .replace('-', '_')));
+        }
+        String docker = environment.env("DOCKER_HOST");
+        if (text("host").isEmpty() && docker.startsWith("ssh://")) {
+            throw CommandException.of("cannot reach the daemon of " + docker + ": swarm does "
+                    + "not use ssh; run the command on that machine, or name a daemon here with "
+                    + "--host");
+        }
+        defaults(environment);
+        for (String value : values.values()) {
+            Text.intact(value);
+        }
+    }
+
+    /// Sets the default directories. Root's daemon uses the directories of system
+    /// services, another user's daemon the XDG directories. Without a runtime directory
+    /// the socket is in the state directory.
+    private void defaults(Environment environment) {
+        String runtime = environment.env("XDG_RUNTIME_DIR");
+        String state = environment.env("XDG_STATE_HOME");
+        otherwise("data-dir", environment.root() ? "/var/lib/swarm"
+                : (state.isEmpty() ? environment.env("HOME") + "/.local/state" : state) + "/swarm");
+        otherwise("host", "unix://" + (environment.root() ? "/run"
+                : runtime.isEmpty() ? text("data-dir") : runtime) + "/swarm.sock");
+    }
+
+    /// Returns whether these are the settings of the host's own daemon: root's defaults, and no
+    /// engine that the environment names.
+    public boolean standard(Environment environment) {
+        GlobalFlags usual = new GlobalFlags();
+        usual.defaults(environment);
+        return environment.root() && values.equals(usual.values)
+                && List.of("", text("host")).contains(environment.env("DOCKER_HOST"))
+                && environment.env("DOCKER_CONTEXT").isEmpty();
+    }
+
+    /// Whether the daemon is reached over TCP, and so is not this program's to start or stop.
+    public boolean remote() {
+        return text("host").startsWith("tcp://");
+    }
+
+    /// Sets a value if there is none yet.
+    void otherwise(String name, String value) {
+        if (text(name).isEmpty() && !value.isEmpty()) {
+            values.put(name, value);
+        }
+    }
+
+    public String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    /// Returns the values as flags for a daemon, in pairs. The daemon
+    /// determines missing ones itself.
+    public List<String> daemonFlags() {
+        ArrayList<String> words = new ArrayList<>();
+        values.forEach((name, value) -> words.addAll(List.of("--" + name, value)));
+        return words;
+    }
+}

@@ -1,0 +1,51 @@
+package swarm.cli.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
+import swarm.json.Json;
+
+/// Reads the typed problems in the daemon's answers. A message without one counts as `OTHER`.
+public final class ReportedProblems {
+    private static final String PROBLEMS = "Problems";
+
+    private ReportedProblems() {
+    }
+
+    /// Returns the problems in `/info`: those of the node that answers, and of the managers.
+    static List<Problem> ofInfo(Json.Obj info) {
+        Json.Obj swarm = info.obj("Swarm");
+        return swarm.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(swarm.str("Error"))
+                : typed(swarm);
+    }
+
+    static List<Problem> ofNode(Json.Obj node) {
+        Json.Obj status = node.obj("Status");
+        return status.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(status.str("Message"))
+                : typed(status);
+    }
+
+    /// Returns the error of a task of this service, if it is of this kind.
+    public static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
+        return ofTask(service, task).filter(problem -> problem.is(kind));
+    }
+
+    static Optional<Problem> ofTask(String service, Json.Obj task) {
+        Json.Obj status = task.obj("Status");
+        return status.arr(PROBLEMS).isEmpty()
+                ? Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err"))
+                : Optional.of(typed(status).getFirst());
+    }
+
+    static List<Problem> typed(Json.Obj owner) {
+        List<Problem> problems = new ArrayList<>();
+        for (Json each : owner.arr(PROBLEMS)) {
+            Json.Obj json = each.asObj();
+            problems.add(new Problem(json.str("Kind"), json.str("Subject"), json.str("Cause"),
+                    json.str("Remedy")));
+        }
+        return problems;
+    }
+}

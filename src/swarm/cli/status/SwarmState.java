@@ -1,0 +1,52 @@
+package swarm.cli.status;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import swarm.cli.command.ListFormatter;
+import swarm.core.model.Problem;
+import swarm.json.Json;
+
+/// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
+/// name, with the managers before the other nodes. `problems` are those of the node that answers
+/// and of the managers. A worker has only those. `services` are the items of `/tasks?summary=1`.
+public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
+        List<Json.Obj> services, Instant now) {
+    private static final Comparator<Json.Obj> BY_ROLE =
+            Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
+
+    public SwarmState {
+        nodes = nodes.stream().sorted(BY_ROLE.thenComparing(SwarmState::hostname,
+                ListFormatter::compare)).toList();
+        services = services.stream().sorted(Comparator.comparing(SwarmState::name,
+                ListFormatter::compare)).toList();
+    }
+
+    boolean isManager() {
+        return info.obj("Swarm").bool("ControlAvailable");
+    }
+
+    public static String hostname(Json.Obj node) {
+        return node.obj("Description").str("Hostname");
+    }
+
+    public static String name(Json.Obj service) {
+        return service.obj("Spec").str("Name");
+    }
+
+    public static boolean isDown(Json.Obj node) {
+        return node.obj("Status").str("State").equals("down");
+    }
+
+    /// Returns how many tasks run, by node id. Tasks on nodes that are down do not count.
+    Map<String, Long> runningByNode() {
+        Map<String, Long> running = new LinkedHashMap<>();
+        for (Json.Obj service : services) {
+            service.obj("TasksByNode").members()
+                    .forEach((node, count) -> running.merge(node, count.asNum(), Long::sum));
+        }
+        return running;
+    }
+}
