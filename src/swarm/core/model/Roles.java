@@ -39,7 +39,7 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
 
     /// Whether a further task of the slot's version may start: now, after the delay, or never.
     public enum Phase {
-        OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED;
+        OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED, SUPERSEDED;
 
         public boolean isFinished() {
             return this != OPEN && this != DELAYED;

@@ -26,6 +26,8 @@ public sealed interface Action {
         GIVE_UP,
         /// Stops the current task and finishes the slot, because the task must not run twice.
         ABANDON,
+        /// Like ABANDON, but for a task of another version. A rollback then runs the slot again.
+        SUPERSEDE,
         /// Stops both tasks, and begins again in the next version. The home stays.
         RESET,
         /// Makes the current task's node the home.

@@ -20,9 +20,9 @@ import swarm.core.planner.Facts.Task;
 /// is returned leaves the old version. Without a turn, `next` is `own`.
 ///
 /// After STOP another task follows at once, and after RESTART with a delay. RETRY replaces a failed
-/// candidate, also with a delay. COMPLETE, GIVE_UP and ABANDON finish the slot: only another
-/// version runs in it again. The first START with local data stores the slot's home. A home that
-/// an update excludes is kept as `beforeUpdate`, until the next update.
+/// candidate, also with a delay. COMPLETE, GIVE_UP, ABANDON and SUPERSEDE finish the slot: only
+/// another version runs in it again. The first START with local data stores the slot's home. A home
+/// that an update excludes is kept as `beforeUpdate`, until the next update.
 ///
 /// Time arrives as facts: a node that stays DOWN becomes GONE, a DRAINING one becomes DRAINED, and
 /// a task that has been RUNNING for 30 seconds is PROVED. `homeWaitOver` holds from the end of the
@@ -165,7 +165,7 @@ public final class Planner {
         return switch (slot.phase()) {
             case COMPLETED -> Wait.COMPLETED;
             case GIVEN_UP -> Wait.NO_ATTEMPT_LEFT;
-            case ABANDONED -> Wait.NOT_REPEATED;
+            case ABANDONED, SUPERSEDED -> Wait.NOT_REPEATED;
             case OPEN, DELAYED -> {
                 if (stateOf(current).isLost()) {
                     yield Wait.FOR_LOST_NODE;
@@ -301,7 +301,7 @@ public final class Planner {
             return Wait.FOR_OLD_TASK;
         }
         if (current.exists() && currentStopsFirst()) {
-            return wasMovedByOperator() ? Step.STOP : stopCurrent();
+            return own.runsOnce() && !wasMovedByOperator() ? Step.SUPERSEDE : Step.STOP;
         }
         return candidate.is(Stage.BLOCKED) ? Wait.FOR_OLD_TASK : Step.START;
     }

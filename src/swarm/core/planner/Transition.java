@@ -23,6 +23,7 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
             case COMPLETE -> stop(slot).withPhase(Phase.COMPLETED);
             case GIVE_UP -> stop(slot).withPhase(Phase.GIVEN_UP);
             case ABANDON -> stop(slot).withPhase(Phase.ABANDONED);
+            case SUPERSEDE -> stop(slot).withPhase(Phase.SUPERSEDED);
             case RESET -> endTurn(stop(drop(slot))).withPhase(Phase.OPEN).withAttempts(0);
             case ADOPT_HOME -> settle(slot, facts.current().node());
             case RESTORE_HOME -> settle(slot, home(slot).beforeUpdate().orElseThrow());

@@ -76,8 +76,7 @@ final class SpecChange {
     /// Returns whether the service would create a task like the slot's last one, as after the
     /// rollback of an update that did not reach the slot.
     private static boolean lastTaskIsAsGood(SlotState slot) {
-        boolean stoppedForTurn = slot.roles().isAt(Stage.TURN)
-                && slot.roles().restarts().phase() == Roles.Phase.ABANDONED;
+        boolean stoppedForTurn = slot.roles().restarts().phase() == Roles.Phase.SUPERSEDED;
         return !stoppedForTurn && !rollbackMoves(slot)
                 && !NewTask.isOutdated(slot.last().orElseThrow(), slot.service(), slot.view());
     }

@@ -173,6 +173,28 @@ final class PlannedSlotsTest {
         assertEquals(List.of(second.id()), running().stream().map(Task::id).toList());
     }
 
+    @Test void aRollbackDoesNotRepeatATaskThatADrainHasEnded() {
+        start(1, NEVER_RESTARTED, PAUSE);
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        run(5);
+        deploy("new");
+        rollBack();
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        run(30);
+        assertEquals(List.of(), images());
+    }
+
+    @Test void aRollbackRepeatsATaskThatItsFailedUpdateHasStopped() {
+        start(1, NEVER_RESTARTED, PAUSE);
+        deploy("new");
+        leader.report(newest(), TaskState.READY);
+        leader.report(newest(), TaskState.REJECTED);
+        run(5);
+        rollBack();
+        run(30);
+        assertEquals(List.of("old"), images());
+    }
+
     private NodeId loseTheStartingTaskOfAnUpdate() {
         start(1, NEVER_RESTARTED, START_FIRST);
         NodeId n2 = leader.node("n2");
@@ -212,6 +234,12 @@ final class PlannedSlotsTest {
 
     private void deploy(String image) {
         change("\"Image\":\"[^\"]*\"", "\"Image\":\"" + image + "\"");
+    }
+
+    private void rollBack() {
+        Json.Obj service = ask("GET", "/services/app", "");
+        ask("POST", "/services/app/update?rollback=previous&version="
+                + service.obj("Version").num("Index"), service.obj("Spec").text());
     }
 
     /// Updates the service, with a pattern replaced in the JSON of its spec.
