@@ -1,5 +1,8 @@
 package swarm.cli;
 
+import static swarm.cli.Flag.flag;
+import static swarm.cli.ValueType.SWITCH;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,8 +13,9 @@ import swarm.json.Json;
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,
 /// with its predecessors indented below it.
 final class TaskCommands {
-    static final String FLAGS = ResourceCommands.LIST_FLAGS
-            + "--no-resolve|Show ids instead of names\n--no-trunc|Do not shorten ids and texts\n";
+    static final List<Flag> FLAGS = Flag.concat(ResourceCommands.LIST_FLAGS,
+            flag("no-resolve", SWITCH, "Show ids instead of names"),
+            flag("no-trunc", SWITCH, "Do not shorten ids and texts"));
     private static final String COLUMNS = "ID=ID,Name=NAME,Image=IMAGE,Node=NODE,"
             + "DesiredState=DESIRED STATE,CurrentState=CURRENT STATE,Error=ERROR,Ports=PORTS";
     private static final int ERROR_MAX = 30;
@@ -49,15 +53,26 @@ final class TaskCommands {
         boolean table = format.isEmpty() || format.startsWith("table");
         boolean full = args.isSet("no-trunc") || args.isSet("quiet");
         ArrayList<Json.Obj> rows = new ArrayList<>();
+        boolean showsWaits = format.contains(".Wait")
+                || format.isEmpty() && tasks.stream().anyMatch(task -> !waitOf(task).isEmpty());
         String above = "";
         for (Json.Obj task : tasks) {
             String name = name(task, names);
-            rows.add(row(task, full, context.environment.now())
+            Json.Obj row = row(task, full, context.environment.now())
                     .with("Name", table && name.equals(above) ? " \\_ " + name : name)
-                    .with("Node", names.getOrDefault(task.str("NodeID"), task.str("NodeID"))));
+                    .with("Node", names.getOrDefault(task.str("NodeID"), task.str("NodeID")));
+            rows.add(showsWaits ? row.with("Wait", waitOf(task)) : row);
             above = name;
         }
-        ResourceCommands.print(context, COLUMNS, rows);
+        ResourceCommands.print(context, showsWaits ? COLUMNS + ",Wait=WAIT" : COLUMNS, rows);
+    }
+
+    /// Returns the wait of a task's slot, unless the scheduler's error already describes it.
+    private static String waitOf(Json.Obj task) {
+        Json.Obj status = task.obj("Status");
+        boolean described = task.str("DesiredState").matches("ready|running|complete")
+                && status.str("State").equals("pending") && !status.str("Err").isEmpty();
+        return described ? "" : status.obj("Wait").str("Message");
     }
 
     private static Json.Obj row(Json.Obj task, boolean full, Instant now) {
