@@ -20,6 +20,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
+import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.planner.Facts;
 import swarm.core.planner.Facts.Stage;
@@ -98,23 +99,32 @@ public final class SlotFacts {
                 slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
     }
 
-    /// A job needs no updater for its next iteration, nor a global service to leave a node.
     private Turn turn() {
         boolean given = slot.roles().isAt(UpdateProgress.Stage.TURN);
         if (given && slot.record().transfer().isPresent()) {
             return new Turn.Rebalance(slot.record().transfer().get().node());
         }
-        if (!slot.isOutdated() || !(given || service.isJob() || leavesFixedNode())) {
+        if (!slot.isOutdated() || !takesNewVersion(given)) {
             return new Turn.None();
         }
         return service.isRolledBack() ? new Turn.Rollback(service.specVersion())
                 : new Turn.Update(service.specVersion());
     }
 
-    private boolean leavesFixedNode() {
-        return slot.slot().node().flatMap(slot.view()::node)
-                .filter(node -> node.drained() || !service.spec().taskTemplate().allows(node))
-                .isPresent();
+    /// A job needs no updater for its next iteration, nor a global service to leave a node. A
+    /// global slot that is off its node cannot try a version, and takes it after the others.
+    private boolean takesNewVersion(boolean hasTurn) {
+        Optional<Node> fixed = slot.slot().node().flatMap(slot.view()::node);
+        if (service.isJob() || fixed.isEmpty()) {
+            return service.isJob() || hasTurn;
+        }
+        Node node = fixed.get();
+        if (!node.drained() && service.spec().taskTemplate().allows(node)) {
+            return hasTurn;
+        }
+        boolean excludedByUpdate = !node.drained() && slot.ownTask().spec().allows(node);
+        return excludedByUpdate || service.isRolledBack()
+                || service.updateIs(UpdateStatus.State.COMPLETED);
     }
 
     /// A candidate also serves for a later version that would create the same task.

@@ -2,7 +2,6 @@ package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Comparator;
@@ -157,8 +156,8 @@ final class PlannedSlotsTest {
         leader.setStatus(n1, Node.Availability.DRAIN);
         run(60);
         assertEquals(List.of(), images());
-        assertNotEquals("", ask("GET", "/tasks/" + newest().id().text(), "").obj("Status")
-                .str("Err"));
+        assertEquals("not_repeated", ask("GET", "/tasks/" + newest().id().text(), "").obj("Status")
+                .obj("Wait").str("Name"));
     }
 
     @Test void scalingDownOnSharedStorageKeepsTheRunningTask() {
@@ -192,6 +191,19 @@ final class PlannedSlotsTest {
         run(5);
         rollBack();
         run(30);
+        assertEquals(List.of("old"), images());
+    }
+
+    @Test void aGlobalTaskReturnsFromADrainInItsOwnVersionWhileAnUpdateIsPaused() {
+        app = new ServiceId(ask("POST", "/services/create", "{'Name':'app','Mode':{'Global':{}},"
+                + "'TaskTemplate':{'ContainerSpec':{'Image':'old'}}}").str("ID"));
+        run(1);
+        deploy("missing");
+        run(10);
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        run(10);
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        run(10);
         assertEquals(List.of("old"), images());
     }
 
