@@ -114,7 +114,7 @@ final class ExpectedSlot {
     void onRollback() {
         failuresMin = -1;
         failuresMax += failuresBefore;
-        runs = finishedBefore ? Runs.MAY : runs;
+        runs = finishedBefore || runs == Runs.NEVER ? Runs.MAY : runs;
     }
 
     /// Gives up a host. A task that must not run twice may have run once it was allowed to start.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sim.ExpectedSlot.Runs;
@@ -12,7 +13,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 
 /// Checks the containers and volumes of a [MaintenanceWorld] against each [ExpectedSlot]. Of the
-/// managers' state it knows only the node and the desired state of a new task.
+/// managers' state it knows only the node and the desired state of each task.
 /// - A container is stopped or doubled only if an operation has given a reason.
 /// - A slot that has finished does not run again.
 /// - A slot with local data starts at its home.
@@ -74,6 +75,8 @@ final class MaintenanceOracle {
     private final List<ExpectedSlot> slots = new ArrayList<>();
     /// The running containers by name.
     private final TreeMap<String, Run> running = new TreeMap<>();
+    /// The names of the containers whose tasks were shut down since the last rest.
+    private final TreeSet<String> shutDown = new TreeSet<>();
     /// The exceptions of the present operations, for containers that start later.
     private final List<Allowance> exceptions = new ArrayList<>();
 
@@ -137,8 +140,11 @@ final class MaintenanceOracle {
 
     /// Notes where a slot's next container is to start. The first permission gives it its home.
     void onTask(Task task) {
-        if (task.shouldStop() || task.state().after(TaskState.READY)
-                || running.containsKey(task.containerName())) {
+        if (task.shouldStop()) {
+            shutDown.add(task.containerName());
+            return;
+        }
+        if (task.state().after(TaskState.READY) || running.containsKey(task.containerName())) {
             return;
         }
         slotOf(task.serviceId().text(), task.containerName()).ifPresent(slot -> {
@@ -157,7 +163,7 @@ final class MaintenanceOracle {
         run.host.engine.kill(run.container.name());
         run.host.wakeAgent();
         end(run, "crashes");
-        if (run.is(container -> container.stopping)) {
+        if (isStopping(run)) {
             onInterruption(run);
             return;
         }
@@ -243,7 +249,7 @@ final class MaintenanceOracle {
         ExpectedSlot slot = run.slot;
         if (run.is(container -> container.finished)) {
             end(run, "completes");
-            if (run.is(container -> container.stopping)) {
+            if (isStopping(run)) {
                 slot.mayFinish();
             } else if (run.current()) {
                 slot.runs = Runs.NEVER;
@@ -254,6 +260,10 @@ final class MaintenanceOracle {
             slot.service.update.onStop(run, world.ms());
             onInterruption(run);
         }
+    }
+
+    private boolean isStopping(Run run) {
+        return shutDown.contains(run.container.name()) || run.is(container -> container.stopping);
     }
 
     private static boolean mayStop(Run run) {
@@ -345,6 +355,7 @@ final class MaintenanceOracle {
         }
         slots.removeIf(slot -> slot.service.removed);
         slots.forEach(ExpectedSlot::onRest);
+        shutDown.clear();
         exceptions.clear();
         events.clear();
     }
