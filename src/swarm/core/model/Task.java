@@ -156,6 +156,11 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return !shouldStop();
     }
 
+    /// Returns whether the task's node was told to start it.
+    public boolean mayStart() {
+        return wanted() && desiredState != TaskState.READY && state().after(TaskState.PENDING);
+    }
+
     /// Returns whether the task runs and should.
     public boolean serves() {
         return state() == TaskState.RUNNING && wanted();

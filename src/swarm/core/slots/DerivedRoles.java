@@ -24,7 +24,7 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
     /// Returns the roles of a slot with one task, which is wanted.
     static Roles ofOnly(Task task) {
         Roles none = Roles.empty(task.serviceId(), task.specVersion());
-        if (task.desiredState() == TaskState.READY) {
+        if (!task.mayStart()) {
             return none.withTasks(Optional.empty(), Optional.of(asCandidate(task)));
         }
         return none.withTasks(Optional.of(task.id()), Optional.empty()).withOwn(specOf(task));
@@ -51,18 +51,13 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
                 progress);
     }
 
-    /// A task without a node must not have the permission to start, so such a task is replaced.
     private boolean mayHaveRole(Task task) {
-        boolean startsUnasked =
-                task.desiredState() != TaskState.READY && task.state().before(TaskState.ASSIGNED);
-        return task.wanted() && !startsUnasked
-                && task.jobIteration().equals(tasks.getLast().jobIteration());
+        return task.wanted() && task.jobIteration().equals(tasks.getLast().jobIteration());
     }
 
     /// Returns the oldest task that serves or, without one, that was allowed to start.
     private Optional<Task> current(List<Task> wanted) {
-        List<Task> started =
-                wanted.stream().filter(task -> task.desiredState() != TaskState.READY).toList();
+        List<Task> started = wanted.stream().filter(Task::mayStart).toList();
         return started.stream().filter(this::serves).findFirst()
                 .or(() -> started.stream().findFirst());
     }

@@ -11,7 +11,6 @@ import swarm.core.model.RestartPolicy;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
-import swarm.core.model.TaskState;
 import swarm.core.planner.Facts.NodeState;
 
 /// The nodes as one slot sees them. `next` is a sample of its next task.
@@ -85,8 +84,8 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// A node that comes and goes must not cancel a started replacement with each return.
     private boolean isUnstableAndReplaced(Node node) {
         boolean unstable = node.status().state() == Node.State.UNKNOWN;
-        boolean startedElsewhere = slot.candidate().filter(task ->
-                task.desiredState() != TaskState.READY && !isOn(node, task)).isPresent();
+        boolean startedElsewhere =
+                slot.candidate().filter(task -> task.mayStart() && !isOn(node, task)).isPresent();
         return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
     }
 

@@ -146,7 +146,7 @@ public final class SlotFacts {
         if (givenUp || task.has(Problem.Kind.INTERRUPTED)) {
             return Stage.INTERRUPTED;
         }
-        boolean mayStart = task.desiredState() != TaskState.READY;
+        boolean mayStart = task.mayStart();
         boolean neverRan = task.couldNotStart() && task.status().run() == 0;
         return switch (task.state()) {
             case NEW, PENDING -> switch (slot.fit()) {

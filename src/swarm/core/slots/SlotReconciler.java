@@ -138,8 +138,7 @@ public final class SlotReconciler {
         if (step == Step.RESET) {
             return slot.service().isGlobal() && !slot.service().isJob();
         }
-        boolean started = task.occupiesNode() && task.desiredState() != TaskState.READY;
-        return step != Step.DROP || started && slot.storage(task).hasData();
+        return step != Step.DROP || task.mayStart() && slot.storage(task).hasData();
     }
 
     private void put(Task task) {

@@ -7,6 +7,7 @@ import swarm.core.model.Placement;
 import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateProgress.Stage;
@@ -108,8 +109,7 @@ final class SpecChange {
         if (!slot.service().updatePaused() || !slot.roles().isAt(Stage.TURN)) {
             return false;
         }
-        boolean started =
-                slot.candidate().filter(task -> task.desiredState() != TaskState.READY).isPresent();
+        boolean started = slot.candidate().filter(Task::mayStart).isPresent();
         return slot.isOutdated() && slot.current().isPresent() && !started;
     }
 

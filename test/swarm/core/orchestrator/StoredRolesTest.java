@@ -127,4 +127,18 @@ final class StoredRolesTest {
         db.run(10_000);
         assertEquals(before, db.running());
     }
+
+    @Test void pendingTaskOfAnEarlierReleaseIsKeptAndWaitsForTheLostWriter() {
+        DataFixture db = new DataFixture(DataFixture.mounting(DataFixture.NFS, 1, "i", "", ""));
+        db.leader.setStatus(db.spare, Node.Availability.PAUSE);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        Task pending = db.pending();
+        db.leader.apply(new Change.TaskUpdate(pending.withDesired(TaskState.RUNNING)));
+        electWithoutRoles(db.leader);
+        db.leader.setStatus(db.spare, Node.Availability.ACTIVE);
+        db.run(29_000);
+        assertEquals(List.of(), db.running());
+        db.run(2_000);
+        assertEquals(pending.id(), db.assertRunsOn(db.spare).id());
+    }
 }
