@@ -27,14 +27,23 @@ record HostUsage(List<Long> daemons) {
         long kib = 0;
         for (Path process : processes()) {
             try {
-                kib += Files.readAllLines(process.resolve("status")).stream()
-                        .filter(line -> line.startsWith("VmRSS:"))
-                        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+                kib += residentKiB(process);
             } catch (IOException unreadable) {
                 throwUnlessEnded(process, unreadable);
             }
         }
         return kib / 1024.0;
+    }
+
+    /// Returns the resident memory of one process alone.
+    static long residentMiB(long pid) throws IOException {
+        return residentKiB(Path.of("/proc/" + pid)) / 1024;
+    }
+
+    private static long residentKiB(Path process) throws IOException {
+        return Files.readAllLines(process.resolve("status")).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
     }
 
     private static void throwUnlessEnded(Path process, IOException unreadable) throws IOException {

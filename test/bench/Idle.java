@@ -1,47 +1,125 @@
 package bench;
 
 import e2e.Lab;
-import e2e.TestEngine;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import run.Argument;
 
-/// The resources of an idle host with one service of 10 tasks. The daemon is installed, and started
-/// by `init`.
+/// The processor time and memory of the hosts of an [IdleSite] at rest. Our swarm and Docker's take
+/// turns. The machine's load is reported too, because the cost of a wake-up depends on it.
+///
+/// `N` is the number of rounds, each on new hosts. `FORM` is `plain`, or `ports` for published
+/// ports and health checks.
 final class Idle {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<String> ROLES = List.of("leader", "follower", "worker");
 
-    private Idle() {
+    private final RunSize size;
+    /// The figures, by row and column.
+    private final Map<String, Map<String, Samples>> results = new LinkedHashMap<>();
+    /// The engines' version; empty before the first round.
+    private String version = "";
+
+    /// The processes that are counted for one cell of the table.
+    private record Cell(String role, String column, HostUsage usage) { }
+
+    private Idle(RunSize size) {
+        this.size = size;
     }
 
     static String run(RunSize size) throws IOException {
-        try (Installation installed = Installation.make();
-                TestEngine engine = TestEngine.start();
-                Containers containers = new Containers(engine.host());
-                Lab lab = Lab.ofContainers(engine.host())) {
-            lab.with(installed.program(), "init", "--advertise-addr", "127.0.0.1").ok();
-            lab.docker("service", "create", "-d", "--replicas", "10", "--container-label",
-                    Containers.LABEL, "busybox:lab", "sleep", "1d").ok();
-            Lab.await("all run", PATIENCE, () -> containers.running().size() == 10);
-            HostUsage host = new HostUsage(List.of(lab.backgroundPid(), engine.pid()));
-            Lab.pause(Duration.ofSeconds(size.of(20, 0)));
-            int watchedSeconds = size.of(60, 1);
-            double beforeMs = host.processorMs();
-            Lab.pause(Duration.ofSeconds(watchedSeconds));
-            return String.format(Locale.ROOT, "idle daemon and engine, 10 tasks: %.1f ms of CPU a "
-                    + "second, %.0f MiB resident, %d of them the daemon's%n",
-                    (host.processorMs() - beforeMs) / watchedSeconds, host.residentMiB(),
-                    residentMiB(lab.backgroundPid()));
+        List<String> forms = new Argument("FORM", System.getProperty("bench.form", ""))
+                .among(List.of("plain", "ports"));
+        long rounds = new Argument("N", System.getProperty("bench.n", ""))
+                .number(1, 100, size.of(3, 1));
+        Idle bench = new Idle(size);
+        try (Installation installed = Installation.make()) {
+            for (int round = 0; round < rounds; round++) {
+                for (String form : forms) {
+                    bench.measure(form, "swarm", Optional.of(installed));
+                    bench.measure(form, "docker", Optional.empty());
+                }
+            }
+        }
+        return "hosts at rest on Docker " + bench.version + ", medians of " + rounds + " rounds\n"
+                + bench.table();
+    }
+
+    private void measure(String form, String side, Optional<Installation> ours)
+            throws IOException {
+        try (IdleSite site = new IdleSite(ours)) {
+            site.deploy(size, form.equals("ports"));
+            version = site.hosts.docker(0, "version -f '{{.Server.Version}}'");
+            List<Cell> cells = new ArrayList<>();
+            for (String role : ROLES) {
+                int host = host(site, role);
+                long engine = site.hosts.engines.pid(host);
+                if (ours.isPresent()) {
+                    long daemon = site.hosts.daemon(host).pid();
+                    cells.add(cell(role, side, daemon, engine));
+                    cells.add(cell(role, "of that our daemon", daemon));
+                } else {
+                    cells.add(cell(role, side, engine));
+                }
+            }
+            Lab.pause(Duration.ofSeconds(size.of(120, 0)));
+            watch(form, side, cells, site.hosts);
         }
     }
 
-    static long residentMiB(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc", "" + pid, "status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .map(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024)
-                .findFirst().orElseThrow();
+    private static Cell cell(String role, String column, Long... daemons) {
+        return new Cell(role, column, new HostUsage(List.of(daemons)));
+    }
+
+    private static int host(IdleSite site, String role) throws IOException {
+        return switch (role) {
+            case "leader" -> site.leader();
+            case "follower" -> (site.leader() + 1) % IdleSite.MANAGERS;
+            default -> IdleSite.WORKER;
+        };
+    }
+
+    private void watch(String form, String side, List<Cell> cells, StackHosts hosts)
+            throws IOException {
+        int seconds = size.of(60, 1);
+        Map<Cell, Double> beforeMs = new LinkedHashMap<>();
+        for (Cell cell : cells) {
+            beforeMs.put(cell, cell.usage().processorMs());
+        }
+        double machineBeforeMs = hosts.processorMs()[0];
+        Lab.pause(Duration.ofSeconds(seconds));
+        add(form + ": CPU, ms a second, machine", side,
+                (hosts.processorMs()[0] - machineBeforeMs) / seconds);
+        for (Cell cell : cells) {
+            add(form + ": CPU, ms a second, " + cell.role(), cell.column(),
+                    (cell.usage().processorMs() - beforeMs.get(cell)) / seconds);
+        }
+        for (Cell cell : cells) {
+            add(form + ": resident MiB, " + cell.role(), cell.column(), cell.usage().residentMiB());
+        }
+    }
+
+    private void add(String row, String column, double value) {
+        results.computeIfAbsent(row, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(column, _ -> new Samples()).add(value);
+        if (size == RunSize.FULL) {
+            System.out.printf(Locale.ROOT, "  %s: %s %.1f%n", row, column, value);
+        }
+    }
+
+    private String table() {
+        StringBuilder text = new StringBuilder();
+        results.forEach((row, columns) -> {
+            text.append("  %-34s".formatted(row));
+            columns.forEach((column, samples) -> text.append(
+                    String.format(Locale.ROOT, "  %s %5.1f", column, samples.median())));
+            text.append('\n');
+        });
+        return text.toString();
     }
 }

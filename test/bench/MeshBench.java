@@ -92,13 +92,13 @@ final class MeshBench {
             Process process = ThreeProcesses.java(MeshBench.class, "" + port(task));
             try {
                 int published = Integer.parseInt(process.inputReader().readLine());
-                long before = Idle.residentMiB(process.pid());
+                long before = HostUsage.residentMiB(process.pid());
                 for (int i = 0; i < many; i++) {
                     clients.add(dial(published));
                     Traffic.ping(clients.getLast());
                 }
                 return many + " idle connections through the mesh: " + before + ".0 MiB resident"
-                        + " before, " + Idle.residentMiB(process.pid()) + ".0 MiB with them\n";
+                        + " before, " + HostUsage.residentMiB(process.pid()) + ".0 MiB with them\n";
             } finally {
                 process.destroy();
                 process.onExit().join();

@@ -43,7 +43,7 @@ final class SiteUser implements Site.Client, AutoCloseable {
 
     SiteUser(Lab manager, long leader) throws IOException {
         this.leader = leader;
-        peakMiB = Idle.residentMiB(leader);
+        peakMiB = HostUsage.residentMiB(leader);
         watcher = Thread.startVirtualThread(() -> watchNodes(manager));
         api = new ApiClient(manager);
         background = Thread.ofPlatform().name("user").daemon().start(this::run);
@@ -66,7 +66,7 @@ final class SiteUser implements Site.Client, AutoCloseable {
     private void run() {
         while (!closed) {
             try {
-                peakMiB = Math.max(peakMiB, Idle.residentMiB(leader));
+                peakMiB = Math.max(peakMiB, HostUsage.residentMiB(leader));
                 String name = "user" + System.nanoTime();
                 new Site(this).write(name);
                 ask("GET", "/configs/" + name, "");

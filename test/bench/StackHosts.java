@@ -93,6 +93,10 @@ final class StackHosts implements AutoCloseable {
         return ms;
     }
 
+    Lab daemon(int host) {
+        return daemons.get(host);
+    }
+
     /// Returns the address at which a host serves the swarm's API.
     String api(int host) {
         return ours.isPresent() ? daemons.get(host).host() : engines.host(host);
