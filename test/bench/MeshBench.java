@@ -89,7 +89,7 @@ final class MeshBench {
         List<SocketChannel> clients = new ArrayList<>();
         try (ServerSocketChannel task = listen()) {
             Traffic.serve(task, Thread.ofVirtual(), traffic::answer);
-            Process process = ThreeProcesses.java(MeshBench.class, "" + port(task));
+            Process process = ChildJvm.start(MeshBench.class, "" + port(task));
             try {
                 int published = Integer.parseInt(process.inputReader().readLine());
                 long before = HostUsage.residentMiB(process.pid());

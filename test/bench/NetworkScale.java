@@ -55,7 +55,7 @@ final class NetworkScale {
     }
 
     private static String measure(Class<?> main, String... arguments) throws IOException {
-        Process process = ThreeProcesses.java(List.of("unshare", "--net", "sh", "-euc", """
+        Process process = ChildJvm.start(List.of("unshare", "--net", "sh", "-euc", """
                 ip link set lo up
                 ip link add eth0 type veth peer name eth1
                 ip addr add 10.77.0.1/24 dev eth0

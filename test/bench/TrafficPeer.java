@@ -18,7 +18,7 @@ final class TrafficPeer implements AutoCloseable {
 
     /// `under` is the command that enters the namespace.
     TrafficPeer(List<String> under) throws IOException {
-        process = ThreeProcesses.java(under, TrafficPeer.class);
+        process = ChildJvm.start(under, TrafficPeer.class);
         output = process.inputReader(StandardCharsets.US_ASCII);
         output.readLine();
     }
@@ -34,8 +34,8 @@ final class TrafficPeer implements AutoCloseable {
     }
 
     private double ask(String line) throws IOException {
-        ThreeProcesses.send(process, line);
-        return Double.parseDouble(ThreeProcesses.readLine(output));
+        ChildJvm.send(process, line);
+        return Double.parseDouble(ChildJvm.readLine(output));
     }
 
     public static void main(String[] none) throws IOException {
