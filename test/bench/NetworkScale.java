@@ -31,7 +31,7 @@ final class NetworkScale {
     private static final NodeId NODE = new NodeId("n0");
 
     private final Overlay overlay = new Overlay(Overlay.missing(), Set::of,
-            System.err::println, System.err::println);
+            System.err::println, System.err::println, _ -> { });
     private final int tasks;
 
     private NetworkScale(int tasks) {

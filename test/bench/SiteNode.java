@@ -30,7 +30,7 @@ final class SiteNode {
     private final NodeRoutes routes = new NodeRoutes(SiteRoutes.NODE);
     private final Mesh mesh = new Mesh("10.77.0.1", System.err::println, _ -> { });
     private final Overlay overlay = new Overlay(Overlay.missing(), mesh::awaitBound,
-            System.err::println, System.err::println);
+            System.err::println, System.err::println, _ -> { });
     private final RouteFiles files;
 
     private SiteNode(Path dir) {

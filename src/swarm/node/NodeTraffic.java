@@ -44,15 +44,17 @@ final class NodeTraffic implements AutoCloseable {
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         numbers = new RetriedWrite("the ports of this node's tasks cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
-        overlay = new Overlay(missing(host), mesh::awaitBound, host.log()::info,
-                problem -> node.problems.accept(Problem.Kind.NETWORKS, problem));
+        String missing = missing(host);
+        engineRules = DockerEngine.of(host.engine()).filter(_ -> missing.isEmpty())
+                .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
+        overlay = new Overlay(missing, mesh::awaitBound, host.log()::info,
+                problem -> node.problems.accept(Problem.Kind.NETWORKS, problem),
+                saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
         relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY, problem));
         DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
                 .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET, problem)));
-        engineRules = DockerEngine.of(host.engine()).filter(_ -> overlay.usable())
-                .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
     }
 
     private void onPorts(Membership node, String problem) {
@@ -113,7 +115,7 @@ final class NodeTraffic implements AutoCloseable {
     /// Removes what the kernel has for a node that has left its swarm.
     static void remove(NodeContext host, NodeState state) {
         try (Overlay left = new Overlay(missing(host), TreeSet::new, host.log()::info,
-                host.log()::info)) {
+                host.log()::info, _ -> { })) {
             left.removeAll(state.node(),
                     dataPath(host, state, left.usable()).filter(DataPath::tunnel).isPresent());
         }

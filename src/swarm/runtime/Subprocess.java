@@ -27,15 +27,19 @@ public final class Subprocess {
         /// The result if there was nothing to run.
         public static final Result NOTHING = new Result(true, "", "");
 
-        /// Returns the output. If the program has failed, its first error is the cause in the
-        /// exception's message, which begins with `failure`. Warnings begin with `#`, and a line
-        /// that ends with a colon goes on in the next.
-        public String orFail(String failure) throws IOException {
+        /// Returns the output, or throws the [#failure] if the program has failed.
+        public String orFail(String what) throws IOException {
             if (!succeeded) {
-                throw new IOException(failure + ": " + errors.replaceAll(": *\n", ": ").lines()
-                        .filter(line -> !line.startsWith("#")).findFirst().orElse(""));
+                throw failure(what);
             }
             return output;
+        }
+
+        /// Returns an exception whose message begins with `what`, and has the first error as the
+        /// cause. Warnings begin with `#`, and a line that ends with a colon goes on in the next.
+        public IOException failure(String what) {
+            return new IOException(what + ": " + errors.replaceAll(": *\n", ": ").lines()
+                    .filter(line -> !line.startsWith("#")).findFirst().orElse(""));
         }
     }
 
@@ -46,13 +50,18 @@ public final class Subprocess {
                 .map(dir -> Path.of(dir, program)).filter(Files::isExecutable).findFirst();
     }
 
+    /// Returns the file of a program that must be installed.
+    public static String file(String program) throws IOException {
+        return find(program).orElseThrow(
+                () -> new IOException("the program " + program + " is missing")).toString();
+    }
+
     /// Runs a program with this text as its input, and waits for its end.
     ///
     /// @throws IOException if it cannot be started, or has to be killed because it hangs
     public static Result run(String input, long timeoutS, String program, String... arguments)
             throws IOException {
-        List<String> words = new ArrayList<>(List.of(find(program).orElseThrow(() ->
-                new IOException("the program " + program + " is missing")).toString()));
+        List<String> words = new ArrayList<>(List.of(file(program)));
         words.addAll(List.of(arguments));
         Process process = new ProcessBuilder(words).start();
         Thread.ofVirtual().name("input of " + program).start(() -> write(process, input));

@@ -53,7 +53,7 @@ class OverlayKernelSlow {
     private Overlay overlay = overlay();
 
     private static Overlay overlay() {
-        return new Overlay("", () -> Set.of("8082/udp"), _ -> { }, _ -> { });
+        return new Overlay("", () -> Set.of("8082/udp"), _ -> { }, _ -> { }, _ -> { });
     }
 
     @BeforeEach void makeBridges() throws IOException {
@@ -294,19 +294,67 @@ class OverlayKernelSlow {
 
     /// A jump that was not recognised would be written again, before those of others. A rule that
     /// is written again loses its packet count.
-    @Test
-    void restartedDaemonFindsAllRulesOfItsNodeAndWritesNone() throws IOException,
-            InterruptedException {
+    /// Returns tables with a published port on another node. With `relay`, that node is behind a
+    /// NAT and the network is encrypted.
+    private RouteTables withPort(boolean relay) {
         TreeMap<NodeId, Peer> peers = new TreeMap<>();
-        Stream.of(TestObjects.peer(1, false), TestObjects.peer(2, true))
+        Stream.of(TestObjects.peer(1, false), TestObjects.peer(2, relay))
                 .forEach(peer -> peers.put(peer.node(), peer));
-        Network secret = TestObjects.encrypted(TestObjects.network("front", 1, true));
-        RouteTables tables = new RouteTables(NODE, PORT, true, peers,
+        Network network =
+                relay ? TestObjects.encrypted(TestObjects.network("front", 1, true)) : front;
+        return new RouteTables(NODE, PORT, true, peers,
                 Optional.of(new RouteTables.Forwarding(List.of(new RouteTables.Port(8_082, "udp",
                         Optional.empty(), List.of(new RouteTables.Destination(new NodeId("n2"),
                                 40_000, Optional.empty())))), List.of(), List.of(), List.of(),
                         RouteTables.Probes.ANSWER, List.of())),
-                List.of(NetworkTable.of(secret, List.of(task(secret, 1, 11, 1)))));
+                List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))));
+    }
+
+    @Test void checkOfAnIntactKernelStartsOneProcess(@TempDir Path dir) throws IOException {
+        overlay.set(withPort(false), () -> { });
+        overlay.awaitApplied();
+        check();
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.ProcessStart");
+            recording.start();
+            check();
+            recording.dump(dir.resolve("starts.jfr"));
+        }
+        // A pass for the name server's probe may have listed the interfaces too.
+        List<String> programs = RecordingFile.readAllEvents(dir.resolve("starts.jfr")).stream()
+                .filter(start -> "networks".equals(start.getThread().getJavaName()))
+                .map(start -> start.getString("command"))
+                .filter(command -> !command.endsWith("ip -d -o -batch -")).distinct().toList();
+        assertEquals(1, programs.size(), programs.toString());
+    }
+
+    @Test void checkRepairsEachPartOfTheTunnelForPorts() throws IOException {
+        overlay.set(withPort(false), () -> { });
+        overlay.awaitApplied();
+        String tunnel = "ip link show up dev swarm0 | grep -o 'mtu [0-9]*'; "
+                + "ip -4 route show table all dev swarm0; ip neigh show dev swarm0 nud permanent; "
+                + "bridge fdb show dev swarm0; cat /proc/sys/net/ipv4/conf/swarm0/src_valid_mark";
+        String before = run(tunnel);
+        for (String damage : List.of("ip link set swarm0 down", "ip link set swarm0 mtu 1300",
+                "ip address flush dev swarm0", "ip route flush table 0x53001002",
+                "ip neigh flush dev swarm0 nud permanent", "ip link del swarm0",
+                "bridge fdb del 02:42:f0:00:20:00 dev swarm0",
+                "echo 0 >/proc/sys/net/ipv4/conf/swarm0/src_valid_mark")) {
+            run(damage);
+            check();
+            assertEquals(before, run(tunnel), damage);
+        }
+    }
+
+    private void check() {
+        overlay.repair();
+        overlay.awaitTables();
+    }
+
+    @Test
+    void restartedDaemonFindsAllRulesOfItsNodeAndWritesNone() throws IOException,
+            InterruptedException {
+        RouteTables tables = withPort(true);
         overlay.set(tables, () -> { });
         overlay.awaitApplied();
         overlay.close();

@@ -33,6 +33,16 @@ public final class EngineRules {
                 && !(legacy && hasChains("iptables-legacy"));
     }
 
+    /// Whether the output of `iptables-save` shows what [#gone] looks for. If not, the rules may
+    /// still be in a table that this program does not list.
+    public static boolean areIn(String saved) {
+        boolean hasChain = saved.lines().dropWhile(line -> !line.equals("*filter"))
+                .takeWhile(line -> !line.equals("COMMIT"))
+                .anyMatch(line -> line.startsWith(":DOCKER "));
+        return hasChain
+                && saved.contains("\n-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER\n");
+    }
+
     /// Engines of all versions need these two to start a container with a port.
     private static boolean hasChains(String iptables) throws IOException {
         return Subprocess.find(iptables).isPresent()

@@ -50,16 +50,21 @@ final class Firewall {
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
-            String saved = iptables.save();
-            known = Optional.of(Ruleset.parse(saved));
-            user = new UserRules(saved, Iptables::listIpv6);
-            List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
-                    .takeWhile(line -> !line.equals("COMMIT"))
-                    .filter(line -> line.startsWith("-A FORWARD ")).toList();
-            forward = 2 + chain.indexOf("-A FORWARD -j DOCKER-USER");
-            beforeUser = chain.subList(0, forward - 1);
+            onSaved(Command.run("", "iptables-save"));
         }
         return known.get().getOrDefault(owner, new Ruleset());
+    }
+
+    /// Takes the rules that the kernel has from a run of `iptables-save`.
+    void onSaved(Subprocess.Result result) throws IOException {
+        String saved = iptables.complete(result);
+        known = Optional.of(Ruleset.parse(saved));
+        user = new UserRules(saved, Iptables::listIpv6);
+        List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
+                .takeWhile(line -> !line.equals("COMMIT"))
+                .filter(line -> line.startsWith("-A FORWARD ")).toList();
+        forward = 2 + chain.indexOf("-A FORWARD -j DOCKER-USER");
+        beforeUser = chain.subList(0, forward - 1);
     }
 
     /// Has the next `commit` replace the rules of an owner. `rules` makes them from those that the

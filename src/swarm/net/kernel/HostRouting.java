@@ -25,22 +25,29 @@ final class HostRouting implements AutoCloseable {
     /// Writes the routes, and stages the rules that set the marks.
     void write(Pass pass) throws IOException {
         if (pass.devices()) {
-            writeRoutes(pass.tables(), pass.networks(), pass.check());
+            writeRoutes(pass);
         }
         SharedSubnets shared = written.orElseThrow().shared();
         firewall.stage(SharedSubnets.OWNER, "networks",
                 before -> shared.rules(pass.networks(), pass.local(), before));
     }
 
-    private void writeRoutes(RouteTables tables, List<NetworkTable> present, boolean check)
-            throws IOException {
+    private void writeRoutes(Pass pass) throws IOException {
+        RouteTables tables = pass.tables();
+        List<NetworkTable> present = pass.networks();
         List<Network> networks = present.stream().map(NetworkTable::network).toList();
-        SharedSubnets shared = written.filter(last -> !check && last.networks().equals(networks))
-                .isPresent() ? written.get().shared() : SharedSubnets.parse(
-                        Command.output("ip", "-4", "-o", "route", "show", "table", "all"), present);
+        SharedSubnets shared;
+        if (pass.listing().isPresent()) {
+            shared = SharedSubnets.parse(pass.listing().get().routes(), present);
+        } else if (written.isPresent() && written.get().networks().equals(networks)) {
+            shared = written.get().shared();
+        } else {
+            shared = SharedSubnets.parse(
+                    Command.output("ip", "-4", "-o", "route", "show", "table", "all"), present);
+        }
         List<RoutingRules.Rule> rules = new ArrayList<>(shared.routing());
         tables.forwarding().ifPresent(_ -> rules.addAll(PortTunnel.rules(tables)));
-        policy.apply(rules, check);
+        policy.apply(rules, pass.listing().map(Listing::rules));
         if (written.filter(last -> last.shared() == shared).isEmpty()) {
             written = Optional.empty();
             shared.write();

@@ -18,6 +18,9 @@ import swarm.core.model.IpAddress;
 /// The kernel's configuration of this machine's links at one moment, as `ip` shows it. Unlike
 /// [swarm.runtime.HostInterface] it has links without an address, their bridges, and their tunnels.
 final class Interfaces {
+    /// The commands for `ip -d -o` whose output [#parse] reads.
+    static final String SHOW = "link show\naddress show\n";
+
     /// The bridges that Docker names, and those of the swarm's networks.
     private static final Pattern ENGINE_BRIDGE = Pattern.compile("br-(vx[0-9]+|[0-9a-f]{12})");
     private static final Pattern INWARD =
@@ -39,7 +42,7 @@ final class Interfaces {
     private Interfaces() { }
 
     static Interfaces read() throws IOException {
-        return parse(Command.run("link show\naddress show\n", "ip", "-d", "-o", "-batch", "-")
+        return parse(Command.run(SHOW, "ip", "-d", "-o", "-batch", "-")
                 .orFail("cannot list the interfaces of this machine"));
     }
 

@@ -31,12 +31,11 @@ final class Iptables {
             Pattern.compile("-I (\\S+)(?: [0-9]+)? (.*-j (\\S+))");
     private static final Pattern DELETION = Pattern.compile("-D (\\S+ handle [0-9]+) .*");
 
-    /// The tables that were hidden at the last `save`.
+    /// The tables that were hidden at the last listing.
     private final TreeSet<String> hidden = new TreeSet<>();
 
-    /// Returns the rules in the form of `iptables-save`.
-    String save() throws IOException {
-        Subprocess.Result saved = Command.run("", "iptables-save");
+    /// Returns the rules in the form of `iptables-save`, from a run of that program.
+    String complete(Subprocess.Result saved) throws IOException {
         hidden.clear();
         Ruleset.TABLES.stream().filter(table -> !saved.succeeded() || (saved.output()
                 + saved.errors()).contains("`" + table + "' is incompatible")).forEach(hidden::add);
@@ -66,7 +65,7 @@ final class Iptables {
         return Command.run("", "iptables", "--version").output().contains("nf_tables");
     }
 
-    /// Returns what the last `save` could not read, in one sentence; empty if it read everything.
+    /// Returns what the last listing could not read, in one sentence; empty if it read everything.
     String problem() {
         return hidden.isEmpty() || Subprocess.find("nft").isPresent() ? ""
                 : "cannot remove outdated firewall rules: table " + hidden.first() + " has a rule "
@@ -114,7 +113,7 @@ final class Iptables {
         return (target.startsWith("SWARM-") ? " " + jump.group(2) : "") + " -j " + target;
     }
 
-    /// Applies the input of `iptables-restore --noflush`, which was made from the last `save`.
+    /// Applies the input of `iptables-restore --noflush`, which was made from the last listing.
     Subprocess.Result restore(String changes) throws IOException {
         if (changes.isEmpty() || hidden.isEmpty()) {
             return changes.isEmpty() ? Subprocess.Result.NOTHING : run(changes);

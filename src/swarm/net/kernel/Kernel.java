@@ -32,6 +32,7 @@ final class Kernel implements AutoCloseable {
     private final NameService names;
     private final KernelNetworks networks;
     private final Supplier<Set<String>> bound;
+    private final Consumer<String> onCheck;
     /// When to compare with the kernel next, in monotonic ms.
     private volatile long checkAt;
     /// Whether the kernel may have something of ours.
@@ -46,11 +47,13 @@ final class Kernel implements AutoCloseable {
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
-    /// `bound` gives the published ports that the daemon has bound.
-    Kernel(Supplier<Set<String>> bound, Consumer<String> log) {
+    /// `bound` gives the published ports that the daemon has bound. `onCheck` receives the output
+    /// of `iptables-save` at each check.
+    Kernel(Supplier<Set<String>> bound, Consumer<String> log, Consumer<String> onCheck) {
         this.names = new NameService(log);
         this.networks = new KernelNetworks(firewall, names);
         this.bound = bound;
+        this.onCheck = onCheck;
     }
 
     /// Applies the tables, as far as the kernel takes them. Returns the first failure in one
@@ -109,15 +112,18 @@ final class Kernel implements AutoCloseable {
     }
 
     private Pass begin(RouteTables tables, boolean look) throws IOException {
-        boolean check = Time.now() >= checkAt;
-        boolean devices = look || check || names.waits()
-                || last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isEmpty();
-        Interfaces interfaces = devices ? Interfaces.read() : last.orElseThrow().interfaces();
-        if (check) {
+        if (Time.now() >= checkAt) {
             checkAt = Time.now() + Firewall.CHECK_MS;
             firewall.forget();
+            Listing listing = Listing.read();
+            attempt(() -> firewall.onSaved(listing.firewall()));
+            onCheck.accept(listing.firewall().output());
+            return new Pass(tables, listing.interfaces(), true, Optional.of(listing));
         }
-        return new Pass(tables, interfaces, devices, check);
+        boolean devices = look || names.waits()
+                || last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isEmpty();
+        Interfaces interfaces = devices ? Interfaces.read() : last.orElseThrow().interfaces();
+        return new Pass(tables, interfaces, devices, Optional.empty());
     }
 
     /// Each part writes its ways and stages its rules. One that fails does not stop the others.

@@ -75,7 +75,7 @@ final class KernelNode {
                     List.of(tunnel.creation(from), tunnel.activation(), tunnel.entries()));
             if (pass.check() || !there || !wanted.equals(written)) {
                 written = Optional.empty();
-                write(tunnel, from, interfaces.link(PortTunnel.DEVICE));
+                write(tunnel, from, pass);
                 written = wanted;
             }
         } else if (there) {
@@ -83,19 +83,27 @@ final class KernelNode {
         }
     }
 
-    private static void write(PortTunnel tunnel, String from, String link) throws IOException {
+    private static void write(PortTunnel tunnel, String from, Pass pass) throws IOException {
         String failure = "cannot set up the tunnel for published ports";
         String device = PortTunnel.DEVICE;
+        String link = pass.interfaces().link(device);
         boolean created = tunnel.isCreated(link, from);
-        String shown = Command.batch("ip",
-                (created || link.isEmpty() ? "" : "link del " + device + "\n")
-                + (created ? "" : tunnel.creation(from)) + tunnel.activation()
-                + "route show table all dev " + device + "\n"
-                + "neigh show dev " + device + " nud permanent\n").orFail(failure);
+        String shown;
+        String hosts;
+        if (pass.listing().isPresent() && created && tunnel.isActive(pass.interfaces())) {
+            shown = pass.listing().get().tunnel();
+            hosts = pass.listing().get().tunnelHosts();
+        } else {
+            shown = Command.batch("ip",
+                    (created || link.isEmpty() ? "" : "link del " + device + "\n")
+                    + (created ? "" : tunnel.creation(from)) + tunnel.activation()
+                    + PortTunnel.SHOW).orFail(failure);
+            hosts = Command.output("bridge", "fdb", "show", "dev", device);
+        }
         for (String key : List.of("src_valid_mark", "route_localnet")) {
             Files.writeString(Interfaces.setting(device, key), "1");
         }
-        Tunnel there = Tunnel.parse(shown, Command.output("bridge", "fdb", "show", "dev", device));
+        Tunnel there = Tunnel.parse(shown, hosts);
         Command.batch("bridge", tunnel.entries().deviceChanges(there, device)).orFail(failure);
         Command.batch("ip", tunnel.entries().neighbourChanges(there, device)
                 + PortTunnel.routingChanges(shown, tunnel.routing())).orFail(failure);

@@ -48,11 +48,11 @@ public final class Overlay implements AutoCloseable {
 
     /// `missing` tells why this process cannot configure networks, and is empty if it can.
     /// `bound` gives the published ports that the daemon has bound. `changed` is called when
-    /// [#problem] has changed.
+    /// [#problem] has changed, and `onCheck` with the output of `iptables-save` at each check.
     public Overlay(String missing, Supplier<Set<String>> bound, Consumer<String> log,
-            Consumer<String> changed) {
+            Consumer<String> changed, Consumer<String> onCheck) {
         this.missing = missing;
-        this.kernel = new Kernel(bound, log);
+        this.kernel = new Kernel(bound, log, onCheck);
         this.changed = changed;
     }
 

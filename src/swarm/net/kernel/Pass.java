@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.routes.NetworkTable;
@@ -10,8 +11,13 @@ import swarm.core.routes.RouteTables;
 ///
 /// @param devices true if devices may have to change. Otherwise only tasks have changed since a
 ///                pass that succeeded, and `interfaces` lacks the devices which that has created
-/// @param check   true if the kernel is compared even where the tables have not changed
-record Pass(RouteTables tables, Interfaces interfaces, boolean devices, boolean check) {
+/// @param listing what the kernel had at the start of a check; empty in other passes
+record Pass(RouteTables tables, Interfaces interfaces, boolean devices, Optional<Listing> listing) {
+    /// Whether the kernel is compared even where the tables have not changed.
+    boolean check() {
+        return listing.isPresent();
+    }
+
     /// Returns the networks whose bridges the engine has created.
     List<NetworkTable> networks() {
         return tables.networks().stream()

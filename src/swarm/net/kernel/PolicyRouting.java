@@ -21,8 +21,9 @@ final class PolicyRouting implements AutoCloseable {
     /// As of the last comparison, a rule of others that comes before ours.
     private Optional<String> inFront = Optional.empty();
 
-    /// Writes the rules if they have changed, or with `check`.
-    synchronized void apply(List<RoutingRules.Rule> rules, boolean check) throws IOException {
+    /// Writes the rules if they have changed, or if a check has `listed` others.
+    synchronized void apply(List<RoutingRules.Rule> rules, Optional<String> listed)
+            throws IOException {
         if (rules.isEmpty()) {
             close();
         } else if (monitor.filter(Process::isAlive).isEmpty()) {
@@ -32,11 +33,17 @@ final class PolicyRouting implements AutoCloseable {
             monitor = Optional.of(started);
             Thread.ofPlatform().daemon().name("routing").start(() -> follow(started));
         }
-        if (check || !wanted.equals(Optional.of(rules))) {
+        boolean differ = listed.isPresent() && !agree(new RoutingRules(listed.get()), rules);
+        if (differ || !wanted.equals(Optional.of(rules))) {
             write(rules);
         }
     }
 
+    private boolean agree(RoutingRules there, List<RoutingRules.Rule> rules) {
+        return there.changes(rules).isEmpty() && there.inFront().equals(inFront);
+    }
+
+    /// Reads the rules itself, because the monitor's thread may have changed them since a listing.
     private void write(List<RoutingRules.Rule> rules) throws IOException {
         wanted = Optional.empty();
         RoutingRules there = new RoutingRules(Command.output("ip", "-d", "rule"));

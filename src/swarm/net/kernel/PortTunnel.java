@@ -15,6 +15,9 @@ record PortTunnel(RouteTables tables, Peer self) {
     static final String DEVICE = "swarm0";
     /// The marks of connections that came through the tunnel. The last 12 bits are the caller.
     static final String MARKS = "0x53001000/0xfffff000";
+    /// The commands for `ip` that show the routes and neighbours of the device.
+    static final String SHOW = "route show table all dev " + DEVICE + "\nneigh show dev " + DEVICE
+            + " nud permanent\n";
 
     private static final long FIRST_MARK = 0x53001000L;
 
@@ -35,14 +38,25 @@ record PortTunnel(RouteTables tables, Peer self) {
         return link.contains(" " + mac(self) + " ") && Tunnel.sends(link, from, tables.port());
     }
 
-    /// Returns the commands for `ip` that set the device up. With links of the usual size, larger
-    /// datagrams pass too: the tunnel's packets are split, and TCP is kept below that.
+    /// Returns the commands for `ip` that set the device up.
     String activation() {
-        long links = tables.portsMtu();
-        return "link set " + DEVICE + " mtu " + (links < Network.ETHERNET_MTU
-                ? links - Network.TUNNEL_BYTES : Network.ETHERNET_MTU) + " up\n"
+        return "link set " + DEVICE + " mtu " + mtu() + " up\n"
                 + "address replace " + self.calledBy(0) + "/" + Peer.PAIRS.bits() + " dev "
                 + DEVICE + "\n";
+    }
+
+    /// Whether the device is as [#activation] leaves it.
+    boolean isActive(Interfaces interfaces) {
+        String link = interfaces.link(DEVICE);
+        return link.contains(",UP") && link.contains(" mtu " + mtu() + " ")
+                && interfaces.isOwn(self.calledBy(0));
+    }
+
+    /// With links of the usual size, larger datagrams pass too: the tunnel's packets are split, and
+    /// TCP is kept below that.
+    private long mtu() {
+        long links = tables.portsMtu();
+        return links < Network.ETHERNET_MTU ? links - Network.TUNNEL_BYTES : Network.ETHERNET_MTU;
     }
 
     Tunnel entries() {
