@@ -103,7 +103,7 @@ final class SimRaftLinks {
                 return;
             }
             if (policy.check(now(), slackMs)) {
-                manager.host.later(RaftLinkPolicy.ACK_MS * 1000, () -> check(open));
+                manager.host.later(policy.checkInMs(now()) * 1000, () -> check(open));
             } else {
                 open.close(true);
                 onFailure();

@@ -16,7 +16,7 @@ import swarm.runtime.Backoff;
 /// A link in use without acknowledgements is therefore closed and replaced. If the new link
 /// opens at the first dial, the member was only slow, and its acknowledgements may take longer.
 public final class RaftLinkPolicy {
-    /// The shortest interval of acknowledgements, and the longest between two calls of `check`.
+    /// The shortest interval of acknowledgements, and that of checks while one is awaited.
     public static final long ACK_MS = 250;
 
     /// The maximum of waiting bytes: the appends that raft allows in
@@ -134,6 +134,12 @@ public final class RaftLinkPolicy {
         }
         silenced = unacknowledgedSince <= now - silentMs - slackMs && !idle(now);
         return !silenced;
+    }
+
+    /// Returns the longest time until the next call of `check`. While no acknowledgement is
+    /// awaited, none can be overdue sooner than the limit of silence.
+    public long checkInMs(long now) {
+        return unacknowledgedSince == NEVER || idle(now) ? SILENT_MS : ACK_MS;
     }
 
     /// The last messages before an idle period need no acknowledgement.

@@ -107,6 +107,7 @@ final class Leadership {
 
     void onAgentDisconnected(ManagerInput.AgentDisconnected gone) {
         dispatcher.onLinkClosed(gone.agent());
+        unasked = true;
     }
 
     /// Has the loops asked again, because a member of another release may be linked now.
@@ -179,7 +180,8 @@ final class Leadership {
 
     /// Whether a loop wants a change. Its decisions are in `held` then.
     private boolean anyWanted(Moment moment) {
-        if (held.isEmpty()) {
+        boolean due = unasked || loops.deadline() <= moment.nowMs();
+        if (held.isEmpty() && due) {
             ask(moment);
         }
         return !held.isEmpty();

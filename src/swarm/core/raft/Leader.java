@@ -41,6 +41,9 @@ final class Leader implements Role {
     /// Time of the next heartbeat, in ms.
     private long nextHeartbeatMs;
 
+    /// Time of the last new entry, in ms.
+    private long appendedMs;
+
     /// Number of the last heartbeat round.
     private long round;
 
@@ -114,7 +117,8 @@ final class Leader implements Role {
         if (now < nextHeartbeatMs) {
             return;
         }
-        nextHeartbeatMs = now + state.config.timing().heartbeatMs();
+        RaftConfig.Timing timing = state.config.timing();
+        nextHeartbeatMs = now + (isAtRest() ? timing.restingHeartbeatMs() : timing.heartbeatMs());
         if (heardByMajorityAt() < now - state.config.timing().quorumCheckMs() - state.slackMs) {
             stepDown("no majority answers");
             return;
@@ -122,6 +126,17 @@ final class Leader implements Role {
         pendingTransfer.filter(h -> now >= h.deadlineMs).ifPresent(this::abandon);
         heartbeat();
         followers.values().forEach(this::resend);
+    }
+
+    /// Whether no entry is younger than an election timeout, and every follower has all entries and
+    /// has answered the last heartbeat.
+    private boolean isAtRest() {
+        for (Progress f : followers.values()) {
+            if (f.match() < state.log.lastIndex() || f.round() < round) {
+                return false;
+            }
+        }
+        return state.now() - appendedMs > state.config.timing().electionMinMs();
     }
 
     /// Returns the latest time after which a majority has replied, in ms. (Ongaro §6.2)
@@ -328,6 +343,10 @@ final class Leader implements Role {
         Entry entry = new Entry(state.log.lastIndex() + 1, state.term(), kind, data);
         state.append(List.of(entry));
         uncommittedBytes += RaftLog.size(entry);
+        appendedMs = state.now();
+        // Followers learn from the next heartbeat that the entry is committed.
+        nextHeartbeatMs =
+                Math.min(nextHeartbeatMs, appendedMs + state.config.timing().heartbeatMs());
         return entry.index();
     }
 

@@ -15,17 +15,21 @@ public record RaftConfig(Timing timing, Limits limits, boolean fullChecks) {
     /// after a leader's message (Ongaro §4.2.3). A leader steps down if no majority has replied for
     /// `quorumCheckMs` (Ongaro §6.2). An append without a reply is sent again after `resendMs`,
     /// which is longer than the sync of a slow disk and shorter than an election timeout.
-    public record Timing(long heartbeatMs, long electionMinMs, long electionMaxMs,
-                         long quorumCheckMs, long resendMs) {
-        /// Ten heartbeats may be lost before an election starts.
-        public static final Timing STANDARD = new Timing(100, 1000, 1500, 1000, 400);
+    ///
+    /// Departs: a leader at rest sends heartbeats only every `restingHeartbeatMs`, because they are
+    /// most of what idle managers do.
+    public record Timing(long heartbeatMs, long restingHeartbeatMs, long electionMinMs,
+                         long electionMaxMs, long quorumCheckMs, long resendMs) {
+        /// An election timeout spans ten heartbeats, and four at rest.
+        public static final Timing STANDARD = new Timing(100, 250, 1000, 1500, 1000, 400);
 
         public Timing {
-            Invariant.check(heartbeatMs > 0 && heartbeatMs < electionMinMs,
+            Invariant.check(heartbeatMs > 0 && heartbeatMs <= restingHeartbeatMs
+                    && restingHeartbeatMs < electionMinMs,
                     "a heartbeat must be shorter than an election");
             Invariant.check(electionMinMs < electionMaxMs,
                     "an election must have room for chance");
-            Invariant.check(quorumCheckMs > heartbeatMs && resendMs > 0,
+            Invariant.check(quorumCheckMs > restingHeartbeatMs && resendMs > 0,
                     "a quorum check must be longer than a heartbeat");
         }
     }

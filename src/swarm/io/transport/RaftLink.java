@@ -49,7 +49,7 @@ final class RaftLink implements AutoCloseable {
         while (awaitDial()) {
             try (Link link = links.open(peer, beginDial())) {
                 use(link);
-                Thread.ofVirtual().name(thread.getName() + "-heard").start(() -> readAcks(link));
+                Thread.ofPlatform().name("raft-acks-" + peer).start(() -> readAcks(link));
                 sendQueued(link);
             } catch (IOException lost) {
                 synchronized (this) {
@@ -113,9 +113,13 @@ final class RaftLink implements AutoCloseable {
         return policy.check(Time.now(), Time.slackMs());
     }
 
+    private synchronized long checkInMs() {
+        return policy.checkInMs(Time.now());
+    }
+
     private void hear(Link link) throws IOException {
         try {
-            byte[] frame = link.receive(RaftLinkPolicy.ACK_MS);
+            byte[] frame = link.receive(checkInMs());
             if (frame.length > 1) {
                 synchronized (this) {
                     policy.onRefused();

@@ -90,6 +90,16 @@ final class RaftLinkPolicyTest {
         assertEquals(1_500, timeUntilClosed());
     }
 
+    @Test void linkIsCheckedOftenOnlyWhileAnAcknowledgementIsAwaited() {
+        policy.onOpened(now);
+        assertEquals(1_500, policy.checkInMs(now));
+        send();
+        assertEquals(250, policy.checkInMs(now));
+        assertEquals(1_500, policy.checkInMs(now + 2_000));
+        policy.onAcknowledged();
+        assertEquals(1_500, policy.checkInMs(now));
+    }
+
     @Test void blockedSendEndsAfterTheLimitAndTheSlack() {
         policy.onOpened(now);
         policy.beginSend(now);
