@@ -10,6 +10,8 @@ final class IdleCollector {
     static final long CHECK_MS = 10_000;
     /// The daemon is quiet with less processor time than this between two checks.
     private static final long QUIET_MS = CHECK_MS / 10;
+    /// Less processor time than this between two checks is that of heartbeats, and not work.
+    private static final long REST_MS = CHECK_MS / 40;
     /// The work between two collections takes at least this many times as long as the first.
     private static final int WORK_PER_COLLECTION = 10;
 
@@ -33,6 +35,9 @@ final class IdleCollector {
 
     void check() {
         long usedMs = processorMs.getAsLong();
+        if (usedMs - checkedMs < REST_MS) {
+            dueMs += usedMs - checkedMs;
+        }
         if (usedMs - checkedMs < QUIET_MS && usedMs >= dueMs) {
             collect.run();
             long tookMs = processorMs.getAsLong() - usedMs;

@@ -27,7 +27,7 @@ class IdleCollectorTest {
         for (int round = 0; round < 2; round++) {
             assertEquals(0, collectionsIn(10, 5_000));
             assertEquals(1, collectionsIn(1, 40));
-            assertEquals(0, collectionsIn(100, 40));
+            assertEquals(0, collectionsIn(1_000, 200));
         }
     }
 
