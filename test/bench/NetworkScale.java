@@ -31,7 +31,7 @@ final class NetworkScale {
     private static final NodeId NODE = new NodeId("n0");
 
     private final Overlay overlay = new Overlay(Overlay.missing(), Set::of,
-            System.err::println, System.err::println);
+            System.err::println, System.err::println, _ -> { });
     private final int tasks;
 
     private NetworkScale(int tasks) {
@@ -55,7 +55,7 @@ final class NetworkScale {
     }
 
     private static String measure(Class<?> main, String... arguments) throws IOException {
-        Process process = ThreeProcesses.java(List.of("unshare", "--net", "sh", "-euc", """
+        Process process = ChildJvm.start(List.of("unshare", "--net", "sh", "-euc", """
                 ip link set lo up
                 ip link add eth0 type veth peer name eth1
                 ip addr add 10.77.0.1/24 dev eth0
