@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
 import swarm.core.model.Node;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
