@@ -44,13 +44,22 @@ public final class Rebalancer implements ControlLoop {
                 changes.add(end(step, view));
             } else if (slot.get().failure().isPresent()) {
                 return List.of(Transaction.of(cancel(steps, step, view)));
-            } else if (slot.get().roles().isAt(UpdateProgress.Stage.DONE)) {
+            } else if (slot.get().roles().isAt(UpdateProgress.Stage.DONE)
+                    || isOvertaken(slot.get())) {
                 changes.add(end(step, view));
             } else if (slot.get().roles().progress().isEmpty()) {
                 slot.get().withStage(UpdateProgress.Stage.TURN).save().ifPresent(changes::add);
             }
         }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
+    }
+
+    /// Returns whether the task that was to move has ended or been replaced before its turn.
+    private static boolean isOvertaken(SlotState slot) {
+        long plannedAt = slot.record().transfer().orElseThrow().plannedAt();
+        boolean hasPlannedTask =
+                slot.current().filter(task -> task.firstVersion().index() <= plannedAt).isPresent();
+        return slot.roles().progress().isEmpty() && !hasPlannedTask;
     }
 
     /// Returns the first steps of the first service.

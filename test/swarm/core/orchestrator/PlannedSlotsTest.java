@@ -207,6 +207,17 @@ final class PlannedSlotsTest {
         assertEquals(List.of("old"), images());
     }
 
+    @Test void aRebalanceLeavesATaskThatHasMovedSinceItsPlan() {
+        start(4, "", PAUSE);
+        leader.node("n2");
+        ask("POST", "/swarm/rebalance", ask("GET", "/swarm/rebalance/plan", "").text());
+        leader.setStatus(n1, Node.State.DOWN);
+        run(1);
+        List<Task> moved = running();
+        run(60);
+        assertTrue(moved.equals(running()), "a task was replaced on its own node");
+    }
+
     private NodeId loseTheStartingTaskOfAnUpdate() {
         start(1, NEVER_RESTARTED, START_FIRST);
         NodeId n2 = leader.node("n2");
