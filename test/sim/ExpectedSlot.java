@@ -38,6 +38,8 @@ final class ExpectedSlot {
     boolean updated;
     /// The names of the containers that an operation has asked to replace.
     final TreeSet<String> replaced = new TreeSet<>();
+    /// Whether the user has moved it, so that it does not wait for a lost host.
+    boolean moved;
     /// Whether scaling down may remove it.
     boolean surplus;
     /// Whether an operation has concerned the host of one of its tasks.
@@ -162,6 +164,7 @@ final class ExpectedSlot {
         mayStayOutdated &= service.paused;
         updated = false;
         replaced.clear();
+        moved = false;
         surplus = false;
         disturbed = false;
         givenUp.clear();

@@ -9,8 +9,10 @@ import swarm.json.Json;
 /// shows if a failed operation changes a later decision.
 final class FailedOperations {
     /// Each operation has ended after this time.
-    static final long DURATION_MS = 12_000;
+    private static final long DURATION_MS = 12_000;
     private static final long FAILING_MS = 7_000;
+    /// The one intended effect: new tasks avoid a node that has rejected their spec for this time.
+    private static final long AVOIDED_MS = 300_000;
 
     private final MaintenanceWorld world;
     private final Operator operator;
@@ -22,22 +24,33 @@ final class FailedOperations {
         this.random = random;
     }
 
-    void perform() {
+    /// Draws an operation, and lets its time pass. The operation happens only if it is `performed`.
+    void play(boolean performed) {
+        long endMs = world.cluster.ms() + DURATION_MS;
         List<Workload> services = world.oracle.services.stream().filter(this::suits).toList();
-        if (services.isEmpty() || random.nextBoolean()) {
-            rebalance();
-        } else {
-            update(services.get(random.nextInt(services.size())));
-        }
-    }
-
-    /// Any update runs a job again, and resumes a paused update.
-    private boolean suits(Workload service) {
-        return !service.removed && !service.job() && !service.onePerHost() && !service.paused;
-    }
-
-    private void rebalance() {
         Json.Obj plan = world.rebalancePlan();
+        Runnable operation = () -> { };
+        if (!plan.arr("Moves").isEmpty() && random.nextInt(3) == 0) {
+            operation = () -> rebalance(plan);
+            endMs += AVOIDED_MS;
+        } else if (!services.isEmpty()) {
+            Workload service = services.get(random.nextInt(services.size()));
+            String action = List.of("pause", "rollback", "continue").get(random.nextInt(3));
+            operation = () -> update(service, action);
+        }
+        if (performed) {
+            operation.run();
+        }
+        world.pass(endMs - world.cluster.ms());
+    }
+
+    /// Any update runs a job again, resumes a paused update, and ends the avoidance of a node.
+    private boolean suits(Workload service) {
+        return !service.removed && !service.job() && !service.onePerHost() && !service.paused
+                && !service.wasRejected;
+    }
+
+    private void rebalance(Json.Obj plan) {
         world.log("a rebalance fails, with " + plan.arr("Moves").size() + " moves");
         List<String> names = world.oracle.services.stream().map(Workload::name).toList();
         world.cluster.hosts().forEach(host -> host.engine.refused.addAll(names));
@@ -46,8 +59,7 @@ final class FailedOperations {
         world.cluster.hosts().forEach(host -> host.engine.refused.clear());
     }
 
-    private void update(Workload service) {
-        String action = List.of("pause", "rollback", "continue").get(random.nextInt(3));
+    private void update(Workload service, String action) {
         world.log("an update of " + service.name() + " fails, with the action " + action);
         operator.update(service.path(), "", _ -> RandomSpecs.withoutImage(service.spec, action));
         world.pass(FAILING_MS);

@@ -129,6 +129,7 @@ final class HostOperations {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
             long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            slot.lost |= slot.moved && awayMs > DOWN_MS;
             if (awayMs + RECONNECT_MS > waitMs) {
                 slot.displace(host);
                 slot.lost = true;

@@ -35,6 +35,12 @@ final class MaintenanceOracle {
             return version().equals(slot.service.version());
         }
 
+        /// Returns whether the program has passed its health check, if it has one.
+        boolean wasHealthy() {
+            return !is(its -> its.sick
+                    || its.health.equals(Optional.of(Container.Health.STARTING)));
+        }
+
         private boolean isDisplaced() {
             return slot.givenUp.contains(host.number);
         }
@@ -216,7 +222,8 @@ final class MaintenanceOracle {
         }
         exceptions.forEach(allowance -> allowance.apply(run));
         running.values().forEach(other -> checkOverlap(run, other));
-        boolean besideOld = runsOf(slot).stream().anyMatch(other -> !other.current());
+        boolean besideOld = runsOf(slot).stream()
+                .anyMatch(other -> !other.current() && other.wasHealthy());
         slot.service.update.onStart(run, besideOld, world.ms());
         // Either of two tasks may survive if a host returns while its task is being replaced.
         boolean races = runsOf(slot).stream().anyMatch(Run::isDisplaced);
@@ -281,6 +288,9 @@ final class MaintenanceOracle {
         }
         if (!run.current()) {
             slot.finishedBefore = true;
+            if (slot.mayStayOutdated) {
+                slot.mayFinish();
+            }
             return;
         }
         slot.mayStayOutdated |= slot.updated;

@@ -182,11 +182,7 @@ final class MaintenanceWorld {
 
     /// Afterwards both worlds have the same time, and draw the same ids, which break ties.
     private void failOrWait() {
-        long endMs = cluster.ms() + FailedOperations.DURATION_MS;
-        if (variant.failedOperations) {
-            failures.perform();
-        }
-        pass(endMs - cluster.ms());
+        failures.play(variant.failedOperations);
         for (SimHost host : cluster.hosts()) {
             ((SteadyRandom) host.random).restartIds(random.nextLong());
         }
@@ -267,7 +263,7 @@ final class MaintenanceWorld {
         return plan;
     }
 
-    private String updateState(Workload service) {
+    String updateState(Workload service) {
         return operator.read(service.path()).asObj().obj("UpdateStatus").str("State");
     }
 

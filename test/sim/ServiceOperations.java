@@ -152,6 +152,10 @@ final class ServiceOperations {
         operator.update(service.path(), "", _ -> spec);
         return () -> {
             hesitate();
+            // An update cannot fail while a global service has no node, and reaches all slots.
+            if (service.global() && world.updateState(service).equals("completed")) {
+                oracle.slotsOf(service).forEach(slot -> slot.onUpdate(true));
+            }
             world.rollBack(service);
         };
     }
@@ -168,6 +172,7 @@ final class ServiceOperations {
     private void updateWhileRejected(Workload service) {
         SimHost host = world.any(world.runsOf(service)).host();
         world.log("host " + host.number + " rejects " + service.name());
+        service.wasRejected = true;
         host.engine.refused.add(service.name());
         update(service, specs.changed(service.spec), _ -> true);
         if (!service.restarts() || service.restartPolicy().num("MaxAttempts") > 0) {
@@ -269,6 +274,7 @@ final class ServiceOperations {
     private void move(ExpectedSlot slot, SimHost to) {
         world.log("move " + slot.name + " to host " + to.number);
         oracle.allowReplacement(slot, _ -> true);
+        slot.moved = true;
         slot.onUpdate(false);
         slot.home = Optional.of(to);
         operator.ask("POST", slot.service.path() + "/move?slot=" + slot.number() + "&node="

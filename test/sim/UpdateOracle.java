@@ -16,7 +16,7 @@ final class UpdateOracle {
     private final TreeMap<String, Occupied> reached = new TreeMap<>();
 
     void onStop(Run run, long nowMs) {
-        if (!run.current()) {
+        if (!run.current() && run.wasHealthy()) {
             reach(run.slot(), nowMs);
         }
     }

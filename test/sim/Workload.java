@@ -19,6 +19,8 @@ final class Workload {
     boolean removed;
     /// Whether its update was paused at the last rest.
     boolean paused;
+    /// Whether a host has ever been made to reject its update.
+    boolean wasRejected;
     /// Follows the update or rollback that was requested last.
     UpdateOracle update = new UpdateOracle();
 
