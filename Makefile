@@ -84,10 +84,10 @@ accept:                   ## show which recordings in test/golden have changed; 
 
 # Runs that are given the same folder as QUEUE share the classes. KIND=soak selects the classes *Soak.
 e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
-	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.))' $(QUEUE)
+	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.|.*CostSlow))' $(QUEUE)
 
-simulations: build/tests.stamp ## run the long tests of the simulator
-	@$(SIMULATOR) run.Run long '^sim\.'
+simulations: build/tests.stamp ## run the long tests of the simulator, and of the cost of large sites
+	@$(SIMULATOR) run.Run long '^sim\.|CostSlow'
 
 soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
 	@sh test/run/needs.sh soak

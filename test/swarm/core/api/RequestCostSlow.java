@@ -22,7 +22,7 @@ import swarm.core.store.Table;
 ///
 /// The site has stacks of ten services with a network and a secret. Each service has one task, and
 /// every fifth publishes a port and is on one shared network.
-class RequestCostTest {
+class RequestCostSlow {
     private static final ThreadMXBean MEMORY = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final String SERVICE = """
             {"Name":"%s","Labels":{"com.docker.stack.namespace":"%s"},"TaskTemplate":{

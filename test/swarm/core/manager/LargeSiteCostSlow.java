@@ -10,7 +10,7 @@ import swarm.core.model.Node;
 
 /// The steps of a leader stay short in a large site, and new work does not wait for long work.
 /// Work is counted in allocated bytes and in rounds.
-final class LargeSiteTest {
+final class LargeSiteCostSlow {
     private static final int SERVICES = 600;
     private static final int NODES = 20;
     /// About twice what a step with two full batches allocates.

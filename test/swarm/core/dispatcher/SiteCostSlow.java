@@ -32,7 +32,7 @@ import swarm.core.store.Transaction;
 
 /// The dispatcher's work on a site with many services in stacks of ten. Each stack has a network.
 /// Every fifth service is also on a shared one, and publishes a port.
-class SiteCostTest extends DispatcherFixture {
+class SiteCostSlow extends DispatcherFixture {
     private static final int NODES = 200;
     private static final int REPLICAS = 3;
     /// About 10 ms of work. Reading all tasks of the large site takes ten times as much.

@@ -23,7 +23,7 @@ import swarm.core.store.Change;
 /// The cost of one event for a leader does not grow with the swarm: no loop goes through
 /// all tasks or nodes because of one event. Measured as allocated memory, which is the
 /// same on every machine. (B15)
-final class StepCostTest {
+final class StepCostSlow {
     private static final ThreadMXBean MEMORY =
             (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int FEW = 100;
