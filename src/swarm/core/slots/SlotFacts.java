@@ -155,13 +155,18 @@ public final class SlotFacts {
                 case BLOCKED -> Stage.BLOCKED;
             };
             case ASSIGNED, ACCEPTED, PREPARING -> mayStart ? Stage.STARTING : Stage.PREPARING;
-            case READY -> mayStart ? Stage.STARTING : Stage.PREPARED;
+            case READY -> mayStart ? Stage.STARTING : readyStage(task);
             case STARTING -> Stage.STARTING;
             case RUNNING -> hasProved(task) ? Stage.PROVED : Stage.RUNNING;
             case COMPLETE -> Stage.COMPLETE;
             case FAILED, REJECTED -> neverRan ? Stage.REJECTED : Stage.FAILED;
             case SHUTDOWN, REMOVE, ORPHANED -> Stage.INTERRUPTED;
         };
+    }
+
+    /// No task stops for a container whose node has lost its engine.
+    private Stage readyStage(Task task) {
+        return reports(task) ? Stage.PREPARED : Stage.PREPARING;
     }
 
     private boolean hasProved(Task task) {

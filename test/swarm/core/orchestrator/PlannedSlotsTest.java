@@ -218,6 +218,17 @@ final class PlannedSlotsTest {
         assertTrue(moved.equals(running()), "a task was replaced on its own node");
     }
 
+    @Test void aHealthyTaskDoesNotStopForASuccessorWhoseEngineIsLost() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DataFixture.DB, DataFixture.spec(1, "new", "", ""));
+        db.describeEngine(_ -> Node.Engine.in("no answer"));
+        db.leader.report(db.newest(), TaskState.READY);
+        assertFalse(db.leader.current(db.first).shouldStop());
+        db.describeEngine(_ -> Node.Description.EMPTY.engine());
+        db.run(1_000);
+        assertEquals("new", db.assertRunsOn(db.home).spec().container().image());
+    }
+
     private NodeId loseTheStartingTaskOfAnUpdate() {
         start(1, NEVER_RESTARTED, START_FIRST);
         NodeId n2 = leader.node("n2");
