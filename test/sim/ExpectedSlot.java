@@ -46,6 +46,8 @@ final class ExpectedSlot {
     boolean disturbed;
     /// The numbers of the hosts that it has had to give up.
     final TreeSet<Integer> givenUp = new TreeSet<>();
+    /// The numbers of its hosts that were down, however briefly.
+    final TreeSet<Integer> down = new TreeSet<>();
     /// Whether its host was lost for longer than it waits, so that it may run twice at once.
     boolean lost;
     /// Until when it may start away from its home, in virtual ms.
@@ -129,6 +131,14 @@ final class ExpectedSlot {
         }
     }
 
+    /// The slot's wait is for the task that does its work. It is not for one that the user has
+    /// moved away, nor for a new one that starts beside the old.
+    void onHostDown(SimHost host) {
+        down.add(host.number);
+        lost |= moved;
+        mayStayOutdated |= updated && service.startsFirst() && !service.restarts();
+    }
+
     void mayFinish() {
         if (runs == Runs.MUST) {
             runs = Runs.MAY;
@@ -167,6 +177,7 @@ final class ExpectedSlot {
         moved = false;
         surplus = false;
         disturbed = false;
+        down.clear();
         givenUp.clear();
         nextHost = Optional.empty();
         lost = false;

@@ -129,7 +129,9 @@ final class HostOperations {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
             long waitMs = slot.service.waitMs(oracle.pinVolumes);
-            slot.lost |= slot.moved && awayMs > DOWN_MS;
+            if (awayMs > DOWN_MS) {
+                slot.onHostDown(host);
+            }
             if (awayMs + RECONNECT_MS > waitMs) {
                 slot.displace(host);
                 slot.lost = true;
@@ -251,6 +253,7 @@ final class HostOperations {
                 boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
                 if (service.constraints().contains(RandomSpecs.LABELLED)
                         && (service.global() || service.data == Workload.Data.NONE || !stays)) {
+                    service.wasRejected = true;
                     sendAway(slot, host, nowMs, awayMs);
                 }
             });

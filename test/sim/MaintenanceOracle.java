@@ -234,7 +234,7 @@ final class MaintenanceOracle {
         slot.dropStartBounds();
     }
 
-    private static void checkOverlap(Run run, Run other) {
+    private void checkOverlap(Run run, Run other) {
         ExpectedSlot slot = run.slot;
         if (other.slot == slot) {
             Violation.unless(mayStop(other) || mayStop(run) || !run.current(),
@@ -273,8 +273,13 @@ final class MaintenanceOracle {
         return shutDown.contains(run.container.name()) || run.is(container -> container.stopping);
     }
 
-    private static boolean mayStop(Run run) {
+    private boolean mayStop(Run run) {
         ExpectedSlot slot = run.slot;
+        boolean oldOneStays = runsOf(slot).stream().anyMatch(other -> other != run
+                && slot.replaced.contains(other.container.name()) && !isStopping(other));
+        if (oldOneStays && slot.down.contains(run.host.number)) {
+            return true;
+        }
         return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())
                 || run.isDisplaced() || slot.isAwayOn(run.host);
     }
