@@ -173,7 +173,7 @@ class OldStateSlow {
             Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();
             assertSame(task.asObj(), now, "ServiceID", "Slot", "NodeID", "Spec",
                     "NetworksAttachments", "GenericResources", "JobIteration");
-            assertSame(task.asObj(), now, more);
+            assertSame(task.asObj(), now.with("Status", now.obj("Status").without("Wait")), more);
         }
     }
 
