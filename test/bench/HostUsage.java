@@ -24,10 +24,19 @@ record HostUsage(List<Long> daemons) {
     }
 
     double residentMiB() throws IOException {
+        return sumMiB("VmRSS:");
+    }
+
+    /// Returns the resident memory without the pages of files, which the kernel may drop.
+    double anonymousMiB() throws IOException {
+        return sumMiB("RssAnon:");
+    }
+
+    private double sumMiB(String field) throws IOException {
         long kib = 0;
         for (Path process : processes()) {
             try {
-                kib += residentKiB(process);
+                kib += statusKiB(process, field);
             } catch (IOException unreadable) {
                 throwUnlessEnded(process, unreadable);
             }
@@ -37,12 +46,12 @@ record HostUsage(List<Long> daemons) {
 
     /// Returns the resident memory of one process alone.
     static long residentMiB(long pid) throws IOException {
-        return residentKiB(Path.of("/proc/" + pid)) / 1024;
+        return statusKiB(Path.of("/proc/" + pid), "VmRSS:") / 1024;
     }
 
-    private static long residentKiB(Path process) throws IOException {
+    private static long statusKiB(Path process, String field) throws IOException {
         return Files.readAllLines(process.resolve("status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
+                .filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
     }
 

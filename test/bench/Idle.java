@@ -101,6 +101,8 @@ final class Idle {
         }
         for (Cell cell : cells) {
             add(form + ": resident MiB, " + cell.role(), cell.column(), cell.usage().residentMiB());
+            add(form + ": anonymous MiB, " + cell.role(), cell.column(),
+                    cell.usage().anonymousMiB());
         }
     }
 
