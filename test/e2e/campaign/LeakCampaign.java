@@ -24,7 +24,7 @@ import swarm.json.Json;
 /// `make leaks N=500`: disconnects a client N times in each kind of stream, creates and removes
 /// 2N/5 services, and leaves and creates a swarm N/10 times. After each of the three the daemon
 /// must not hold more resources than before: threads, descriptors (including connections to the
-/// engine) and files in its state directory.
+/// engine) and files in its state directory. Then [Ageing] follows with N clients.
 public final class LeakCampaign implements AutoCloseable {
     private static final long ROUNDS = 500;
     private static final long ROUNDS_MAX = 100_000;
@@ -54,6 +54,7 @@ public final class LeakCampaign implements AutoCloseable {
         System.out.println(rounds + " rounds");
         try {
             run(rounds, Math.ceilDiv(2 * rounds, 5), Math.ceilDiv(rounds, 10));
+            Ageing.run(rounds);
             System.out.println("all hold");
         } catch (AssertionError wrong) {
             wrong.printStackTrace(System.out);
@@ -90,14 +91,15 @@ public final class LeakCampaign implements AutoCloseable {
                 .str("ContainerID");
         Map<String, Integer> before = atRest();
         for (int round = 0; round < rounds; round++) {
-            try (SocketChannel logs = send("GET /services/talker/logs?stdout=1&follow=1", "");
-                    SocketChannel events = send("GET " + QUIET, "");
-                    SocketChannel attached = send("POST /containers/" + container
+            try (SocketChannel logs = send(lab, "GET /services/talker/logs?stdout=1&follow=1", "");
+                    SocketChannel events = send(lab, "GET " + QUIET, "");
+                    SocketChannel attached = send(lab, "POST /containers/" + container
                             + "/attach?stream=1&stdin=1&stdout=1",
                             "Connection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-                    SocketChannel load = send("POST /images/load", "Content-Type: application/x-tar"
+                    SocketChannel load = send(lab, "POST /images/load",
+                            "Content-Type: application/x-tar"
                             + "\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nstall\r\n");
-                    SocketChannel ours = send("POST /services/create",
+                    SocketChannel ours = send(lab, "POST /services/create",
                             "Content-Type: application/json\r\nContent-Length: 99\r\n\r\n{")) {
                 receiveUntil(logs, "one");
                 receiveUntil(events, "HTTP/1.1 200");
@@ -156,7 +158,7 @@ public final class LeakCampaign implements AutoCloseable {
     }
 
     /// Opens a connection and sends this request line, and optionally more.
-    private SocketChannel send(String line, String rest) throws IOException {
+    static SocketChannel send(Lab lab, String line, String rest) throws IOException {
         SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(
                 lab.host().substring("unix://".length())));
         ByteBuffer bytes = ByteBuffer.wrap((line + " HTTP/1.1\r\nHost: d\r\n"
@@ -167,7 +169,7 @@ public final class LeakCampaign implements AutoCloseable {
         return client;
     }
 
-    private static void receiveUntil(SocketChannel client, String awaited) throws IOException {
+    static void receiveUntil(SocketChannel client, String awaited) throws IOException {
         StringBuilder received = new StringBuilder();
         ByteBuffer bytes = ByteBuffer.allocate(1 << 10);
         while (received.indexOf(awaited) < 0) {
@@ -184,7 +186,7 @@ public final class LeakCampaign implements AutoCloseable {
         List<Map<String, Integer>> last = new ArrayList<>();
         try {
             Lab.await("no more is held than before", () -> {
-                last.add(held());
+                last.add(held(lab));
                 return last.getLast().entrySet().stream().allMatch(now -> now.getValue()
                         <= before.getOrDefault(now.getKey(), 0)
                         + (now.getKey().equals(SOCKET) ? SOCKETS_KEPT : 0));
@@ -197,16 +199,16 @@ public final class LeakCampaign implements AutoCloseable {
     }
 
     private Map<String, Integer> atRest() throws IOException {
-        List<Map<String, Integer>> seen = new ArrayList<>(List.of(held()));
+        List<Map<String, Integer>> seen = new ArrayList<>(List.of(held(lab)));
         Lab.await("the daemon is at rest", () -> {
-            seen.add(held());
+            seen.add(held(lab));
             return seen.getLast().equals(seen.get(seen.size() - 2));
         });
         return seen.getLast();
     }
 
     /// The resources of the daemon: threads by name, sockets, other descriptors, and files.
-    private Map<String, Integer> held() throws IOException {
+    static Map<String, Integer> held(Lab lab) throws IOException {
         Map<String, Integer> held = new TreeMap<>();
         lab.threads().map(OURS::matcher).filter(Matcher::find).forEach(
                 ours -> held.merge("thread " + ours.group(1), 1, Integer::sum));
