@@ -36,7 +36,8 @@ final class ShownTask {
             return true;
         }
         if (slot.current().isPresent()) {
-            return facts.planner().currentStopsFirst();
+            boolean lost = slot.view().nodeOf(slot.current().get()).map(Node::down).orElse(true);
+            return !lost && facts.planner().currentStopsFirst();
         }
         boolean stopsFirst = !facts.startsFirst() || slot.storage(facts.next()).hasData();
         return stopsFirst && facts.stopping().stream()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import swarm.core.model.Node;
+import swarm.core.model.Roles;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Volume;
@@ -38,10 +39,17 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         });
         for (SlotRecord home : backup.slotRecordsOn(former.id())) {
             if (volumes.keySet().containsAll(home.volumes())) {
-                changes.add(new Change.Update(home.withHome(home.service(), node, home.sources())));
+                changes.add(new Change.Update(home.withHome(home.service(), node, home.sources())
+                        .withRoles(home.roles().map(RestoredHost::moved))));
             }
         }
         return changes;
+    }
+
+    /// As after `service move`, the slot does not wait for its task on the former node.
+    private static Roles moved(Roles roles) {
+        return roles.withHome(new Roles.HomeState(true, Optional.empty(), Optional.empty(),
+                Roles.HomeWait.NOT_OVER));
     }
 
     /// The labels pass on, because constraints would otherwise keep the slots from their homes. A

@@ -6,6 +6,7 @@ import static swarm.core.orchestrator.DataFixture.DB;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.ServiceSpec;
@@ -15,6 +16,7 @@ import swarm.core.model.UpdateStatus;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.StoreEvent;
+import swarm.core.volumes.RestoredHost;
 
 /// What a slot stores, and what a leader does that finds no roles.
 final class StoredRolesTest {
@@ -140,5 +142,16 @@ final class StoredRolesTest {
         assertEquals(List.of(), db.running());
         db.run(2_000);
         assertEquals(pending.id(), db.assertRunsOn(db.spare).id());
+    }
+
+    @Test void restoredHostStartsItsSlotAtOnce() {
+        DataFixture db = new DataFixture(stateless(1, "i", "", "'Labels':{'swarm.data':'pinned'}"));
+        Node self = db.leader.view.node(db.spare).orElseThrow();
+        db.leader.write(Change.Delete.of(self));
+        db.leader.write(new RestoredHost("n9", new TreeMap<>())
+                .succeed(db.leader.view.node(db.home).orElseThrow(), self, db.leader.view)
+                .toArray(Change[]::new));
+        db.run(500);
+        db.assertRunsOn(db.spare);
     }
 }
