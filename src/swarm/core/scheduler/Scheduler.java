@@ -157,7 +157,8 @@ public final class Scheduler implements ControlLoop {
             }
         }
         boolean ended = task.state().terminal() && !before.state().terminal();
-        if (ended && task.state().failure()) {
+        // A task that the leader has rejected for a constraint says nothing against its node.
+        if (ended && task.state().failure() && !task.shouldStop()) {
             info(task).ifPresent(node -> node.failed(task, lastNow));
         }
         if (ended || task.shouldStop() && !before.shouldStop()) {

@@ -229,6 +229,20 @@ final class PlannedSlotsTest {
         assertEquals("new", db.assertRunsOn(db.home).spec().container().image());
     }
 
+    @Test void aNodeThatMeetsTheConstraintsAgainIsNotAvoided() {
+        String template = "'ContainerSpec':{'Image':'old'},"
+                + "'Placement':{'Constraints':['node.labels.closed!=yes']}";
+        app = leader.service("app", 1, template);
+        run(1);
+        leader.node("n2");
+        leader.label(n1, "closed", "yes");
+        run(1);
+        leader.label(n1, "closed", "no");
+        leader.update(app, LeaderFixture.replicated("app", 2, template, ""));
+        run(1);
+        assertEquals(n1, running().getLast().nodeId().orElseThrow());
+    }
+
     private NodeId loseTheStartingTaskOfAnUpdate() {
         start(1, NEVER_RESTARTED, START_FIRST);
         NodeId n2 = leader.node("n2");
