@@ -253,7 +253,6 @@ final class HostOperations {
                 boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
                 if (service.constraints().contains(RandomSpecs.LABELLED)
                         && (service.global() || service.data == Workload.Data.NONE || !stays)) {
-                    service.wasRejected = true;
                     sendAway(slot, host, nowMs, awayMs);
                 }
             });

@@ -7,12 +7,9 @@ import org.junit.jupiter.api.Test;
 
 /// Plays a few scripts of ordinary maintenance. `make sim WORLD=maintenance` is the campaign.
 final class MaintenanceSimulationSlow {
-    /// The last five: a task outlasts the failed ones of an update; a task that is never restarted
-    /// is drained before its start; a global task fails on a node with an unstable contact; the
-    /// node of a pinned slot loses its label during the first start; two waiting tasks with
-    /// different histories compete for a node.
-    private static final long[] SEEDS = {1, 2, 3, 4, 12_023, 13_026, 13_108, 14_283,
-            135_444_510_063L};
+    /// The last five have found faults: in a rollback of tasks that run once (two), a drain in a
+    /// paused update, a rebalance that loses a host, and a placement after a failed update.
+    private static final long[] SEEDS = {1, 2, 3, 4, 32, 44, 110, 273, 610};
 
     @Test void everythingHoldsInAllSeeds() {
         LongStream.of(SEEDS).forEach(seed -> assertDoesNotThrow(

@@ -19,7 +19,7 @@ final class Workload {
     boolean removed;
     /// Whether its update was paused at the last rest.
     boolean paused;
-    /// Whether an operation on a host may ever have had one of its tasks rejected.
+    /// Whether a host has ever been made to reject its update.
     boolean wasRejected;
     /// Follows the update or rollback that was requested last.
     UpdateOracle update = new UpdateOracle();
