@@ -55,7 +55,7 @@ record ScaleDown(ServiceLoop loop, Service service, ReplicaSlots slots, View vie
             if (next.isEmpty()) {
                 return true;
             }
-            order.add(service, view.tasksIn(next.get()));
+            order.add(SlotState.of(service, next.get(), view));
         }
         return order.begun();
     }

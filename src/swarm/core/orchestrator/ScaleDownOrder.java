@@ -1,19 +1,19 @@
 package swarm.core.orchestrator;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
 
 /// The order in which scaling down removes the slots of a service:
-/// 1. Slots whose wanted task has no node, or that have several.
+/// 1. Slots whose task has no node or a lost one.
 /// 2. Slots on the nodes with most slots of this service.
 /// 3. Among equals, slots that do not run yet, then higher numbers.
 ///
@@ -39,19 +39,17 @@ final class ScaleDownOrder {
     /// Whether a slot was taken.
     private boolean begun;
 
-    /// Adds a slot by its tasks, oldest first. No slot may have been taken yet.
-    void add(Service service, List<Task> tasks) {
-        Entry entry = new Entry(Slot.of(tasks.getFirst()),
-                tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING));
+    /// Adds a slot that has tasks. No slot may have been taken yet.
+    void add(SlotState slot) {
+        Entry entry = new Entry(slot.slot(), slot.isServed());
         slots.add(entry.slot());
-        withData |= hasOwnData(tasks.getLast(), service);
-        List<Task> wanted = tasks.stream().filter(Task::wanted).toList();
-        Optional<NodeId> node = wanted.size() == 1 ? wanted.getFirst().nodeId() : Optional.empty();
-        if (node.isEmpty()) {
+        withData |= hasOwnData(slot.view().tasksIn(slot.slot()).getLast(), slot.service());
+        Optional<Node> node = slot.current().or(slot::candidate).flatMap(slot.view()::nodeOf);
+        if (node.isEmpty() || node.get().down()) {
             withoutNode.add(entry);
             return;
         }
-        TreeSet<Entry> here = byNode.computeIfAbsent(node.get(), _ -> new TreeSet<>(BY_STATE));
+        TreeSet<Entry> here = byNode.computeIfAbsent(node.get().id(), _ -> new TreeSet<>(BY_STATE));
         if (!here.isEmpty()) {
             fullest.remove(here);
         }

@@ -172,6 +172,26 @@ final class PlannedSlotsTest {
         assertEquals(List.of(second.id()), running().stream().map(Task::id).toList());
     }
 
+    @Test void scalingDownRemovesALostTaskThatHasNoSuccessor() {
+        leader.node("n2");
+        start(2, NEVER_RESTARTED, PAUSE);
+        Task second = running().getLast();
+        leader.setStatus(running().getFirst().nodeId().orElseThrow(), Node.State.DOWN);
+        run(5);
+        change("\"Replicas\":2", "\"Replicas\":1");
+        run(60);
+        assertEquals(List.of(second.id()), running().stream().map(Task::id).toList());
+    }
+
+    @Test void scalingDownDuringAnUpdateKeepsTheOnlyRunningTask() {
+        start(2, LONG_DELAY, PAUSE);
+        Task first = running().getFirst();
+        deploy("new");
+        leader.report(running().getLast(), TaskState.FAILED);
+        change("\"Replicas\":2", "\"Replicas\":1");
+        assertTrue(leader.current(first).serves());
+    }
+
     @Test void aRollbackDoesNotRepeatATaskThatADrainHasEnded() {
         start(1, NEVER_RESTARTED, PAUSE);
         leader.setStatus(n1, Node.Availability.DRAIN);

@@ -17,6 +17,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 
 /// The number of slots, and the order in which they are removed.
@@ -137,14 +138,18 @@ final class ReplicatedLoopTest {
     private List<Task> leaving(Task... tasks) {
         TreeMap<Slot, List<Task>> slots = LeaderFixtures.bySlot(List.of(tasks));
         ScaleDownOrder order = new ScaleDownOrder();
-        slots.values().forEach(slot ->
-                order.add(leader.view.services().getFirst(), slot));
+        for (Task task : tasks) {
+            SlotState slot =
+                    SlotState.of(leader.view.services().getFirst(), Slot.of(task), leader.view);
+            order.add(new SlotState(slot.service(), slot.slot(), List.of(task), slot.record(),
+                    slot.roles().withTasks(Optional.of(task.id()), Optional.empty()), leader.view));
+        }
         return Stream.generate(order::take).limit(slots.size())
                 .map(slot -> slots.get(slot).getFirst()).toList();
     }
 
-    private Task task(ServiceId web, long slot, String node, TaskState state) {
-        Task made = leader.tasks(web).stream().filter(t -> t.slot() == slot).findFirst()
+    private Task task(List<Task> pending, long slot, String node, TaskState state) {
+        Task made = pending.stream().filter(t -> t.slot() == slot).findFirst()
                 .orElseThrow();
         return (node.isEmpty() ? made : made.withNode(new NodeId(node)))
                 .withStatus(made.status().withState(leader.wallClock(), state, ""));
@@ -152,10 +157,14 @@ final class ReplicatedLoopTest {
 
     @Test void scaleDownPrefersCrowdedNodes() {
         ServiceId web = web(7);
-        List<Task> order = leaving(task(web, 1, "n3", TaskState.RUNNING),
-                task(web, 2, "n2", TaskState.RUNNING), task(web, 3, "n3", TaskState.RUNNING),
-                task(web, 4, "n1", TaskState.READY), task(web, 5, "", TaskState.PENDING),
-                task(web, 6, "n2", TaskState.RUNNING), task(web, 7, "n3", TaskState.RUNNING));
+        List<Task> pending = leader.tasks(web);
+        List.of("n1", "n2", "n3").forEach(leader::node);
+        List<Task> order = leaving(task(pending, 1, "n3", TaskState.RUNNING),
+                task(pending, 2, "n2", TaskState.RUNNING),
+                task(pending, 3, "n3", TaskState.RUNNING),
+                task(pending, 4, "n1", TaskState.READY), task(pending, 5, "", TaskState.PENDING),
+                task(pending, 6, "n2", TaskState.RUNNING),
+                task(pending, 7, "n3", TaskState.RUNNING));
         assertEquals(List.of(5L, 7L, 6L, 3L, 4L, 2L, 1L),
                 order.stream().map(Task::slot).toList());
     }
