@@ -106,8 +106,7 @@ final class ServiceOperations {
             case REJECTED_ON_HOST -> runs && !service.onePerHost();
             case MISSING_IMAGE, CRASH_WHILE_PAUSED ->
                 runs && !service.onePerHost() && upToDate;
-            case OUTGROW_HOME -> runs && upToDate && service.local();
-            case MOVE -> runs && service.local();
+            case OUTGROW_HOME, MOVE -> runs && upToDate && service.local();
             case SCALE -> !service.job() && !service.global();
             case RELABEL -> !service.job();
         };
