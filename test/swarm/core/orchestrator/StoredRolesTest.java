@@ -20,6 +20,8 @@ import swarm.core.volumes.RestoredHost;
 
 /// What a slot stores, and what a leader does that finds no roles.
 final class StoredRolesTest {
+    private static final String MOST_MEMORY =
+            "'Resources':{'Reservations':{'MemoryBytes':3000000000}}";
     private static final String SLOW = "'UpdateConfig':{'Parallelism':1,'Delay':10000000000";
 
     private static ServiceSpec stateless(long replicas, String image, String template,
@@ -114,9 +116,8 @@ final class StoredRolesTest {
     }
 
     @Test void startFirstStopsFirstWhereTheHomeHasRoomForOneTask() {
-        String most = "'Resources':{'Reservations':{'MemoryBytes':3000000000}}";
-        DataFixture db = new DataFixture(most, DataFixture.START_FIRST);
-        db.leader.update(DB, DataFixture.spec(1, "j", most, DataFixture.START_FIRST));
+        DataFixture db = new DataFixture(MOST_MEMORY, DataFixture.START_FIRST);
+        db.leader.update(DB, DataFixture.spec(1, "j", MOST_MEMORY, DataFixture.START_FIRST));
         db.assertWaitsForTheFirstTask();
     }
 
@@ -153,5 +154,24 @@ final class StoredRolesTest {
                 .toArray(Change[]::new));
         db.run(500);
         db.assertRunsOn(db.spare);
+    }
+
+    @Test void delayOfAnUpdateBeginsAgainIfAHostEndsTheNewTask() {
+        DataFixture db = new DataFixture(stateless(2, "i", "", SLOW + "}"));
+        db.leader.update(DB, stateless(2, "j", "", SLOW + "}"));
+        db.run(5_000);
+        db.leader.report(db.newest(), TaskState.SHUTDOWN);
+        db.run(9_000);
+        assertEquals(4, created(db));
+        db.run(2_000);
+        assertEquals(5, created(db));
+    }
+
+    @Test void successorHoldsTheRoomAtHomeWhileTheOldTaskStops() {
+        DataFixture db = new DataFixture(MOST_MEMORY, "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        assertEquals(Optional.of(db.home), db.newest().nodeId());
+        db.assertWaitsForTheFirstTask();
     }
 }
