@@ -60,20 +60,26 @@ abstract class StackHosts {
     }
 
     void form(String jar) throws IOException {
-        net = TestNetwork.of(HOSTS);
-        for (int host = 0; host < HOSTS; host++) {
+        // A daemon may start slowly, and one of version 0.1 does not announce its restart.
+        form(jar, 0, "20s");
+    }
+
+    /// The same, with workers on further hosts, and a heartbeat period.
+    void form(String jar, int workers, String heartbeat) throws IOException {
+        net = TestNetwork.of(HOSTS + workers);
+        for (int host = 0; host < HOSTS + workers; host++) {
             engines.add(TestEngine.start(net, host));
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             nodes.getLast().install(jar);
             start(host);
         }
         Lab first = nodes.getFirst();
-        // A daemon may start slowly, and one of version 0.1 does not announce its restart.
         first.docker("swarm", "init", "--advertise-addr", net.address(0), "--dispatcher-heartbeat",
-                "20s").ok();
-        String token = first.docker("swarm", "join-token", "-q", "manager").ok().text();
-        for (Lab other : nodes.subList(1, HOSTS)) {
-            other.docker("swarm", "join", "--token", token, net.address(0)).ok();
+                heartbeat).ok();
+        for (int host = 1; host < nodes.size(); host++) {
+            String role = host < HOSTS ? "manager" : "worker";
+            String token = first.docker("swarm", "join-token", "-q", role).ok().text();
+            nodes.get(host).docker("swarm", "join", "--token", token, net.address(0)).ok();
         }
         awaitReady();
     }
@@ -126,6 +132,12 @@ abstract class StackHosts {
             }
         }
         return shown;
+    }
+
+    int leader() throws IOException {
+        return shown(0).entrySet().stream()
+                .filter(node -> node.getValue().obj("ManagerStatus").bool("Leader"))
+                .findFirst().orElseThrow().getKey();
     }
 
     /// Waits until each manager shows all as ready. A manager that answers has the log.

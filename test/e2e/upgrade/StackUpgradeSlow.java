@@ -92,12 +92,6 @@ class StackUpgradeSlow extends StackHosts {
         awaitServed(1);
     }
 
-    private int leader() throws IOException {
-        return shown(0).entrySet().stream()
-                .filter(node -> node.getValue().obj("ManagerStatus").bool("Leader"))
-                .findFirst().orElseThrow().getKey();
-    }
-
     private void awaitVersions(int asked, Map<Integer, String> expected) throws IOException {
         Lab.await("the versions are " + expected, () -> {
             TreeMap<Integer, String> versions = new TreeMap<>();
