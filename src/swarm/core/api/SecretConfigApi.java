@@ -175,13 +175,22 @@ enum SecretConfigApi {
                 .map(service -> service.spec().name()).distinct().toList();
     }
 
+    /// The replicas that a paused update has not reached restart in their own version.
+    private static Optional<String> pausedUser(Dependency file, View latestView) {
+        return latestView.tasksUsing(file)
+                .flatMap(task -> latestView.service(task.serviceId()).stream())
+                .filter(Service::updatePaused).findFirst()
+                .map(service -> "old tasks of service " + service.spec().name()
+                        + ", whose update is paused; deploy a version that runs first");
+    }
+
     Route remove(String id) {
         return Route.write((latestView, moment) -> {
             Dependency some = Lookup.dependency(latestView, kind, id);
             List<String> names = users(some, latestView);
             String noun = names.size() == 1 ? "service" : "services";
             Optional<String> users = names.isEmpty()
-                    ? Rollback.user(some, latestView, moment)
+                    ? Rollback.user(some, latestView, moment).or(() -> pausedUser(some, latestView))
                     : Optional.of("the following " + noun + ": " + String.join(", ", names));
             if (users.isPresent()) {
                 throw INVALID_ARGUMENT.exception(Messages.lowerCase(kind) + " '"

@@ -212,6 +212,12 @@ public final class View {
         return !tables.of(Index.FILE_USERS).find(Key.of(some.id()), id -> id).isEmpty();
     }
 
+    /// Returns the wanted tasks that refer to a secret or config.
+    public Stream<Task> tasksUsing(Dependency file) {
+        return tables.of(Index.FILE_USERS).find(Key.of(file.key()), TaskId::new).stream()
+                .flatMap(id -> task(id).stream());
+    }
+
     public Table<Network> networkTable() {
         return new Table<>(tables, StoredObject.Kind.NETWORK, Network.class);
     }

@@ -55,6 +55,22 @@ final class RollbackNeedsTest {
         assertRemovals(400);
     }
 
+    @Test void areKeptForOldTasksThroughSeveralPausedUpdates() {
+        update("pause");
+        String target = "/services/web/update?version=";
+        String bad = "{'Name':'web','TaskTemplate':{'ContainerSpec':{'Image':'bad'}}}";
+        post(target + swarm.version("web") + "&rollback=previous", bad);
+        swarm.task("web", 2, "node1", TaskState.RUNNING);
+        post(target + swarm.version("web"), bad);
+        post(target + swarm.version("web"), bad);
+        setStatus(UpdateStatus.State.PAUSED);
+        for (String path : OLD.subList(0, 2)) {
+            ApiResponse answer = swarm.ask("DELETE", path, "", "");
+            assertEquals(400, answer.status(), path);
+            assertTrue(answer.message().contains("old tasks of service web"), answer::message);
+        }
+    }
+
     @Test void areNotKeptForAnUpdateThatDoesNotRollBack() {
         update("pause");
         setStatus(UpdateStatus.State.UPDATING);
