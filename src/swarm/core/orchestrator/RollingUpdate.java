@@ -101,8 +101,10 @@ final class RollingUpdate {
     /// tasks: it is reported complete, because clients could not tell from its tasks.
     private List<Transaction> begin(View view, Instant now) {
         if (count(UpdateState.DONE) < states.size()) {
-            return status(new UpdateStatus(State.UPDATING, Optional.of(now), Optional.empty(),
-                    "update in progress"));
+            // A node may have missed the rollback of a global service.
+            State state = service.isRolledBack() ? State.ROLLBACK_STARTED : State.UPDATING;
+            return status(new UpdateStatus(state, Optional.of(now), Optional.empty(),
+                    name() + " in progress"));
         }
         if (!service.isGlobal() || service.updateStatus().isPresent()) {
             return List.of();
@@ -178,7 +180,7 @@ final class RollingUpdate {
     }
 
     private String name() {
-        return service.rollingBack() ? "rollback" : "update";
+        return service.isRolledBack() ? "rollback" : "update";
     }
 
     private Optional<Instant> startedAt(Instant now) {

@@ -174,4 +174,20 @@ final class StoredRolesTest {
         assertEquals(Optional.of(db.home), db.newest().nodeId());
         db.assertWaitsForTheFirstTask();
     }
+
+    @Test void nodeThatHasMissedARollbackContinuesIt() {
+        String global = "'Mode':{'Global':{}},'TaskTemplate':{'ContainerSpec':{'Image':'%s'}}";
+        DataFixture db = new DataFixture(LeaderFixture.spec("db", global.formatted("i")));
+        db.leader.update(DB, LeaderFixture.spec("db", global.formatted("j")));
+        db.run(10_000);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.rollBack();
+        db.run(10_000);
+        db.leader.setStatus(db.home, Node.State.READY);
+        db.run(10_000);
+        assertEquals(List.of("i", "i"),
+                db.running().stream().map(task -> task.spec().container().image()).toList());
+        assertTrue(db.leader.view.service(DB).orElseThrow()
+                .updateIs(UpdateStatus.State.ROLLBACK_COMPLETED));
+    }
 }
