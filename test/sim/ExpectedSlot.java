@@ -80,7 +80,7 @@ final class ExpectedSlot {
     }
 
     /// As in Docker, the restart delay does not apply on a host that the slot has to leave.
-    void onFailure(long nowMs, boolean leavesHost) {
+    void onFailure(long nowMs, boolean skipsDelay) {
         long attempts = service.restartPolicy().num("MaxAttempts");
         failuresMax++;
         failuresMin = service.restartPolicy().num("Window") > 0 ? 1 : failuresMin + 1;
@@ -89,7 +89,7 @@ final class ExpectedSlot {
         } else if (attempts > 0 && failuresMax > attempts) {
             runs = Runs.MAY;
         } else {
-            startFrom = nowMs + (leavesHost ? 0 : service.restartDelayMs());
+            startFrom = nowMs + (skipsDelay ? 0 : service.restartDelayMs());
             startBy = nowMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
         }
     }

@@ -174,7 +174,9 @@ final class MaintenanceOracle {
             return;
         }
         boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
-        run.slot.onFailure(world.ms(), returns || run.isDisplaced());
+        // Without its engine, a node cannot tell a crash from the engine's own doing.
+        boolean unexplained = world.ms() < run.host.engine.downUntil;
+        run.slot.onFailure(world.ms(), returns || run.isDisplaced() || unexplained);
     }
 
     /// Compares a host's containers with those that were seen last.
@@ -264,7 +266,9 @@ final class MaintenanceOracle {
         } else {
             end(run, "stops");
             Violation.unless(mayStop(run), run + " is stopped without a reason");
-            slot.service.update.onStop(run, world.ms());
+            if (runsOf(slot).stream().noneMatch(Run::current)) {
+                slot.service.update.onStop(run, world.ms());
+            }
             onInterruption(run);
         }
     }

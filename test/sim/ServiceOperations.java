@@ -258,6 +258,10 @@ final class ServiceOperations {
 
     /// Removes a service, and creates one with the same name and volume in any mode.
     private void recreate(Workload old) {
+        // A slot that has been away for long may have a new home, which no rest has shown yet.
+        world.runsOf(old).stream()
+                .filter(run -> run.slot().mayStayAway && run.slot().isAwayOn(run.host()))
+                .forEach(run -> run.slot().home = Optional.empty());
         remove(old);
         TreeMap<String, SimHost> known = homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());
         for (ExpectedSlot slot : oracle.slotsOf(old)) {

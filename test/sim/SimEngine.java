@@ -55,7 +55,7 @@ public final class SimEngine {
 
     /// The time until which the engine is unreachable. Calls then fail at
     /// once, or hang if `hanging`.
-    private long downUntil;
+    long downUntil;
     private boolean hanging;
     private boolean wasDown;
 
