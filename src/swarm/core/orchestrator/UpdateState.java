@@ -66,6 +66,11 @@ enum UpdateState {
         boolean usedUp =
                 policy.attempts() > 0 && slot.failure().orElseThrow().count() > policy.attempts();
         boolean runsOnce = policy.conditionOrAny() == RestartPolicy.Condition.NONE;
-        return usedUp || runsOnce ? GIVEN_UP : FAILED_BEFORE;
+        if (usedUp || runsOnce) {
+            return GIVEN_UP;
+        }
+        // Each further turn would drop the task with which the slot recovers in its own version.
+        boolean recovers = slot.candidate().filter(task -> !task.state().terminal()).isPresent();
+        return recovers && !slot.lacksNode() ? MONITORED : FAILED_BEFORE;
     }
 }

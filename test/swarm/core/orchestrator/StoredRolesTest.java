@@ -190,4 +190,17 @@ final class StoredRolesTest {
         assertTrue(db.leader.view.service(DB).orElseThrow()
                 .updateIs(UpdateStatus.State.ROLLBACK_COMPLETED));
     }
+
+    @Test void retriesOfAFailingUpdateLetALostReplicaRecover() {
+        String config = "'UpdateConfig':{'FailureAction':'continue'}";
+        DataFixture db = new DataFixture(stateless(1, "i", "", config));
+        db.leader.update(DB, stateless(1, "missing", "", config));
+        db.leader.report(db.newest(), TaskState.REJECTED);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        Task slow = db.newest();
+        db.leader.pass(60_000);
+        assertEquals(slow, db.newest());
+        db.leader.report(slow, TaskState.RUNNING);
+        assertEquals("missing", db.newest().spec().container().image());
+    }
 }
