@@ -247,7 +247,8 @@ final class QuorumMonitor {
     /// Whether the member is reachable. A learner is not: its node counts as a
     /// manager only once it votes.
     private boolean reached(MemberId member, long now) {
-        return raft.configuration().isVoter(member)
+        boolean namedAsMissing = quorumLost(now) && missing(now).contains(member);
+        return raft.configuration().isVoter(member) && !namedAsMissing
                 && (member.equals(self.member()) || heardAt(member) > now - REACHABLE_MS);
     }
 }

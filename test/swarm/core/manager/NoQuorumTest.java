@@ -72,6 +72,16 @@ final class NoQuorumTest {
         assertNames(message(left), left, managers.managers);
     }
 
+    @Test void managersThatAreNamedAsMissingAreListedAsUnreachable() {
+        TestManager left = managers.leader();
+        stopAllBut(left);
+        managers.until(() -> message(left).contains("Missing: "), "the quorum is lost");
+        QuorumStatus status = staleRead(left);
+        for (TestManager manager : managers.managers) {
+            assertEquals(manager.equals(left), status.reachable().get(manager.node));
+        }
+    }
+
     @Test void followerThatIsLeftNamesTheOthersWithinTwoSeconds() {
         TestManager left = managers.follower();
         stopAllBut(left);
