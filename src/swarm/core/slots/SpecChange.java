@@ -113,15 +113,14 @@ final class SpecChange {
         return slot.isOutdated() && slot.current().isPresent() && !started;
     }
 
-    /// An update also monitors the tasks of its version that it has not asked for, such as
-    /// restarts. A task that had failed before the update does not count.
+    /// An update also monitors the first task of its version in a slot that needed no turn, such as
+    /// a new replica. A task that had failed before the update does not count.
     private static boolean needsMonitoring(SlotState slot) {
-        boolean atRest = slot.roles().progress().isEmpty() || slot.roles().isAt(Stage.DONE);
-        if (!slot.service().isUpdating() || slot.isOutdated() || !atRest) {
+        boolean monitoredBefore = slot.roles().progress().isPresent();
+        if (!slot.service().isUpdating() || slot.isOutdated() || monitoredBefore) {
             return false;
         }
-        boolean starts = slot.current().or(slot::candidate)
+        return slot.current().or(slot::candidate)
                 .filter(task -> task.state().before(TaskState.RUNNING)).isPresent();
-        return starts && slot.failure().isEmpty();
     }
 }

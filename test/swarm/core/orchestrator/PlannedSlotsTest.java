@@ -81,6 +81,19 @@ final class PlannedSlotsTest {
         assertEquals(List.of("new", "new"), images());
     }
 
+    @Test void crashesAfterTheMonitoringPeriodDoNotRollBackAnUpdateThatStillWaits() {
+        start(2, "", "'FailureAction':'rollback'");
+        deploy("new");
+        leader.setStatus(n1, Node.Availability.PAUSE);
+        run(600);
+        assertEquals(List.of("new", "old"), images());
+        leader.report(running().getFirst(), TaskState.FAILED);
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        leader.report(newest(), TaskState.REJECTED);
+        run(120);
+        assertEquals(List.of("new", "new"), images());
+    }
+
     @Test void theFirstDeployAfterARegistrysOutageCompletes() {
         start(2, LONG_DELAY, PAUSE);
         missingImage = "new";
