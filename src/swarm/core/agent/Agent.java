@@ -452,8 +452,7 @@ public final class Agent {
                 calls.start(new PendingCalls.Caller.OfVolumes(), call, made));
         unassigned.startCalls(now, calls, made);
         machines.active().forEach(writers::observe);
-        machines.active().forEach(machine -> advance(machine, now, wallClock, made));
-        machines.wakeQueued(machine -> advance(machine, now, wallClock, made));
+        machines.advanceAll(machine -> advance(machine, now, wallClock, made));
         machines.removeFinished().forEach(routes::onTaskRemoved);
         return made;
     }

@@ -3,6 +3,7 @@ package swarm.core.agent;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ final class TaskMachines {
     private final Map<Lane, TreeSet<TaskId>> queued = new EnumMap<>(Lane.class);
     /// The idle ones that wait for a secret or config, by its id. Some may have been woken since.
     private final Map<String, TreeSet<TaskId>> awaiting = new TreeMap<>();
+
+    /// The order in which tasks get room for a call. After a boot all containers are inspected,
+    /// and the history must not delay the tasks that need a replacement.
+    private final Comparator<TaskId> endedLast =
+            Comparator.comparing(this::hasEnded).thenComparing(Comparator.naturalOrder());
 
     private final PendingCalls calls;
     private final DependencyStore held;
@@ -106,13 +112,18 @@ final class TaskMachines {
         Optional.ofNullable(awaiting.remove(file.id())).ifPresent(ids -> ids.forEach(this::wake));
     }
 
-    /// Wakes one queued machine after the other and lets it `advance`, while its lane has room.
-    void wakeQueued(Consumer<TaskMachine> advance) {
+    /// Lets the active machines `advance`, and then the queued ones while their lanes have room.
+    void advanceAll(Consumer<TaskMachine> advance) {
+        active.keySet().stream().sorted(endedLast).map(all::get).forEach(advance);
         queued.forEach((lane, tasks) -> {
             while (!tasks.isEmpty() && calls.room(lane)) {
                 advance.accept(wake(tasks.first()).orElseThrow());
             }
         });
+    }
+
+    private boolean hasEnded(TaskId id) {
+        return all.get(id).status().state().terminal();
     }
 
     /// Makes a machine idle if it has nothing to do or to await but a file or room for a call.
@@ -127,7 +138,7 @@ final class TaskMachines {
             active.remove(machine.id());
             machine.containerId().ifPresent(id -> idle.put(id, machine));
             call.ifPresent(next -> queued.computeIfAbsent(PendingCalls.lane(next),
-                    _ -> new TreeSet<>()).add(machine.id()));
+                    _ -> new TreeSet<>(endedLast)).add(machine.id()));
         }
     }
 

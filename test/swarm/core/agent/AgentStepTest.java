@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -45,6 +46,22 @@ class AgentStepTest extends SteppedAgent {
                 .filter(AgentOutput.Save.class::isInstance).findFirst().orElseThrow()).state());
         assertEquals(List.of(new TaskId("t1")),
                 saved.tasks().stream().map(task -> task.task().id()).toList());
+    }
+
+    @Test
+    void endedTasksDoNotDelayTheInspectionOfRunningOnes() {
+        grant("s");
+        Task[] tasks = new Task[20];
+        for (int i = 0; i < tasks.length; i++) {
+            Task task = TestObjects.task((i < 10 ? "ended" : "running") + i, "n1", "run");
+            tasks[i] = task.withStatus(TaskStatus.of(Instant.EPOCH,
+                    i < 10 ? TaskState.FAILED : TaskState.RUNNING, "started"));
+        }
+        List<AgentOutput> out = new ArrayList<>(step(assignAll("s", 1, tasks)));
+        out.addAll(answer(out, EngineCall.Inspect.class,
+                new EngineAnswer.Failed(EngineAnswer.Cause.NOT_FOUND, "no such container")));
+        assertEquals(9, calls(out, EngineCall.Inspect.class).stream()
+                .filter(call -> call.toString().contains("running")).count());
     }
 
     @Test
