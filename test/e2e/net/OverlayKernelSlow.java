@@ -338,12 +338,21 @@ class OverlayKernelSlow {
         for (String damage : List.of("ip link set swarm0 down", "ip link set swarm0 mtu 1300",
                 "ip address flush dev swarm0", "ip route flush table 0x53001002",
                 "ip neigh flush dev swarm0 nud permanent", "ip link del swarm0",
-                "bridge fdb del 02:42:f0:00:20:00 dev swarm0",
+                "bridge fdb del 02:42:f0:00:20:00 dev swarm0", "ip route flush dev swarm0",
                 "echo 0 >/proc/sys/net/ipv4/conf/swarm0/src_valid_mark")) {
             run(damage);
             check();
             assertEquals(before, run(tunnel), damage);
         }
+    }
+
+    @Test void checkRepairsTheRouteIntoABridge() throws IOException, InterruptedException {
+        apply(front, back);
+        String routes = "ip route show dev " + front.bridge() + " | sed 's/ *linkdown//'";
+        String before = run(routes);
+        run("ip route flush dev " + front.bridge());
+        check();
+        assertEquals(before, run(routes));
     }
 
     private void check() {

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Network;
+import swarm.core.model.Peer;
+import swarm.core.model.Subnet;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 
@@ -39,6 +41,7 @@ final class HostRouting implements AutoCloseable {
         SharedSubnets shared;
         if (pass.listing().isPresent()) {
             shared = SharedSubnets.parse(pass.listing().get().routes(), present);
+            restoreSubnetRoutes(pass, pass.listing().get().routes());
         } else if (written.isPresent() && written.get().networks().equals(networks)) {
             shared = written.get().shared();
         } else {
@@ -53,6 +56,29 @@ final class HostRouting implements AutoCloseable {
             shared.write();
             written = Optional.of(new Written(networks, shared));
         }
+    }
+
+    /// The kernel adds the route to a device's subnet only together with the address. A failure is
+    /// ignored, because the engine may be creating or removing the bridge.
+    private static void restoreSubnetRoutes(Pass pass, String shown) throws IOException {
+        StringBuilder commands = new StringBuilder();
+        for (NetworkTable table : pass.networks()) {
+            Network network = table.network();
+            commands.append(missingRoute(network.subnet(), network.bridge(), network.gateway(),
+                    shown));
+        }
+        if (pass.tables().forwarding().isPresent()) {
+            String address = pass.tables().self().orElseThrow().calledBy(0);
+            commands.append(missingRoute(Peer.PAIRS, PortTunnel.DEVICE, address, shown));
+        }
+        Command.batch("ip", commands.toString());
+    }
+
+    /// Returns the command that adds a route; empty if the route is `shown`, or the address is not.
+    private static String missingRoute(Subnet subnet, String device, String address, String shown) {
+        String route = subnet + " dev " + device + " proto kernel scope link src " + address;
+        boolean hasAddress = shown.contains("local " + address + " dev " + device + " ");
+        return hasAddress && !shown.contains(route) ? "route append " + route + "\n" : "";
     }
 
     /// @throws IOException if a routing rule of others keeps replies out of the tunnel
