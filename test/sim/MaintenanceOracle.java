@@ -150,7 +150,7 @@ final class MaintenanceOracle {
             shutDown.add(task.containerName());
             return;
         }
-        if (task.state().after(TaskState.READY) || running.containsKey(task.containerName())) {
+        if (task.state().after(TaskState.STARTING) || running.containsKey(task.containerName())) {
             return;
         }
         slotOf(task.serviceId().text(), task.containerName()).ifPresent(slot -> {

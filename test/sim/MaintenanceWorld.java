@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
+import swarm.core.store.View;
 import swarm.json.Json;
 
 /// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
@@ -40,8 +42,8 @@ final class MaintenanceWorld {
     private final HostOperations hosts;
     private final FailedOperations failures;
     private final Story story;
-    /// The index of the last entry that any manager has applied.
-    private long appliedIndex;
+    /// The state after the last entry that any manager has applied.
+    private View latest = View.empty();
 
     private MaintenanceWorld(long seed, Variant variant) {
         this.variant = variant;
@@ -58,16 +60,22 @@ final class MaintenanceWorld {
     }
 
     private void onApplied(Store.Applied applied) {
-        if (applied.view().index() <= appliedIndex) {
+        if (applied.view().index() <= latest.index()) {
             return;
         }
-        appliedIndex = applied.view().index();
+        latest = applied.view();
         story.onApplied(applied);
         for (StoreEvent event : applied.events()) {
             if (!(event instanceof StoreEvent.Deleted) && event.object() instanceof Task task) {
                 oracle.onTask(task);
             }
         }
+    }
+
+    /// Tells the oracle of a new service. Its tasks may be older than the answer with its id.
+    void onCreated(Workload service) {
+        oracle.services.add(service);
+        latest.tasksOf(new ServiceId(service.id)).forEach(oracle::onTask);
     }
 
     /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.

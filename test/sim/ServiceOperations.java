@@ -49,7 +49,7 @@ final class ServiceOperations {
 
     private Workload create(Json.Obj spec, Workload.Data data) {
         String id = operator.ask("POST", "/services/create", spec).asObj().str("ID");
-        oracle.services.add(new Workload(id, data, spec));
+        world.onCreated(new Workload(id, data, spec));
         world.log("create " + oracle.services.getLast());
         return oracle.services.getLast();
     }
