@@ -5,25 +5,25 @@ import java.util.List;
 
 /// Planned actions of an owner that keeps the time itself, in ms. Unlike in [Simulator], actions
 /// that are due run in the order in which they were planned.
-final class Agenda {
+public final class Agenda {
     private record Planned(long at, Runnable action) { }
 
     private final List<Planned> planned = new ArrayList<>();
     /// The time of the earliest action.
     private long next = Long.MAX_VALUE;
 
-    void add(long at, Runnable action) {
+    public void add(long at, Runnable action) {
         next = Math.min(next, at);
         planned.add(new Planned(at, action));
     }
 
     /// Returns the time of the earliest action; Long.MAX_VALUE if there is none.
-    long next() {
+    public long next() {
         return next;
     }
 
     /// Runs the first action that is due, if there is one.
-    void runOne(long now) {
+    public void runOne(long now) {
         for (int place = 0; place < planned.size(); place++) {
             if (planned.get(place).at <= now) {
                 Planned due = planned.remove(place);
@@ -35,7 +35,7 @@ final class Agenda {
         }
     }
 
-    void clear() {
+    public void clear() {
         planned.clear();
         next = Long.MAX_VALUE;
     }

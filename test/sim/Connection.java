@@ -2,6 +2,7 @@ package sim;
 
 import java.util.ArrayDeque;
 import java.util.Optional;
+import sim.worlds.ClusterWorld;
 import swarm.io.wire.Protocol;
 
 /// A connection between two processes, with two directions. Each keeps the order of its messages.

@@ -23,7 +23,7 @@ import swarm.core.manager.Manager;
 
 /// Loads the product and the simulator once more, with calls of [Reads] at the beginning of every
 /// method of a stored object, and of a manager's step. Everything else is unchanged.
-final class CountingLoader extends ClassLoader {
+public final class CountingLoader extends ClassLoader {
     private static final ClassLoader PLAIN = CountingLoader.class.getClassLoader();
     private static final ClassDesc READS = ClassDesc.of(Reads.class.getName());
     /// The field that is added to each stored object.
@@ -35,7 +35,7 @@ final class CountingLoader extends ClassLoader {
 
     /// Calls a static method of this loader's copy of a class. The arguments and the result must be
     /// of the JDK's types.
-    static Object call(Class<?> owner, String name, Object... arguments) {
+    public static Object call(Class<?> owner, String name, Object... arguments) {
         try {
             for (Method method : new CountingLoader().loadClass(owner.getName())
                     .getDeclaredMethods()) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import sim.oracles.Violation;
 import swarm.core.raft.Entry;
 import swarm.core.raft.HardState;
 import swarm.core.raft.RaftOutput;
@@ -16,7 +17,7 @@ import swarm.core.raft.SnapshotMeta;
 /// crash keeps the unsynced writes up to a random point and loses the rest, like a log in a
 /// page cache. With a [RealDisk] underneath, that disk decides what a crash leaves, and it
 /// must be one of these states.
-final class DiskModel {
+public final class DiskModel {
     private final Optional<RealDisk> real;
 
     /// The state as the process sees it, including unsynced writes.
@@ -39,7 +40,7 @@ final class DiskModel {
     }
 
     /// Term, vote, snapshot and log at one moment. The log is never changed in place.
-    record State(HardState hard, SnapshotMeta snapshot, byte[] bytes, List<Entry> log) {
+    public record State(HardState hard, SnapshotMeta snapshot, byte[] bytes, List<Entry> log) {
         @Override public String toString() {
             return describe(hard, snapshot, log);
         }
@@ -50,7 +51,7 @@ final class DiskModel {
             return hard + ", snapshot " + snapshot.index() + ", " + last;
         }
 
-        long lastIndex() {
+        public long lastIndex() {
             return log.isEmpty() ? snapshot.index() : log.getLast().index();
         }
 
@@ -71,7 +72,7 @@ final class DiskModel {
                     .flatMap(e -> Stream.of(e.index(), e.term())).toList();
         }
 
-        Optional<Entry> entry(long index) {
+        public Optional<Entry> entry(long index) {
             if (log.isEmpty()) {
                 return Optional.empty();
             }
@@ -81,15 +82,15 @@ final class DiskModel {
         }
     }
 
-    State written() {
+    public State written() {
         return written;
     }
 
-    State durable() {
+    public State durable() {
         return durable;
     }
 
-    void write(RaftOutput.Write write) {
+    public void write(RaftOutput.Write write) {
         State old = written;
         written = switch (write) {
             case RaftOutput.SaveHardState(HardState hard) ->
@@ -131,7 +132,7 @@ final class DiskModel {
         return all;
     }
 
-    void sync() {
+    public void sync() {
         real.ifPresent(RealDisk::sync);
         allDurable();
     }
@@ -148,12 +149,12 @@ final class DiskModel {
     }
 
     /// Cuts the power in the middle of a later disk operation; `operations` are done before it.
-    void crashAfter(int operations) {
+    public void crashAfter(int operations) {
         real.ifPresent(disk -> disk.disk.crashAfter(operations));
     }
 
     /// Cancels all planned failures.
-    void heal() {
+    public void heal() {
         real.ifPresent(disk -> {
             disk.disk.crashAfter(-1);
             disk.disk.failSyncAfter(-1);
@@ -209,14 +210,14 @@ final class DiskModel {
     private Optional<State> pendingSnapshot = Optional.empty();
 
     /// Sets the state of a server that does not begin empty.
-    void begin(RecoveredState found) {
+    public void begin(RecoveredState found) {
         written = new State(found.hardState(), found.snapshot(), new byte[0], found.entries());
         allDurable();
         real.ifPresent(disk -> disk.begin(found));
     }
 
     /// Returns the state that a start finds.
-    RecoveredState recover() {
+    public RecoveredState recover() {
         real.ifPresent(disk -> adopt(disk, disk.open()));
         possibleAfterCrash = List.of();
         allDurable();

@@ -13,8 +13,8 @@ import swarm.core.model.Epoch;
 import swarm.core.model.Version;
 
 /// Builds the swarm object that a log begins with.
-final class InitialLog {
-    static final Epoch EPOCH = new Epoch(1, "l", "n", Instant.EPOCH);
+public final class InitialLog {
+    public static final Epoch EPOCH = new Epoch(1, "l", "n", Instant.EPOCH);
 
     private InitialLog() { }
 

@@ -5,14 +5,14 @@ import java.io.UncheckedIOException;
 import swarm.runtime.IoAction;
 
 /// Runs work with a simulated disk. A failure is unchecked, and ends the process ([SimProcess]).
-final class Io {
-    interface Call<T> {
+public final class Io {
+    public interface Call<T> {
         T run() throws IOException;
     }
 
     private Io() { }
 
-    static <T> T call(Call<T> call) {
+    public static <T> T call(Call<T> call) {
         try {
             return call.run();
         } catch (IOException e) {
@@ -20,7 +20,7 @@ final class Io {
         }
     }
 
-    static void run(IoAction action) {
+    public static void run(IoAction action) {
         call(() -> {
             action.run();
             return action;

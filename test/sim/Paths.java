@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /// The directed paths between the machines of a network, which have ids of type `N`.
-class Paths<N> {
+public class Paths<N> {
     /// Cuts in force. Each forbids some paths until it is removed.
     private final List<BiPredicate<N, N>> cuts = new ArrayList<>();
 
-    void cut(BiPredicate<N, N> paths) {
+    public void cut(BiPredicate<N, N> paths) {
         cuts.add(paths);
     }
 
-    void uncut(BiPredicate<N, N> paths) {
+    public void uncut(BiPredicate<N, N> paths) {
         cuts.remove(paths);
     }
 
@@ -27,7 +27,7 @@ class Paths<N> {
     }
 
     /// Selects all paths between two sides, in both directions.
-    static <N> BiPredicate<N, N> betweenSides(Collection<N> side) {
+    public static <N> BiPredicate<N, N> betweenSides(Collection<N> side) {
         return (from, to) -> side.contains(from) != side.contains(to);
     }
 }

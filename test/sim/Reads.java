@@ -2,6 +2,7 @@ package sim;
 
 import java.util.List;
 import java.util.function.Supplier;
+import sim.oracles.Violation;
 
 /// Counts the stored objects of each kind that a piece of work reads, and fails the read that
 /// exceeds its bound. The stack of the [Violation] therefore shows the walk.
@@ -22,23 +23,23 @@ public final class Reads {
     private static int step;
 
     /// How many objects of one kind some work may read.
-    static final class Bound {
+    public static final class Bound {
         private final String work;
         private final int max;
         private int highest;
 
-        Bound(String work, int max) {
+        public Bound(String work, int max) {
             this.work = work;
             this.max = max;
         }
 
         /// Returns the highest count so far.
-        int highest() {
+        public int highest() {
             return highest;
         }
 
         /// Runs work within this bound. Each step of a manager in it has the whole bound.
-        <T> T check(Supplier<T> checked) {
+        public <T> T check(Supplier<T> checked) {
             Bound outer = bound;
             int[] outerCounts = counts;
             bound = this;

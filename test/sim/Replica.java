@@ -3,6 +3,7 @@ package sim;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
+import sim.oracles.Violation;
 import swarm.core.raft.Entry;
 
 /// The state machine above raft: a few registers. A command writes its own id into one of them and
@@ -10,18 +11,18 @@ import swarm.core.raft.Entry;
 ///
 /// A client numbers its writes and sends one again until it is answered. The last answer of each
 /// client is part of the state: a write that arrives again gets it and is not done twice.
-final class Replica {
+public final class Replica {
     /// A write: the client, the number of the client's write, and the register. Its id is unique.
-    record Command(int client, int number, int key) {
-        long id() {
+    public record Command(int client, int number, int key) {
+        public long id() {
             return client * 1_000_000L + number;
         }
 
-        byte[] encode() {
+        public byte[] encode() {
             return ByteBuffer.allocate(12).putInt(client).putInt(number).putInt(key).array();
         }
 
-        static Command decode(byte[] bytes) {
+        public static Command decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             return new Command(in.getInt(), in.getInt(), in.getInt());
         }
@@ -38,11 +39,11 @@ final class Replica {
     /// Whether the last command changed the state; false for a repeated one.
     private boolean changed;
 
-    long applied() {
+    public long applied() {
         return applied;
     }
 
-    boolean changed() {
+    public boolean changed() {
         return changed;
     }
 
@@ -71,7 +72,7 @@ final class Replica {
         return previous;
     }
 
-    byte[] snapshot() {
+    public byte[] snapshot() {
         ByteBuffer out = ByteBuffer.allocate(12 + 12 * registers.size() + 16 * answers.size());
         out.putLong(applied).putInt(registers.size());
         for (Map.Entry<Integer, Long> r : registers.entrySet()) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import sim.oracles.Violation;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
@@ -29,7 +30,7 @@ import swarm.json.JsonException;
 
 /// The agent of a daemon: the real agent on this host's engine and clock, and its connections to
 /// managers, which follow the daemon's [ManagerLinkPolicy].
-final class SimAgent {
+public final class SimAgent {
     private static final long ASK_MS = 5_000;
 
     /// The longest time that the kernel needs to apply the networks.
@@ -38,8 +39,8 @@ final class SimAgent {
     private static final long PROBE_US = 1_000_000;
 
     /// Where this host leads traffic, as the agent has set it.
-    List<Backend> backends = List.of();
-    Optional<RouteTables> tables = Optional.empty();
+    public List<Backend> backends = List.of();
+    public Optional<RouteTables> tables = Optional.empty();
     private final SimHost host;
     private final Agent agent;
     private final AgentId id;
@@ -83,7 +84,7 @@ final class SimAgent {
     }
 
     /// The agent's thread gets no turn from now on, or again.
-    void stall(boolean now) {
+    public void stall(boolean now) {
         stalled = now;
         if (!stalled) {
             List<AgentInput> inputs = List.copyOf(waiting);
@@ -93,7 +94,7 @@ final class SimAgent {
         }
     }
 
-    void step(AgentInput input) {
+    public void step(AgentInput input) {
         if (stalled) {
             waiting.add(input);
             return;
@@ -108,7 +109,7 @@ final class SimAgent {
     }
 
     /// Plans the next step. The engine uses the world's time, the agent its host's time.
-    void wakeLater() {
+    public void wakeLater() {
         long dueUs = host.clock.untilUs(Math.min(agent.deadline(), Long.MAX_VALUE / 4_000));
         long engineUs = Math.max(0, Math.min(host.engine.next(), Long.MAX_VALUE / 4_000)
                 - host.world.ms()) * 1000;
@@ -195,7 +196,7 @@ final class SimAgent {
     }
 
     /// Sends the leader a request about this node. `done` runs if it is known to have succeeded.
-    void askLeader(RpcRequest request, Runnable done) {
+    public void askLeader(RpcRequest request, Runnable done) {
         new SimRpc.Call(host, Protocol.ASK, request).sendToLeader(managers(), ASK_MS,
                 reply -> reply.filter(RpcReply::done).ifPresent(_ -> done.run()));
     }

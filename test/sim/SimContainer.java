@@ -9,13 +9,13 @@ import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 
 /// A container of [SimEngine]. Its fields are replaced when its state changes.
-final class SimContainer {
+public final class SimContainer {
     private static final long FIRST_PORT = 32_768;
     /// The interval of health checks.
     private static final long PROBE_MS = 2_000;
 
     final String id;
-    final EngineCall.ContainerRequest request;
+    public final EngineCall.ContainerRequest request;
     String name;
     /// Whether the networks were applied after the container was created.
     boolean connected;
@@ -29,12 +29,12 @@ final class SimContainer {
     long exitWith;
     int startBoot;
     /// Whether its program has ended by itself.
-    boolean finished;
+    public boolean finished;
     /// Whether it has got the stop signal, and its grace period is not over.
-    boolean stopping;
+    public boolean stopping;
     /// Whether its health check fails.
-    boolean sick;
-    Optional<Container.Health> health = Optional.empty();
+    public boolean sick;
+    public Optional<Container.Health> health = Optional.empty();
     long healthAt = Long.MAX_VALUE;
 
     SimContainer(String id, EngineCall.ContainerRequest request) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import sim.oracles.Violation;
 import swarm.core.agent.AgentInput;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
@@ -55,7 +56,7 @@ public final class SimEngine {
 
     /// The time until which the engine is unreachable. Calls then fail at
     /// once, or hang if `hanging`.
-    long downUntil;
+    public long downUntil;
     private boolean hanging;
     private boolean wasDown;
 
@@ -63,7 +64,7 @@ public final class SimEngine {
     private boolean liveRestore;
     /// How often the engine has stopped with its containers, and how often it has lost power.
     private int boots;
-    int powerLosses;
+    public int powerLosses;
 
     /// The current life of the agent. Answers to calls of an earlier life are dropped.
     private int life;
@@ -82,7 +83,7 @@ public final class SimEngine {
     private final List<AgentInput> inputs = new ArrayList<>();
 
     /// The services whose containers cannot be created here, as if a bind source were missing.
-    final TreeSet<String> refused = new TreeSet<>();
+    public final TreeSet<String> refused = new TreeSet<>();
 
     public SimEngine(RandomGenerator random) {
         this.random = random;
@@ -188,7 +189,7 @@ public final class SimEngine {
     }
 
     /// Whether the container was started in the present boot.
-    boolean isOfThisBoot(String id) {
+    public boolean isOfThisBoot(String id) {
         return byNameOrId(id).filter(container -> container.startBoot == boots).isPresent();
     }
 
@@ -301,7 +302,7 @@ public final class SimEngine {
     }
 
     /// Creates a user's container. As in Docker its id is not its name, so the agent reports it.
-    void attach(String id) {
+    public void attach(String id) {
         TreeMap<String, String> labels = new TreeMap<>();
         labels.put(Container.ATTACHMENT, id);
         attached.put(id, new SimContainer("c-" + id, new EngineCall.ContainerRequest(id,
@@ -309,7 +310,7 @@ public final class SimEngine {
                 List.of(), "", "", List.of(), List.of(), HostSettings.NONE)));
     }
 
-    void removeAttached(String id) {
+    public void removeAttached(String id) {
         attached.remove(id);
         send(new EngineEvent.AttachedRemoved(id));
     }
@@ -539,7 +540,7 @@ public final class SimEngine {
         return Optional.ofNullable(named.get(name));
     }
 
-    Optional<SimContainer> byNameOrId(String nameOrId) {
+    public Optional<SimContainer> byNameOrId(String nameOrId) {
         return Optional.ofNullable(containers.get(nameOrId)).or(() -> byName(nameOrId));
     }
 }

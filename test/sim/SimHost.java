@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import sim.oracles.BootOracle;
+import sim.oracles.Violation;
+import sim.worlds.ClusterWorld;
 import swarm.ca.NodeSubject;
 import swarm.ca.SecureRandomAdapter;
 import swarm.core.api.Route;
@@ -38,14 +41,14 @@ import swarm.node.recovery.SwarmRestore;
 /// while it runs. The process is an agent and, if the host is a raft member, a manager. The
 /// files that the daemon keeps in its state directory besides the log are fields of this class;
 /// they are durable at once.
-final class SimHost extends SimProcess {
+public final class SimHost extends SimProcess {
     static final String CLUSTER = "c";
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
-    static final long CLOCK_OFFSET_MAX_MS = 600_000;
+    public static final long CLOCK_OFFSET_MAX_MS = 600_000;
 
-    final int number;
-    final ClusterWorld world;
-    final SimEngine engine;
+    public final int number;
+    public final ClusterWorld world;
+    public final SimEngine engine;
     final BootOracle bootOracle;
     /// How far the wall clock is ahead.
     private long clockOffsetMs;
@@ -53,11 +56,11 @@ final class SimHost extends SimProcess {
 
     /// The state directory: the node id, whether the node is in the swarm, its raft id, the
     /// addresses of the managers, the trusted root, and the CA that signed its certificate.
-    NodeId node;
-    boolean inSwarm;
+    public NodeId node;
+    public boolean inSwarm;
     /// When the node last asked to join, by its own clock.
-    long joinedMs;
-    Optional<MemberId> raftId = Optional.empty();
+    public long joinedMs;
+    public Optional<MemberId> raftId = Optional.empty();
     List<ManagerAddress> managerAddresses = List.of();
     TlsInfo tls = TlsInfo.NONE;
     byte[] savedTasks = new byte[0];
@@ -66,18 +69,18 @@ final class SimHost extends SimProcess {
     private SavedEpoch savedEpoch;
 
     /// The tracker of the process that runs, or ran last.
-    EpochTracker epochs;
+    public EpochTracker epochs;
     /// Whether the agent has a session, as of its last event.
     boolean inSession;
     /// Whether another program has the port, so that a promotion fails.
-    boolean portTaken;
+    public boolean portTaken;
     private boolean powered = true;
     private boolean running;
     private Optional<SimManager> manager = Optional.empty();
     private Optional<SimAgent> agent = Optional.empty();
     private Optional<SimRoleReconciler> roleReconciler = Optional.empty();
 
-    SimHost(int number, ClusterWorld world, RandomGenerator random) {
+    public SimHost(int number, ClusterWorld world, RandomGenerator random) {
         super(world, new MemberId(number), random);
         this.number = number;
         this.world = world;
@@ -88,14 +91,14 @@ final class SimHost extends SimProcess {
     }
 
     /// Replaces the disk by an empty one. The host gets a new key, and so a new node id.
-    void replaceDisk() {
+    public void replaceDisk() {
         disk = new SimDisk(random.nextLong());
         node = new NodeId("node" + number + "k" + random.nextInt(1_000, 10_000));
         clearState();
     }
 
     /// Empties the state directory except for the key.
-    void clearState() {
+    public void clearState() {
         disk = new SimDisk(random.nextLong());
         inSwarm = false;
         raftId = Optional.empty();
@@ -105,7 +108,7 @@ final class SimHost extends SimProcess {
         savedEpoch = new SavedEpoch(InitialLog.EPOCH, Optional.empty());
     }
 
-    String addr() {
+    public String addr() {
         return ip() + ":2377";
     }
 
@@ -113,7 +116,7 @@ final class SimHost extends SimProcess {
         return "10.0.0." + number;
     }
 
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 
@@ -125,26 +128,26 @@ final class SimHost extends SimProcess {
         return new Snapshots(disk, seal());
     }
 
-    Instant wallClock() {
+    public Instant wallClock() {
         return EPOCH.plusMillis(clockOffsetMs + world.ms());
     }
 
     /// Lets the wall clock jump, forward or back. The monotonic clock is not affected.
-    void setWallClock(long offsetMs) {
+    public void setWallClock(long offsetMs) {
         clockOffsetMs = offsetMs;
     }
 
     /// Must be called after a change of the engine, so that the agent receives its events.
-    void wakeAgent() {
+    public void wakeAgent() {
         agent.ifPresent(process -> later(0, process::wakeNow));
     }
 
-    void pauseContainer(String name, boolean on) {
+    public void pauseContainer(String name, boolean on) {
         engine.pause(name, on);
         wakeAgent();
     }
 
-    void prune() {
+    public void prune() {
         engine.prune();
         wakeAgent();
     }
@@ -153,15 +156,15 @@ final class SimHost extends SimProcess {
         return powered;
     }
 
-    @Override boolean running() {
+    @Override public boolean running() {
         return running;
     }
 
-    Optional<SimManager> manager() {
+    public Optional<SimManager> manager() {
         return manager;
     }
 
-    Optional<SimAgent> agent() {
+    public Optional<SimAgent> agent() {
         return agent;
     }
 
@@ -210,7 +213,7 @@ final class SimHost extends SimProcess {
 
     // Start and end of the process.
 
-    void start() {
+    public void start() {
         if (running) {
             return;
         }
@@ -232,7 +235,7 @@ final class SimHost extends SimProcess {
         });
     }
 
-    @Override void kill(String how, boolean power) {
+    @Override public void kill(String how, boolean power) {
         if (power) {
             powered = false;
             engine.powerOff(world.ms());
@@ -260,7 +263,7 @@ final class SimHost extends SimProcess {
     }
 
     /// Changes the clock's pace, or moves it forward; the process notices.
-    void changeClock(long pace, long leapUs) {
+    public void changeClock(long pace, long leapUs) {
         clock.change(pace, leapUs);
         manager.ifPresent(process -> later(0, process::wakeLater));
         wakeAgent();
@@ -305,7 +308,7 @@ final class SimHost extends SimProcess {
     }
 
     /// Makes the host's manager a swarm of one, as `init --force-new-cluster` does.
-    void forceNewCluster() {
+    public void forceNewCluster() {
         note("is forced to begin a new cluster");
         Route.Init wanted = new Route.Init("", "", "", 0, true, Optional.empty(), false,
                 Optional.empty(), List.of(), 0);
@@ -323,7 +326,7 @@ final class SimHost extends SimProcess {
     }
 
     /// Loses the state directory with the key, and continues the swarm as `swarm restore` does.
-    void restore(View backup) {
+    public void restore(View backup) {
         kill("to be restored", false);
         engine.containers().forEach(container -> engine.removeByHand(container.name()));
         String hostname = backup.node(node).orElseThrow().description().hostname();
@@ -341,7 +344,7 @@ final class SimHost extends SimProcess {
     }
 
     /// Stops the daemon's parts in order and starts them from the state directory.
-    void restart() {
+    public void restart() {
         end(false);
         start();
     }

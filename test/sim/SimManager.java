@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import sim.oracles.Violation;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
@@ -26,15 +27,15 @@ import swarm.runtime.IoAction;
 /// The manager of a daemon: the real manager, round and log, on this host's disk and clock. The
 /// outputs of a round take effect one after the other when the disk has finished. The process may
 /// die between any two of them.
-final class SimManager {
+public final class SimManager {
     static final int SEGMENT_BYTES = 1 << 17;
     /// Inputs above this number are dropped, as by a full socket.
     private static final int MAILBOX_MAX = 2_000;
 
-    final SimHost host;
+    public final SimHost host;
     final MemberId member;
-    final Manager manager;
-    final SimRaftLinks raftLinks;
+    public final Manager manager;
+    public final SimRaftLinks raftLinks;
     final SimAgentLinks agentLinks;
     private final Wal wal;
     private final Round round;
@@ -58,7 +59,7 @@ final class SimManager {
     private boolean stopped;
 
     /// Outputs until the process dies; negative for never.
-    int outputsUntilCrash = -1;
+    public int outputsUntilCrash = -1;
 
     private SimManager(SimHost host, MemberId member, Wal.Opened opened, View snapshot) {
         this.host = host;
@@ -93,7 +94,7 @@ final class SimManager {
         pending.clear();
     }
 
-    View view() {
+    public View view() {
         return view;
     }
 
@@ -108,7 +109,7 @@ final class SimManager {
 
     // Inputs.
 
-    void put(ManagerInput input) {
+    public void put(ManagerInput input) {
         if (!stopped && mailbox.size() < MAILBOX_MAX) {
             mailbox.add(input);
             scheduleRound();

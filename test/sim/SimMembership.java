@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import sim.worlds.ClusterWorld;
 import swarm.ca.SecureRandomAdapter;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.Cluster;
@@ -21,7 +22,7 @@ import swarm.node.membership.SwarmInit;
 
 /// Hosts that join the swarm and leave it, in the same way as the daemon. Every host that is
 /// not in the swarm tries to join in the role that it has here.
-final class SimMembership {
+public final class SimMembership {
     private static final long JOIN_RETRY_US = 300_000;
     private static final long JOIN_MS = 15_000;
     private static final long LEAVE_MS = 5_000;
@@ -29,20 +30,20 @@ final class SimMembership {
     private final ClusterWorld world;
     private final RandomGenerator random;
     /// The hosts that are to be managers; the others are workers.
-    final TreeSet<Integer> managers = new TreeSet<>();
+    public final TreeSet<Integer> managers = new TreeSet<>();
     /// For each host that is trying to join: the life in which it tries.
     private final TreeMap<Integer, Integer> joining = new TreeMap<>();
     /// For each host that is trying to leave: the life in which it tries.
     private final TreeMap<Integer, Integer> leaving = new TreeMap<>();
     private Cluster.JoinTokens lastTokens = new Cluster.JoinTokens("", "");
 
-    SimMembership(ClusterWorld world, RandomGenerator random) {
+    public SimMembership(ClusterWorld world, RandomGenerator random) {
         this.world = world;
         this.random = random;
     }
 
     /// Creates the swarm on the first host.
-    void initSwarm(SimHost host, long snapshotInterval) {
+    public void initSwarm(SimHost host, long snapshotInterval) {
         MemberId raftId = new MemberId(newRaftId());
         Cluster cluster = InitialLog.cluster(host, snapshotInterval);
         NodeState self = new NodeState(host.node, SimHost.CLUSTER, 0, raftId.number(), host.ip(),
@@ -59,7 +60,7 @@ final class SimMembership {
         host.managerAddresses = List.of(new ManagerAddress(raftId.number(), host.addr()));
     }
 
-    void start() {
+    public void start() {
         world.time.schedule(JOIN_RETRY_US, () -> {
             for (SimHost host : world.hosts()) {
                 if (host.running() && !host.paused() && !host.inSwarm
@@ -106,7 +107,7 @@ final class SimMembership {
     }
 
     /// Whether a host is joining or leaving.
-    boolean isChanging() {
+    public boolean isChanging() {
         return !leaving.isEmpty() || world.hosts().stream().anyMatch(m -> !m.inSwarm);
     }
 
@@ -193,7 +194,7 @@ final class SimMembership {
         return random.nextLong(1, 1L << 40);
     }
 
-    void transferLeadership(SimHost host) {
+    public void transferLeadership(SimHost host) {
         host.manager().ifPresent(manager ->
                 manager.ask(ManagerInput.TransferLeadership::new, _ -> { }));
     }
@@ -201,7 +202,7 @@ final class SimMembership {
     // Leaving.
 
     /// Leaves the swarm. Notifies the managers if possible, and then removes the host's state.
-    void leave(SimHost host) {
+    public void leave(SimHost host) {
         if (!host.inSwarm) {
             leaving.remove(host.number);
         }
@@ -226,7 +227,7 @@ final class SimMembership {
     /// Whether a raft member can be lost without losing the quorum: all voters have their
     /// hosts, and every running manager has this configuration. One that only the leader
     /// has written does not count.
-    boolean canLoseManager() {
+    public boolean canLoseManager() {
         TreeMap<MemberId, SimHost> joined = new TreeMap<>();
         world.hosts()
                 .forEach(m -> m.raftId.ifPresent(raftId -> joined.put(raftId, m)));

@@ -2,6 +2,8 @@ package sim;
 
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import sim.oracles.Violation;
+import sim.worlds.Timeline;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
 import swarm.core.raft.MessageCodec;
@@ -9,7 +11,7 @@ import swarm.core.raft.RaftInput;
 
 /// The network between the nodes. It carries bytes, and delays, loses, duplicates and reorders
 /// them, or cuts one direction of a path. It does not interpret the bytes.
-final class SimNetwork extends Paths<MemberId> {
+public final class SimNetwork extends Paths<MemberId> {
     private final Simulator time;
     private final Timeline timeline;
     private final RandomGenerator random;
@@ -19,28 +21,28 @@ final class SimNetwork extends Paths<MemberId> {
 
     /// The shares of packets that are lost, duplicated and late, and the maximum delay. Each is 0
     /// at first and stays in force until it is changed.
-    double lossRate;
-    double duplicateRate;
+    public double lossRate;
+    public double duplicateRate;
     private double delayRate;
     private long delayMaxUs;
 
-    SimNetwork(Simulator time, Timeline timeline, RandomGenerator random) {
+    public SimNetwork(Simulator time, Timeline timeline, RandomGenerator random) {
         this.time = time;
         this.timeline = timeline;
         this.random = random;
     }
 
-    void connect(SimNode node) {
+    public void connect(SimNode node) {
         nodes.put(node.id, node);
     }
 
     /// Delays this share of all packets by up to `byUs`.
-    void delay(double rate, long byUs) {
+    public void delay(double rate, long byUs) {
         delayRate = rate;
         delayMaxUs = byUs;
     }
 
-    @Override void heal() {
+    @Override public void heal() {
         super.heal();
         lossRate = 0;
         duplicateRate = 0;
@@ -49,7 +51,7 @@ final class SimNetwork extends Paths<MemberId> {
 
     /// Returns the delay of one packet: half a millisecond, or much more if the packet is late, so
     /// that the next one may overtake it.
-    long delayUs() {
+    public long delayUs() {
         long late = random.nextDouble() < delayRate ? random.nextLong(delayMaxUs) : 0;
         return 300 + random.nextLong(400) + late;
     }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import sim.oracles.Violation;
+import sim.worlds.RaftWorld;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.Entry;
 import swarm.core.raft.MemberId;
@@ -19,12 +21,12 @@ import swarm.core.raft.SnapshotMeta;
 
 /// One process on one machine: the real Raft with the round that RaftOutput describes, a disk that
 /// takes time, a clock with a pace of its own, and a death that can come between any two outputs.
-final class SimNode extends SimProcess {
+public final class SimNode extends SimProcess {
     /// Inputs above this number are dropped, as by a full socket.
     private static final int MAILBOX_MAX = 300;
 
-    final MemberId id;
-    final DiskModel disk;
+    public final MemberId id;
+    public final DiskModel disk;
     private final RaftWorld world;
 
     /// Empty while the process is not running.
@@ -45,16 +47,16 @@ final class SimNode extends SimProcess {
     private final TreeMap<Long, PendingWrite> writes = new TreeMap<>();
 
     /// Maximum random delay added to each sync, in microseconds.
-    long slowSyncUs;
+    public long slowSyncUs;
 
     /// Whether the next sync fails.
-    boolean failSync;
+    public boolean failSync;
 
     /// Outputs until the process dies; negative for never.
-    int outputsUntilCrash = -1;
+    public int outputsUntilCrash = -1;
 
     /// Receives the outcome of a request.
-    interface ReplyHandler {
+    public interface ReplyHandler {
         /// The request was done; `value` is what the read or the write found.
         void done(long value);
 
@@ -64,7 +66,7 @@ final class SimNode extends SimProcess {
 
     private record PendingWrite(long token, long term) {}
 
-    SimNode(MemberId id, RaftWorld world, RandomGenerator random) {
+    public SimNode(MemberId id, RaftWorld world, RandomGenerator random) {
         super(world, id, random);
         this.id = id;
         this.world = world;
@@ -72,20 +74,20 @@ final class SimNode extends SimProcess {
                 ? Optional.of(new RealDisk(random.nextLong())) : Optional.empty());
     }
 
-    @Override boolean running() {
+    @Override public boolean running() {
         return raft.isPresent();
     }
 
-    Optional<Raft> raft() {
+    public Optional<Raft> raft() {
         return raft;
     }
 
-    Replica replica() {
+    public Replica replica() {
         return replica;
     }
 
     /// Changes the clock's pace, or moves it forward; the process notices.
-    void changeClock(long pace, long leapUs) {
+    public void changeClock(long pace, long leapUs) {
         clock.change(pace, leapUs);
         if (running()) {
             later(0, this::wake);
@@ -94,7 +96,7 @@ final class SimNode extends SimProcess {
 
     // Start and end of the process.
 
-    void start() {
+    public void start() {
         if (running()) {
             return;
         }
@@ -121,7 +123,7 @@ final class SimNode extends SimProcess {
         }
     }
 
-    void crash(String how) {
+    public void crash(String how) {
         kill(how, true);
     }
 
@@ -140,12 +142,12 @@ final class SimNode extends SimProcess {
     }
 
     /// Switches the machine off for good.
-    void retire() {
+    public void retire() {
         crash("retired");
         retired = true;
     }
 
-    boolean retired() {
+    public boolean retired() {
         return retired;
     }
 
@@ -157,7 +159,7 @@ final class SimNode extends SimProcess {
         }
     }
 
-    void put(RaftInput input) {
+    public void put(RaftInput input) {
         if (running()) {
             mailbox.add(input);
             if (!busy && mailbox.size() == 1) {
@@ -166,7 +168,7 @@ final class SimNode extends SimProcess {
         }
     }
 
-    void ask(RaftInput.Request request, ReplyHandler handler) {
+    public void ask(RaftInput.Request request, ReplyHandler handler) {
         if (running()) {
             requests.put(request.token(), handler);
             world.oracle.beforeRead(request.token());
@@ -381,7 +383,7 @@ final class SimNode extends SimProcess {
         Optional.ofNullable(requests.remove(token)).ifPresent(handler -> handler.refused(leader));
     }
 
-    Configuration configuration() {
+    public Configuration configuration() {
         return raft.orElseThrow().configuration();
     }
 }

@@ -4,11 +4,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import sim.worlds.World;
 import swarm.core.raft.MemberId;
 
 /// A process that starts, pauses and dies, again and again.
-abstract class SimProcess {
-    final RandomGenerator random;
+public abstract class SimProcess {
+    public final RandomGenerator random;
     final SimClock clock;
     private final World world;
 
@@ -32,7 +33,7 @@ abstract class SimProcess {
     /// Ends the process without a clean shutdown, and with `power` also its machine.
     abstract void kill(String how, boolean power);
 
-    void note(Object what) {
+    public void note(Object what) {
         world.timeline.add(world.time.nowUs(), column, what);
     }
 
@@ -50,14 +51,14 @@ abstract class SimProcess {
         whilePaused.clear();
     }
 
-    void pause() {
+    public void pause() {
         if (running() && !paused) {
             paused = true;
             note("pauses");
         }
     }
 
-    void resume() {
+    public void resume() {
         if (paused) {
             paused = false;
             note("resumes");
@@ -74,7 +75,7 @@ abstract class SimProcess {
 
     /// Runs an action later in the same life. If the process is paused then, the
     /// action waits until it resumes.
-    void later(long delayUs, Runnable action) {
+    public void later(long delayUs, Runnable action) {
         int thisLife = life;
         world.time.schedule(delayUs, () -> {
             if (life == thisLife && running()) {

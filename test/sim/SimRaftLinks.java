@@ -17,9 +17,9 @@ import swarm.json.Since;
 
 /// One manager's connections to the other raft members. Each carries messages in one direction,
 /// and follows the daemon's [RaftLinkPolicy].
-final class SimRaftLinks {
+public final class SimRaftLinks {
     /// What the host adds to its timeouts, in ms.
-    long slackMs;
+    public long slackMs;
     private final SimManager manager;
     private final TreeMap<MemberId, Link> links = new TreeMap<>();
     /// The addresses that members have sent.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import sim.oracles.Violation;
 import swarm.core.agent.AgentInput;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;

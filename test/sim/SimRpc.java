@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import sim.oracles.Violation;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
@@ -32,8 +33,8 @@ import swarm.node.membership.RpcDecision;
 /// `io.transport.ProxiedRequest` what a client is answered, `node.membership.RpcDecision` what the
 /// leader answers to another host, and `core.links.LeaderSearch` which manager is asked next.
 /// Only the links and the threads are simulated.
-final class SimRpc {
-    static final String VERSION = "1.41";
+public final class SimRpc {
+    public static final String VERSION = "1.41";
     private static final Optional<RpcReply> UNREACHABLE = Optional.of(new RpcReply.NotLeader(""));
     /// During a period of faults, one connection in this many ends before its reply, after the
     /// request was performed.
@@ -44,7 +45,7 @@ final class SimRpc {
     // Clients.
 
     /// Answers a client of this host's daemon.
-    static void serve(SimHost host, String requestId, ApiRequest request,
+    public static void serve(SimHost host, String requestId, ApiRequest request,
             Consumer<ApiResponse> done) {
         if (host.manager().isEmpty()) {
             done.accept(ApiResponse.error(503, "not a manager"));

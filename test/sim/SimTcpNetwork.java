@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import sim.worlds.ClusterWorld;
 import swarm.io.wire.Protocol;
 
 /// The network between hosts, as TCP presents it: a connection delivers its messages once and in
 /// order, or ends. A lost packet is sent again and delays those after it. A cut of one direction
 /// delays everything until it is repaired.
-final class SimTcpNetwork extends Paths<Integer> {
+public final class SimTcpNetwork extends Paths<Integer> {
     /// The time until a lost packet is sent again, in microseconds.
     static final long RETRANSMIT_US = 200_000;
 
@@ -22,17 +23,17 @@ final class SimTcpNetwork extends Paths<Integer> {
     private double lossRate;
     private long delayMaxUs;
 
-    SimTcpNetwork(ClusterWorld world, RandomGenerator random) {
+    public SimTcpNetwork(ClusterWorld world, RandomGenerator random) {
         this.world = world;
         this.random = random;
     }
 
-    void degrade(double loss, long delayUs) {
+    public void degrade(double loss, long delayUs) {
         lossRate = loss;
         delayMaxUs = delayUs;
     }
 
-    @Override void heal() {
+    @Override public void heal() {
         super.heal();
         degrade(0, 0);
     }
@@ -42,7 +43,7 @@ final class SimTcpNetwork extends Paths<Integer> {
     }
 
     /// Whether a manager would answer a dial now.
-    boolean reaches(SimHost from, SimHost to) {
+    public boolean reaches(SimHost from, SimHost to) {
         return isOpen(from, to) && isOpen(to, from) && to.running() && !to.paused()
                 && to.manager().isPresent();
     }

@@ -3,6 +3,12 @@ package sim;
 import java.util.List;
 import java.util.function.LongFunction;
 import run.Argument;
+import sim.oracles.Violation;
+import sim.worlds.ClusterWorld;
+import sim.worlds.MaintenanceWorld;
+import sim.worlds.RaftWorld;
+import sim.worlds.VolumeWorld;
+import sim.worlds.World;
 
 /// `make sim WORLD=cluster SEED=1 N=100`: runs seeds of one world, or of each, one after the other.
 /// Prints the summary of each seed. If a seed fails, it prints the end of the timeline and the

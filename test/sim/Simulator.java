@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 ///
 /// Times are in microseconds since the world began. There is one thread, and the result
 /// depends only on the calls.
-final class Simulator {
+public final class Simulator {
     private record Action(long atUs, long order, Runnable action) implements Comparable<Action> {
         @Override public int compareTo(Action other) {
             int byTime = Long.compare(atUs, other.atUs);
@@ -26,20 +26,20 @@ final class Simulator {
     /// The number of actions that have run.
     private long executed;
 
-    long nowUs() {
+    public long nowUs() {
         return nowUs;
     }
 
-    long executed() {
+    public long executed() {
         return executed;
     }
 
-    void schedule(long delayUs, Runnable action) {
+    public void schedule(long delayUs, Runnable action) {
         actions.add(new Action(nowUs + delayUs, scheduled++, action));
     }
 
     /// Advances the time, and runs all actions that become due.
-    void runFor(long us) {
+    public void runFor(long us) {
         long untilUs = nowUs + us;
         while (!actions.isEmpty() && actions.peek().atUs <= untilUs) {
             Action next = actions.poll();

@@ -3,6 +3,7 @@ package sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import sim.worlds.Users;
 import swarm.json.Json;
 
 /// The requests for one stack of a large site, for the simulator, the tests and the benchmarks.
@@ -50,7 +51,7 @@ public record SiteStack(String name) {
     }
 
     /// Gives a service the stack's label and its networks.
-    Json.Obj member(Json.Obj spec, int number, List<String> aliases) {
+    public Json.Obj member(Json.Obj spec, int number, List<String> aliases) {
         List<Json> networks = new ArrayList<>();
         networks.add(Json.obj().with("Target", name).with("Aliases", Json.arr(aliases)));
         if (number % 5 == 0) {

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import sim.Linearizable;
-import sim.Operation;
+import sim.oracles.Linearizable;
+import sim.oracles.Operation;
 import swarm.core.api.Messages;
 import swarm.json.Json;
 

@@ -106,8 +106,7 @@ class OverlayKernelSlow {
                 && run("iptables -t nat -S SWARM-" + number).contains("-d 10.0.");
     }
 
-    @Test
-    void hostWithoutIpv6IsConnected() throws IOException, InterruptedException {
+    @Test void hostWithoutIpv6IsConnected() throws IOException, InterruptedException {
         Files.writeString(WITHOUT_IPV6, "1");
         try {
             apply(front);
@@ -292,8 +291,6 @@ class OverlayKernelSlow {
                 run("iptables -t nat -S").contains("--to-destination 10.0.1.13"));
     }
 
-    /// A jump that was not recognised would be written again, before those of others. A rule that
-    /// is written again loses its packet count.
     /// Returns tables with a published port on another node. With `relay`, that node is behind a
     /// NAT and the network is encrypted.
     private RouteTables withPort(boolean relay) {
@@ -328,31 +325,24 @@ class OverlayKernelSlow {
         assertEquals(1, programs.size(), programs.toString());
     }
 
-    @Test void checkRepairsEachPartOfTheTunnelForPorts() throws IOException {
+    @Test void checkRepairsTheTunnelForPortsAndTheRoutesToSubnets() throws IOException {
         overlay.set(withPort(false), () -> { });
         overlay.awaitApplied();
         String tunnel = "ip link show up dev swarm0 | grep -o 'mtu [0-9]*'; "
                 + "ip -4 route show table all dev swarm0; ip neigh show dev swarm0 nud permanent; "
+                + "ip route show dev br-vx4097 | sed 's/linkdown //'; "
                 + "bridge fdb show dev swarm0; cat /proc/sys/net/ipv4/conf/swarm0/src_valid_mark";
         String before = run(tunnel);
         for (String damage : List.of("ip link set swarm0 down", "ip link set swarm0 mtu 1300",
                 "ip address flush dev swarm0", "ip route flush table 0x53001002",
                 "ip neigh flush dev swarm0 nud permanent", "ip link del swarm0",
                 "bridge fdb del 02:42:f0:00:20:00 dev swarm0", "ip route flush dev swarm0",
-                "echo 0 >/proc/sys/net/ipv4/conf/swarm0/src_valid_mark")) {
+                "echo 0 >/proc/sys/net/ipv4/conf/swarm0/src_valid_mark",
+                "ip route flush dev br-vx4097")) {
             run(damage);
             check();
             assertEquals(before, run(tunnel), damage);
         }
-    }
-
-    @Test void checkRepairsTheRouteIntoABridge() throws IOException, InterruptedException {
-        apply(front, back);
-        String routes = "ip route show dev " + front.bridge() + " | sed 's/ *linkdown//'";
-        String before = run(routes);
-        run("ip route flush dev " + front.bridge());
-        check();
-        assertEquals(before, run(routes));
     }
 
     private void check() {
@@ -360,8 +350,9 @@ class OverlayKernelSlow {
         overlay.awaitTables();
     }
 
-    @Test
-    void restartedDaemonFindsAllRulesOfItsNodeAndWritesNone() throws IOException,
+    /// A jump that was not recognised would be written again, before those of others. A rule that
+    /// is written again loses its packet count.
+    @Test void restartedDaemonFindsAllRulesOfItsNodeAndWritesNone() throws IOException,
             InterruptedException {
         RouteTables tables = withPort(true);
         overlay.set(tables, () -> { });

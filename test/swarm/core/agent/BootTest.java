@@ -8,8 +8,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sim.AgentWorld;
 import sim.TestObjects;
+import sim.worlds.AgentWorld;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
 

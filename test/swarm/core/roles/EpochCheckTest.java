@@ -24,7 +24,7 @@ import swarm.io.wire.GreetingExchange;
 import swarm.node.membership.NodeState;
 
 /// Whether a node follows a manager of another epoch, case by case. The node's managers are at the
-/// addresses "peer" and "third". `sim.SplitSimulationSlow` has the cases that need real logs.
+/// addresses "peer" and "third". `SplitSimulationSlow` has the cases that need real logs.
 class EpochCheckTest {
     private static final Epoch ONE = epoch(1, "a");
     private static final Epoch TWO = epoch(2, "b");

@@ -14,7 +14,7 @@ import swarm.core.model.Node;
 import swarm.core.protocol.Greeting;
 import swarm.core.protocol.RpcReply;
 
-/// A certificate that is out of date. Changes of the role are in `sim.RoleSimulationTest`.
+/// A certificate that is out of date. Changes of the role are in `sim.worlds.RoleSimulationTest`.
 class RoleMachineTest {
     private static final RoleInput TICK = new RoleInput.Tick();
     private static final RoleInput FAILED = new RoleInput.Failed("no leader");

@@ -1,0 +1,189 @@
+package sim.oracles;
+
+import java.util.Optional;
+import java.util.TreeSet;
+import sim.SimHost;
+
+/// What a user expects of one slot, from the operations so far and from its containers. An
+/// operation allows exceptions, which last until the swarm is at rest again.
+public final class ExpectedSlot {
+    /// A slot has a new home when its task has run there for this time.
+    public static final long NEW_HOME_MS = 30_000;
+
+    /// Whether the slot gets a container when it has none. MAY needs an end of its last task that
+    /// can have finished the slot, and is decided by the next rest.
+    enum Runs { MUST, MAY, NEVER }
+
+    public final Workload service;
+    /// The beginning of its containers' names: `db.1`.
+    public final String name;
+    Runs runs = Runs.MUST;
+    /// The host with its local data; empty before its first start, and without such data.
+    public Optional<SimHost> home = Optional.empty();
+    /// The bounds of the failures that count as attempts. They differ where the manual leaves
+    /// open whether the count begins again.
+    int failuresMin;
+    int failuresMax;
+    /// The state before the last new version.
+    private int failuresBefore;
+    boolean finishedBefore;
+
+    /// The host of its newest task, until the container starts.
+    Optional<SimHost> nextHost = Optional.empty();
+    /// Whether that task has been allowed to start.
+    boolean nextMayStart;
+    /// Whether its task of the last update has failed and need not be tried again.
+    public boolean mayStayOutdated;
+
+    /// Whether an update has asked for other containers in place of the outdated ones.
+    public boolean updated;
+    /// The names of the containers that an operation has asked to replace.
+    final TreeSet<String> replaced = new TreeSet<>();
+    /// Whether the user has moved it, so that it does not wait for a lost host.
+    public boolean moved;
+    /// Whether scaling down may remove it.
+    public boolean surplus;
+    /// Whether an operation has concerned the host of one of its tasks.
+    public boolean disturbed;
+    /// The numbers of the hosts that it has had to give up.
+    final TreeSet<Integer> givenUp = new TreeSet<>();
+    /// The numbers of its hosts that were down, however briefly.
+    final TreeSet<Integer> down = new TreeSet<>();
+    /// Whether its host was lost for longer than it waits, so that it may run twice at once.
+    public boolean lost;
+    /// Until when it may start away from its home, in virtual ms.
+    long mayLeaveUntil;
+    /// Whether the constraints of an update exclude its home, until a rollback.
+    public boolean excluded;
+    /// Whether it may have run elsewhere for long enough to have a new home.
+    public boolean mayStayAway;
+    /// The bounds of its next start, in virtual ms.
+    long startFrom;
+    public long startBy = Workload.FOREVER;
+    /// Whether that start waits for the end of a host operation.
+    private boolean suspended;
+
+    ExpectedSlot(Workload service, String name) {
+        this.service = service;
+        this.name = name;
+    }
+
+    public long number() {
+        return Long.parseLong(name.substring(name.indexOf('.') + 1));
+    }
+
+    boolean displaced() {
+        return !givenUp.isEmpty();
+    }
+
+    public boolean isAwayOn(SimHost host) {
+        return home.filter(its -> its != host).isPresent();
+    }
+
+    /// As in Docker, the restart delay does not apply on a host that the slot has to leave.
+    void onFailure(long nowMs, boolean skipsDelay) {
+        long attempts = service.restartPolicy().num("MaxAttempts");
+        failuresMax++;
+        failuresMin = service.restartPolicy().num("Window") > 0 ? 1 : failuresMin + 1;
+        if (!service.restarts() || attempts > 0 && failuresMin > attempts) {
+            runs = Runs.NEVER;
+        } else if (attempts > 0 && failuresMax > attempts) {
+            runs = Runs.MAY;
+        } else {
+            startFrom = nowMs + (skipsDelay ? 0 : service.restartDelayMs());
+            startBy = nowMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
+        }
+    }
+
+    /// Any update may run a finished slot again. One with a `newVersion` must, with all attempts.
+    /// As in Docker, the failure of a task that has outlasted an update need not count.
+    public void onUpdate(boolean newVersion) {
+        failuresMin = newVersion ? 0 : -1;
+        if (newVersion) {
+            failuresBefore = failuresMax;
+            finishedBefore = runs != Runs.MUST;
+            failuresMax = 0;
+            runs = Runs.MUST;
+        } else if (runs == Runs.NEVER) {
+            runs = Runs.MAY;
+        }
+    }
+
+    /// The slot stays as it was if the update runs out of attempts.
+    public void onUpdateMayFail() {
+        mayStayOutdated = true;
+        onRollback();
+    }
+
+    /// The slot may be as it was before the update, which need not have reached it.
+    public void onRollback() {
+        failuresMin = -1;
+        failuresMax += failuresBefore;
+        runs = finishedBefore || runs == Runs.NEVER ? Runs.MAY : runs;
+    }
+
+    /// Gives up a host. A task that must not run twice may have run once it was allowed to start.
+    public void displace(SimHost host) {
+        givenUp.add(host.number);
+        startFrom = 0;
+        if (!service.restarts() && nextMayStart && nextHost.equals(Optional.of(host))) {
+            mayStayOutdated |= updated;
+            mayFinish();
+        }
+    }
+
+    /// The slot's wait is for the task that does its work. It is not for one that the user has
+    /// moved away, nor for a new one that starts beside the old.
+    public void onHostDown(SimHost host) {
+        down.add(host.number);
+        lost |= moved;
+        mayStayOutdated |= updated && service.startsFirst() && !service.restarts();
+    }
+
+    void mayFinish() {
+        if (runs == Runs.MUST) {
+            runs = Runs.MAY;
+        }
+    }
+
+    /// Lets the slot run elsewhere between two times. A task that must not be restarted is not
+    /// replaced for its return either.
+    public void release(long fromMs, long untilMs) {
+        mayLeaveUntil = Math.max(mayLeaveUntil, untilMs);
+        mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts();
+    }
+
+    public void suspendDeadline() {
+        suspended |= startBy != Workload.FOREVER;
+        startBy = Workload.FOREVER;
+    }
+
+    /// A new leader begins the restart delay again.
+    public void resumeDeadline(long fromMs) {
+        if (suspended) {
+            startBy = fromMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
+        }
+    }
+
+    void dropStartBounds() {
+        suspended = false;
+        startFrom = 0;
+        startBy = Workload.FOREVER;
+    }
+
+    void onRest() {
+        mayStayOutdated &= service.paused;
+        updated = false;
+        replaced.clear();
+        moved = false;
+        surplus = false;
+        disturbed = false;
+        down.clear();
+        givenUp.clear();
+        nextHost = Optional.empty();
+        lost = false;
+        mayLeaveUntil = 0;
+        excluded = false;
+        mayStayAway = false;
+    }
+}

@@ -1,0 +1,385 @@
+package sim.oracles;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import sim.SimContainer;
+import sim.SimHost;
+import sim.SimVolumes;
+import sim.oracles.ExpectedSlot.Runs;
+import sim.worlds.ClusterWorld;
+import swarm.core.engine.Container;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+
+/// Checks the containers and volumes of a `MaintenanceWorld` against each [ExpectedSlot]. Of the
+/// managers' state it knows only the node and the desired state of each task.
+/// - A container is stopped or doubled only if an operation has given a reason.
+/// - A slot that has finished does not run again.
+/// - A slot with local data starts at its home.
+/// - A volume has no two writers, unless the user has asked for them.
+/// - A replacement starts neither too early nor too late.
+/// - At rest each service has its containers, in its last version.
+/// - An update keeps its parallelism and its delay ([UpdateOracle]).
+public final class MaintenanceOracle {
+    /// A working swarm reacts to an event within this time.
+    public static final long REACTION_MS = 1_000;
+
+    /// One run of a container.
+    public record Run(ExpectedSlot slot, SimHost host, Container container) {
+        String version() {
+            return container.labels().get(Workload.VERSION);
+        }
+
+        public boolean current() {
+            return version().equals(slot.service.version());
+        }
+
+        /// Returns whether the program has passed its health check, if it has one.
+        boolean wasHealthy() {
+            return !is(its -> its.sick
+                    || its.health.equals(Optional.of(Container.Health.STARTING)));
+        }
+
+        private boolean isDisplaced() {
+            return slot.givenUp.contains(host.number);
+        }
+
+        /// Returns whether the container still exists, in such a state.
+        private boolean is(Predicate<SimContainer> state) {
+            return host.engine.byNameOrId(container.id()).filter(state).isPresent();
+        }
+
+        @Override public String toString() {
+            return slot.name + " " + version() + " on host " + host.number;
+        }
+    }
+
+    /// A start or an end of a container, at a virtual time.
+    public record Event(long atMs, Run run, String verb) {
+        public String text() {
+            return run + " " + verb;
+        }
+    }
+
+    private record Allowance(SimHost host, Consumer<ExpectedSlot> exception) {
+        void apply(Run run) {
+            if (run.host == host) {
+                exception.accept(run.slot);
+            }
+        }
+    }
+
+    /// All services that were created, in that order.
+    public final List<Workload> services = new ArrayList<>();
+    /// The events since the last rest.
+    public final List<Event> events = new ArrayList<>();
+    /// Whether the swarm's spec pins the slots with a named volume.
+    public boolean pinVolumes;
+    private final ClusterWorld world;
+    private final Consumer<String> log;
+    private final List<ExpectedSlot> slots = new ArrayList<>();
+    /// The running containers by name.
+    private final TreeMap<String, Run> running = new TreeMap<>();
+    /// The names of the containers whose tasks were shut down since the last rest.
+    private final TreeSet<String> shutDown = new TreeSet<>();
+    /// The exceptions of the present operations, for containers that start later.
+    private final List<Allowance> exceptions = new ArrayList<>();
+
+    public MaintenanceOracle(ClusterWorld world, Consumer<String> log) {
+        this.world = world;
+        this.log = log;
+    }
+
+    public List<Run> running() {
+        return List.copyOf(running.values());
+    }
+
+    public List<ExpectedSlot> slots() {
+        return List.copyOf(slots);
+    }
+
+    public List<ExpectedSlot> slotsOf(Workload service) {
+        return slots.stream().filter(slot -> slot.service == service).toList();
+    }
+
+    public ExpectedSlot slot(Workload service, String name) {
+        return slotsOf(service).stream().filter(slot -> slot.name.equals(name)).findFirst()
+                .orElseGet(() -> {
+                    slots.add(new ExpectedSlot(service, name));
+                    return slots.getLast();
+                });
+    }
+
+    /// Allows an exception for the slots that run on a host, from now until the next rest. It also
+    /// holds for those at home there, and those whose end the managers may not know yet.
+    public void allow(SimHost host, Consumer<ExpectedSlot> exception) {
+        Allowance allowance = new Allowance(host, exception);
+        exceptions.add(allowance);
+        running.values().forEach(allowance::apply);
+        events.stream().filter(event -> event.atMs > world.ms() - REACTION_MS).map(Event::run)
+                .forEach(allowance::apply);
+        renewExceptions();
+    }
+
+    /// Extends the exceptions to the slots that an operation has added or revived since.
+    public void renewExceptions() {
+        for (Allowance allowance : exceptions) {
+            Optional<SimHost> host = Optional.of(allowance.host);
+            for (ExpectedSlot slot : slots) {
+                boolean atHome = slot.runs != Runs.NEVER && slot.home.equals(host);
+                if (atHome || slot.nextHost.equals(host)) {
+                    allowance.exception.accept(slot);
+                }
+            }
+        }
+    }
+
+    /// Allows the replacement of those running containers of a slot that `which` selects.
+    public void allowReplacement(ExpectedSlot slot, Predicate<Run> which) {
+        runsOf(slot).stream().filter(which).forEach(run -> slot.replaced.add(run.container.name()));
+    }
+
+    private List<Run> runsOf(ExpectedSlot slot) {
+        return running.values().stream().filter(run -> run.slot == slot).toList();
+    }
+
+    /// Notes where a slot's next container is to start. The first permission gives it its home.
+    public void onTask(Task task) {
+        if (task.shouldStop()) {
+            shutDown.add(task.containerName());
+            return;
+        }
+        if (task.state().after(TaskState.STARTING) || running.containsKey(task.containerName())) {
+            return;
+        }
+        slotOf(task.serviceId().text(), task.containerName()).ifPresent(slot -> {
+            slot.nextHost = world.hosts().stream()
+                    .filter(host -> task.nodeId().equals(Optional.of(host.node))).findFirst();
+            slot.nextMayStart = task.desiredState().after(TaskState.READY);
+            if (slot.nextMayStart && slot.home.isEmpty() && slot.service.local()) {
+                slot.home = slot.nextHost;
+            }
+            renewExceptions();
+        });
+    }
+
+    /// Lets the program of a container fail. One that is being stopped uses up no attempt.
+    public void crash(Run run) {
+        run.host.engine.kill(run.container.name());
+        run.host.wakeAgent();
+        end(run, "crashes");
+        if (isStopping(run)) {
+            onInterruption(run);
+            return;
+        }
+        boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
+        // Without its engine, a node cannot tell a crash from the engine's own doing.
+        boolean unexplained = world.ms() < run.host.engine.downUntil;
+        run.slot.onFailure(world.ms(), returns || run.isDisplaced() || unexplained);
+    }
+
+    /// Compares a host's containers with those that were seen last.
+    public void observe(SimHost host) {
+        List<String> names = host.engine.running("");
+        for (Run run : running()) {
+            if (run.host == host && !names.contains(run.container.name())) {
+                onEnd(run);
+            }
+        }
+        for (String name : names) {
+            if (!running.containsKey(name)) {
+                runOf(host, host.engine.find(name).orElseThrow()).ifPresent(this::onStart);
+            }
+        }
+    }
+
+    private Optional<Run> runOf(SimHost host, Container container) {
+        String id = container.labels().get("com.docker.swarm.service.id");
+        return slotOf(id, container.name()).map(slot -> new Run(slot, host, container));
+    }
+
+    private Optional<ExpectedSlot> slotOf(String serviceId, String containerName) {
+        return services.stream().filter(service -> service.id.equals(serviceId)).findFirst()
+                .map(service -> slot(service, containerName.replaceFirst("\\.[^.]*$", "")));
+    }
+
+    private void onStart(Run run) {
+        ExpectedSlot slot = run.slot;
+        note(run, "starts");
+        checkDeadlines();
+        boolean endIsUnknown = slot.lost && slot.service.restarts();
+        Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
+                run + " runs again after it has finished");
+        Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
+        if (slot.isAwayOn(run.host)) {
+            Violation.unless(slot.excluded || world.ms() < slot.mayLeaveUntil,
+                    run + " starts without its data");
+            slot.mayLeaveUntil = Workload.FOREVER;
+        } else if (slot.service.local()) {
+            slot.home = Optional.of(run.host);
+        }
+        if (slot.nextHost.equals(Optional.of(run.host))) {
+            slot.nextHost = Optional.empty();
+        }
+        exceptions.forEach(allowance -> allowance.apply(run));
+        running.values().forEach(other -> checkOverlap(run, other));
+        boolean besideOld = runsOf(slot).stream()
+                .anyMatch(other -> !other.current() && other.wasHealthy());
+        slot.service.update.onStart(run, besideOld, world.ms());
+        // Either of two tasks may survive if a host returns while its task is being replaced.
+        boolean races = runsOf(slot).stream().anyMatch(Run::isDisplaced);
+        if (races || slot.updated && (!run.current() || slot.service.broken())) {
+            slot.replaced.add(run.container.name());
+        }
+        running.put(run.container.name(), run);
+        slot.dropStartBounds();
+    }
+
+    private void checkOverlap(Run run, Run other) {
+        ExpectedSlot slot = run.slot;
+        if (other.slot == slot) {
+            Violation.unless(mayStop(other) || mayStop(run) || !run.current(),
+                    run + " doubles " + other);
+            Violation.unless(slot.service.data == Workload.Data.NONE || slot.service.startsFirst()
+                    || slot.lost && other.host != run.host, run + " writes beside " + other);
+        } else if (other.slot.service.removed) {
+            List<String> both = List.of(run.container.name(), other.container.name());
+            SimVolumes volumes = run.host.engine.volumes();
+            for (String volume : volumes.names()) {
+                Violation.unless(!volumes.writing(volume).stream().map(SimVolumes.Writer::container)
+                        .toList().containsAll(both),
+                        run + " shares its volume with the removed " + other);
+            }
+        }
+    }
+
+    private void onEnd(Run run) {
+        ExpectedSlot slot = run.slot;
+        if (run.is(container -> container.finished)) {
+            end(run, "completes");
+            if (isStopping(run)) {
+                slot.mayFinish();
+            } else if (run.current()) {
+                slot.runs = Runs.NEVER;
+            }
+        } else {
+            end(run, "stops");
+            Violation.unless(mayStop(run), run + " is stopped without a reason");
+            if (runsOf(slot).stream().noneMatch(Run::current)) {
+                slot.service.update.onStop(run, world.ms());
+            }
+            onInterruption(run);
+        }
+    }
+
+    private boolean isStopping(Run run) {
+        return shutDown.contains(run.container.name()) || run.is(container -> container.stopping);
+    }
+
+    private boolean mayStop(Run run) {
+        ExpectedSlot slot = run.slot;
+        boolean oldOneStays = runsOf(slot).stream().anyMatch(other -> other != run
+                && slot.replaced.contains(other.container.name()) && !isStopping(other));
+        if (oldOneStays && slot.down.contains(run.host.number)) {
+            return true;
+        }
+        return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())
+                || run.isDisplaced() || slot.isAwayOn(run.host);
+    }
+
+    /// A task with the restart condition `none` is not repeated when it has lost its host. Only a
+    /// global service may return with the host.
+    private void onInterruption(Run run) {
+        ExpectedSlot slot = run.slot;
+        if (slot.service.restarts() || !run.isDisplaced()) {
+            return;
+        }
+        if (!run.current()) {
+            slot.finishedBefore = true;
+            if (slot.mayStayOutdated) {
+                slot.mayFinish();
+            }
+            return;
+        }
+        slot.mayStayOutdated |= slot.updated;
+        boolean returnsWithHost = slot.service.global() && !slot.service.job();
+        if (returnsWithHost || slot.replaced.contains(run.container.name())) {
+            slot.mayFinish();
+        } else {
+            slot.runs = Runs.NEVER;
+        }
+    }
+
+    private void end(Run run, String verb) {
+        running.remove(run.container.name());
+        note(run, verb);
+    }
+
+    private void note(Run run, String verb) {
+        events.add(new Event(world.ms(), run, verb));
+        log.accept("    " + events.getLast().text());
+    }
+
+    public void checkDeadlines() {
+        for (ExpectedSlot slot : slots) {
+            Violation.unless(world.ms() <= slot.startBy,
+                    () -> slot.name + " is not replaced in time");
+        }
+    }
+
+    /// Returns why the containers are not yet those that the user has asked for. An update that
+    /// leaves an old container must say so: it is `paused`.
+    public Optional<String> whyNotAtRest(Predicate<Workload> paused) {
+        for (Run run : running()) {
+            Workload service = run.slot.service;
+            if (service.removed || service.ends() || runsOf(run.slot).size() > 1
+                    || !run.current() && !(run.slot.mayStayOutdated && paused.test(service))) {
+                return Optional.of(run + " still runs");
+            }
+            if (!run.slot.mayStayAway && run.slot.isAwayOn(run.host)) {
+                return Optional.of(run + " has not returned to its data");
+            }
+        }
+        return services.stream().filter(service -> !service.removed && !isComplete(service))
+                .findFirst().map(service -> service.name() + " has too few or too many containers");
+    }
+
+    private boolean isComplete(Workload service) {
+        List<ExpectedSlot> filled = running.values().stream().map(Run::slot)
+                .filter(slot -> slot.service == service).toList();
+        long finished = slotsOf(service).stream()
+                .filter(slot -> slot.runs != Runs.MUST && !filled.contains(slot)).count();
+        long wanted = service.slots(world.hosts().size());
+        return filled.size() <= wanted && filled.size() + finished >= wanted;
+    }
+
+    /// Whether a slot has started away from its home since the last rest.
+    public boolean anyMoved() {
+        return events.stream().anyMatch(event -> event.run.slot.isAwayOn(event.run.host));
+    }
+
+    /// Ends all exceptions. A slot is now at home where it runs. If it has run on several hosts
+    /// and has ended, its next start shows which of them counts. The program of a service
+    /// that ends by itself never runs for long enough to change a known home.
+    public void onRest() {
+        events.stream().map(Event::run).filter(run -> run.slot.isAwayOn(run.host))
+                .filter(run -> run.slot.service.job() || !run.slot.service.ends())
+                .forEach(run -> run.slot.home = Optional.empty());
+        slots.stream().filter(slot -> slot.runs == Runs.MAY)
+                .forEach(slot -> slot.runs = Runs.NEVER);
+        for (Run run : running.values()) {
+            run.slot.runs = Runs.MUST;
+            run.slot.home = Optional.of(run.host).filter(_ -> run.slot.service.local());
+        }
+        slots.removeIf(slot -> slot.service.removed);
+        slots.forEach(ExpectedSlot::onRest);
+        shutDown.clear();
+        exceptions.clear();
+        events.clear();
+    }
+}

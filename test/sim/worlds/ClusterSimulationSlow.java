@@ -1,0 +1,33 @@
+package sim.worlds;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/// Runs whole swarms through one period of faults each, and one of them twice.
+/// `make sim WORLD=cluster` is the campaign.
+final class ClusterSimulationSlow {
+    private static final int SEEDS = 2;
+    /// A run always has at least one period of faults and the calm after it.
+    private static final long ONE_FAULT_PERIOD = 1;
+
+    @Test void everythingHoldsInAllSeeds() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            ClusterWorld world = run(seed);
+            assertTrue(world.faults.total() > 0 && world.oracle.tasks() > 0, world.summary());
+        }
+    }
+
+    /// The seed alone decides the history.
+    @Test void oneSeedIsOneHistory() {
+        assertEquals(run(5).summary(), run(5).summary());
+    }
+
+    private static ClusterWorld run(long seed) {
+        ClusterWorld world = new ClusterWorld(seed);
+        world.test("make sim WORLD=cluster SEED=" + seed + " N=1",
+                () -> world.run(ONE_FAULT_PERIOD));
+        return world;
+    }
+}

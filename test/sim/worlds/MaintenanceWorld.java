@@ -1,0 +1,316 @@
+package sim.worlds;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import sim.SimHost;
+import sim.oracles.ExpectedSlot;
+import sim.oracles.MaintenanceOracle;
+import sim.oracles.Violation;
+import sim.oracles.Workload;
+import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
+import swarm.core.store.Store;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.View;
+import swarm.json.Json;
+
+/// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
+/// [ServiceOperations], one of the [HostOperations], or both at once; then the swarm must come to
+/// rest. With so few faults the [MaintenanceOracle] can demand a reason for every stop.
+///
+/// A seed is played in two worlds. The second keeps less history, or has wrong wall clocks that
+/// jump, or both. It may also have [FailedOperations] between the steps. It must start and stop the
+/// same containers on the same hosts at the same times.
+public final class MaintenanceWorld {
+    private static final int STEPS = 10;
+    private static final int TRANSFERS_MAX = 10;
+    private static final long POLL_MS = 1_000;
+    /// At rest no container has started or ended for longer than any restart delay or stop.
+    private static final long QUIET_MS = 10_000;
+    static final long PATIENCE_MS = 200_000;
+    private static final long CLOCK_ERROR_MAX_MS = 600_000;
+
+    /// The differences between the worlds of one seed, none of which may change a decision.
+    record Variant(boolean shortHistory, boolean wrongClocks, boolean failedOperations) { }
+
+    final ClusterWorld cluster;
+    final Operator operator;
+    final MaintenanceOracle oracle;
+    private final Variant variant;
+    private final SplittableRandom random;
+    private final ServiceOperations services;
+    private final HostOperations hosts;
+    private final FailedOperations failures;
+    private final Story story;
+    /// The state after the last entry that any manager has applied.
+    private View latest = View.empty();
+
+    private MaintenanceWorld(long seed, Variant variant) {
+        this.variant = variant;
+        random = new SplittableRandom(seed);
+        cluster = ClusterWorld.steady(seed);
+        operator = new Operator(cluster);
+        story = new Story(cluster);
+        oracle = new MaintenanceOracle(cluster, story::add);
+        services = new ServiceOperations(this, random);
+        hosts = new HostOperations(this, random);
+        failures = new FailedOperations(this, random.split());
+        cluster.onEngineRun = oracle::observe;
+        cluster.onApplied = this::onApplied;
+    }
+
+    private void onApplied(Store.Applied applied) {
+        if (applied.view().index() <= latest.index()) {
+            return;
+        }
+        latest = applied.view();
+        story.onApplied(applied);
+        for (StoreEvent event : applied.events()) {
+            if (!(event instanceof StoreEvent.Deleted) && event.object() instanceof Task task) {
+                oracle.onTask(task);
+            }
+        }
+    }
+
+    /// Tells the oracle of a new service. Its tasks may be older than the answer with its id.
+    void onCreated(Workload service) {
+        oracle.services.add(service);
+        latest.tasksOf(new ServiceId(service.id)).forEach(oracle::onTask);
+    }
+
+    /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
+    public static String run(long seed) {
+        MaintenanceWorld plain = new MaintenanceWorld(seed, new Variant(false, false, false));
+        MaintenanceWorld other = new MaintenanceWorld(seed,
+                new Variant(seed % 4 != 0, seed % 4 != 1, seed % 3 != 0));
+        int events = 0;
+        for (int step = 0; step <= STEPS; step++) {
+            List<Decision> expected = plain.play(step);
+            Optional<Decision> difference = difference(expected, other.play(step));
+            Violation.unless(difference.isEmpty(), () -> other.variant + " changes a decision: "
+                    + difference.get().what + plain.story.all() + "\nand in the other world:"
+                    + other.story.lastStep());
+            events += expected.size();
+            electSameLeader(List.of(plain, other));
+        }
+        return "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000;
+    }
+
+    /// An election may have another winner in each world. The next fault of a host would then cost
+    /// only one of them an election. Both get a new leader, which begins its windows again.
+    private static void electSameLeader(List<MaintenanceWorld> both) {
+        for (int turn = 0; turn == 1 || turn < TRANSFERS_MAX
+                && both.getFirst().leader().number != both.getLast().leader().number; turn++) {
+            MaintenanceWorld world = both.get(turn % 2);
+            world.cluster.membership.transferLeadership(world.leader());
+            both.forEach(each -> each.pass(POLL_MS));
+        }
+    }
+
+    private SimHost leader() {
+        return cluster.leader().orElseThrow().host;
+    }
+
+    /// A start or an end of a container, and its time since the beginning of its step.
+    private record Decision(String what, long afterMs) { }
+
+    private static Optional<Decision> difference(List<Decision> expected, List<Decision> actual) {
+        List<Decision> left = new ArrayList<>(actual);
+        for (Decision decision : expected) {
+            if (left.stream().filter(its -> its.what.equals(decision.what)
+                    && Math.abs(its.afterMs - decision.afterMs) <= MaintenanceOracle.REACTION_MS)
+                    .findFirst().filter(left::remove).isEmpty()) {
+                return Optional.of(decision);
+            }
+        }
+        return left.stream().findFirst();
+    }
+
+    private List<Decision> play(int step) {
+        long beganMs = cluster.ms();
+        story.beginStep();
+        try {
+            if (step == 0) {
+                begin();
+            } else {
+                step();
+            }
+            awaitRest();
+        } catch (RuntimeException e) {
+            Violation told = new Violation(e.getMessage() + ", in " + variant + story.all());
+            told.initCause(e);
+            throw told;
+        }
+        List<Decision> decisions = oracle.events.stream()
+                .map(event -> new Decision(event.text(), event.atMs() - beganMs)).toList();
+        oracle.onRest();
+        return decisions;
+    }
+
+    private void begin() {
+        cluster.hosts().forEach(this::setClock);
+        cluster.begin();
+        cluster.calm = true;
+        cluster.hosts().forEach(hosts::label);
+        operator.ask("POST", "/networks/create",
+                Json.obj().with("Name", "n").with("Driver", "overlay"));
+        configure();
+        services.create("db" + random.nextInt(2), Workload.Data.VOLUME);
+        services.create("web", Workload.Data.NONE);
+        services.create("app1", any(List.of(Workload.Data.values())));
+        services.create("app2", any(List.of(Workload.Data.values())));
+    }
+
+    private void step() {
+        if (random.nextInt(3) == 0) {
+            failOrWait();
+        }
+        if (random.nextInt(8) == 0) {
+            configure();
+        }
+        SimHost jumping = anyHost();
+        long errorMs = clockError();
+        cluster.time.schedule(random.nextLong(QUIET_MS * 1000),
+                () -> jumping.setWallClock(errorMs));
+        Workload service = any(oracle.services.stream().filter(its -> !its.removed).toList());
+        List<Runnable> ends = new ArrayList<>();
+        switch (random.nextInt(7)) {
+            case 0 -> hosts.perform(hostOf(service), true);
+            case 1 -> ends.add(services.begin(service, false));
+            case 2, 3 ->
+                hosts.performAround(hostOf(service), () -> ends.add(services.begin(service, true)));
+            default -> {
+                ends.add(services.begin(service, false));
+                pass(any(List.of(0, 450, 1_650, 3_650)));
+                hosts.perform(hostOf(service), false);
+            }
+        }
+        ends.forEach(Runnable::run);
+    }
+
+    /// Afterwards both worlds have the same time, and draw the same ids, which break ties.
+    private void failOrWait() {
+        failures.play(variant.failedOperations);
+        for (SimHost host : cluster.hosts()) {
+            ((SteadyRandom) host.random).restartIds(random.nextLong());
+        }
+    }
+
+    private void setClock(SimHost host) {
+        host.setWallClock(clockError());
+    }
+
+    private long clockError() {
+        long errorMs = random.nextLong(-CLOCK_ERROR_MAX_MS, CLOCK_ERROR_MAX_MS);
+        return variant.wrongClocks ? errorMs : 0;
+    }
+
+    /// Changes the swarm's settings, and checks that the limit of the history applies at once.
+    /// As in Docker, a limit of attempts takes its place. A failed replacement stays beside the
+    /// task that it was to replace.
+    private void configure() {
+        int limit = any(variant.shortHistory ? List.of(0, 1) : List.of(3, 5));
+        oracle.pinVolumes = random.nextInt(3) == 0;
+        log("history limit " + limit + ", pin volumes " + oracle.pinVolumes);
+        operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
+                .with("TaskHistoryRetentionLimit", limit).with("PinVolumes", oracle.pinVolumes)));
+        pass(MaintenanceOracle.REACTION_MS);
+        TreeMap<String, Integer> counts = new TreeMap<>();
+        for (Json each : operator.read("/tasks").asArr()) {
+            Json.Obj task = each.asObj();
+            String slot = task.str("ServiceID") + "."
+                    + (task.num("Slot") > 0 ? task.num("Slot") : task.str("NodeID"));
+            long attempts = task.obj("Spec").obj("RestartPolicy").num("MaxAttempts");
+            long kept = attempts > 0 ? attempts + 1 : Math.max(2, limit);
+            Violation.unless(counts.merge(slot, 1, Integer::sum) <= kept,
+                    "the history of " + slot + " is above its limit");
+        }
+    }
+
+    private void awaitRest() {
+        long beganMs = cluster.ms();
+        Optional<String> reason;
+        do {
+            pass(POLL_MS - cluster.ms() % POLL_MS);
+            reason = oracle.whyNotAtRest(this::isPaused).or(() -> whyNotQuiet(beganMs));
+        } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
+        Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));
+        oracle.services.forEach(service -> service.paused = !service.removed && isPaused(service));
+    }
+
+    private Optional<String> whyNotQuiet(long sinceMs) {
+        long lastMs = oracle.events.stream().map(MaintenanceOracle.Event::atMs)
+                .reduce(sinceMs, Math::max);
+        if (cluster.ms() < lastMs + QUIET_MS + (oracle.anyMoved() ? ExpectedSlot.NEW_HOME_MS : 0)) {
+            return Optional.of("containers start and end");
+        }
+        if (operator.read("/swarm/rebalance").asObj().num("Left") > 0) {
+            return Optional.of("the rebalance does not end");
+        }
+        return oracle.services.stream().filter(service -> !service.removed
+                        && updateState(service).matches("updating|rollback_started"))
+                .findFirst().map(service -> "the update of " + service.name() + " does not end");
+    }
+
+    boolean isPaused(Workload service) {
+        return updateState(service).endsWith("paused");
+    }
+
+    /// Rolls an update back, unless it has done so by itself.
+    void rollBack(Workload service) {
+        log("roll back " + service.name());
+        if (!updateState(service).startsWith("rollback")) {
+            operator.update(service.path(), "&rollback=previous", spec -> spec);
+        }
+    }
+
+    Json.Obj rebalancePlan() {
+        cluster.costs.wholeSwarm = true;
+        Json.Obj plan = operator.read("/swarm/rebalance/plan").asObj();
+        cluster.costs.wholeSwarm = false;
+        return plan;
+    }
+
+    String updateState(Workload service) {
+        return operator.read(service.path()).asObj().obj("UpdateStatus").str("State");
+    }
+
+    void pass(long ms) {
+        operator.pass(ms);
+        oracle.checkDeadlines();
+    }
+
+    <T> T any(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    /// Returns some of the kinds. A seed repeats a few, which shows what accumulates.
+    <T> List<T> some(T[] kinds) {
+        return Stream.generate(() -> any(List.of(kinds))).limit(kinds.length / 3).toList();
+    }
+
+    SimHost anyHost() {
+        return any(cluster.hosts());
+    }
+
+    /// Returns the running containers of a service, in an order that does not depend on ids.
+    List<MaintenanceOracle.Run> runsOf(Workload service) {
+        return oracle.running().stream().filter(run -> run.slot().service == service)
+                .sorted(Comparator.comparing(MaintenanceOracle.Run::toString)).toList();
+    }
+
+    /// Returns a host, mostly one on which a service runs.
+    private SimHost hostOf(Workload service) {
+        return runsOf(service).isEmpty() || random.nextInt(4) == 0 ? anyHost()
+                : any(runsOf(service)).host();
+    }
+
+    void log(String line) {
+        story.add(line);
+    }
+}

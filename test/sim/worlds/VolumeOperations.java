@@ -1,0 +1,267 @@
+package sim.worlds;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import sim.SimHost;
+import sim.SimManager;
+import sim.oracles.RowsOracle;
+import sim.oracles.Violation;
+import swarm.json.Json;
+
+/// What the user of a [VolumeWorld] does. Each operation ends with all hosts up and active, and
+/// with the database and the web server deployed.
+final class VolumeOperations {
+    private static final String VOLUME = "pg15";
+    private static final String WEB = "web";
+    private static final long GIB = 1L << 30;
+    /// Longer than the wait for local data and the probation together.
+    private static final long AWAY_MS = 200_000;
+
+    enum Kind {
+        BACKUP, RENAME, RENAME_WITHOUT_PRUNE, CHANGE_VOLUME, READ_ONLY, CHANGE_MODE, REDEPLOY,
+        REMOVE_VOLUMES, REBALANCE, MOVE, FAILED_MOVE, DRAIN, HOST_AWAY, RESTORE, UPDATE;
+
+        /// Whether the manual allows that a program then runs without its rows.
+        boolean mayPart(boolean pinned) {
+            return this == RENAME_WITHOUT_PRUNE || this == MOVE
+                    || !pinned && (this == DRAIN || this == HOST_AWAY);
+        }
+    }
+
+    private final VolumeWorld world;
+    private final Operator operator;
+    private final RandomGenerator random;
+    /// Without pinning, further replicas of a reader spread to empty volumes.
+    private final int readers;
+    /// The present name of the database's service.
+    private String db = "db0";
+
+    VolumeOperations(VolumeWorld world, RandomGenerator random) {
+        this.world = world;
+        this.operator = world.operator;
+        this.random = random;
+        this.readers = world.pinned ? 1 + random.nextInt(3) : 1;
+    }
+
+    /// Deploys the services in any order, and sometimes fills their volume first.
+    void deploy() {
+        if (random.nextInt(3) == 0) {
+            fill(world.any(world.cluster.hosts()));
+        }
+        createBoth();
+    }
+
+    private void createBoth() {
+        List<Json.Obj> specs = List.of(database(VOLUME, false), web());
+        (random.nextBoolean() ? specs : specs.reversed()).forEach(this::create);
+    }
+
+    private void fill(SimHost host) {
+        host.engine.volumes().create(VOLUME, "", new TreeMap<>());
+        host.wakeAgent();
+        world.oracle.write(host, VOLUME);
+        world.settle();
+    }
+
+    void perform(Kind kind) {
+        switch (kind) {
+            case BACKUP -> backUp();
+            case RENAME, RENAME_WITHOUT_PRUNE -> rename(kind == Kind.RENAME);
+            case CHANGE_VOLUME -> changeVolume();
+            case READ_ONLY -> mountReadOnly();
+            case CHANGE_MODE -> changeMode();
+            case REDEPLOY -> {
+                List.of(db, WEB).forEach(this::remove);
+                createBoth();
+            }
+            case REMOVE_VOLUMES -> removeVolumes();
+            case REBALANCE -> operator.ask("POST", "/swarm/rebalance",
+                    operator.read("/swarm/rebalance/plan").asObj());
+            case MOVE -> moveWithRows();
+            case FAILED_MOVE -> failToMove();
+            case DRAIN -> drain(databaseHost());
+            case HOST_AWAY -> keepAway(databaseHost());
+            case RESTORE -> restore();
+            case UPDATE -> force(world.any(List.of(db, WEB)));
+        }
+    }
+
+    void checkAllRun() {
+        List<String> running =
+                world.oracle.openings().stream().map(RowsOracle.Opening::service).toList();
+        Violation.unless(running.contains(db) && Collections.frequency(running, WEB) == readers,
+                "a replica is missing: " + running);
+    }
+
+    private void backUp() {
+        Json.Obj job = Json.obj().with("ReplicatedJob", Json.obj());
+        String name = "dump" + world.cluster.ms();
+        create(mounting(Users.spec(name, job, "exit 0 20000", "none"), VOLUME,
+                random.nextBoolean()));
+        world.check("BACKUP", false);
+        world.settle();
+        remove(name);
+    }
+
+    /// Names come back, as when a stack file is reverted.
+    private void rename(boolean prune) {
+        if (prune) {
+            remove(db);
+        }
+        db = world.any(Stream.of("db0", "db1", "db2").filter(name -> !name.equals(db)).toList());
+        create(database(VOLUME, false));
+    }
+
+    private void changeVolume() {
+        update(database("pg16", false));
+        world.check("CHANGE_VOLUME", false);
+        if (random.nextBoolean()) {
+            remove(db);
+            create(database(VOLUME, false));
+        } else {
+            update(database(VOLUME, false));
+        }
+    }
+
+    private void mountReadOnly() {
+        update(database(VOLUME, true));
+        world.check("READ_ONLY", false);
+        force(db);
+        world.check("READ_ONLY", false);
+        update(database(VOLUME, false));
+    }
+
+    /// The database is for a while a global service of its host, and the web server one of all.
+    private void changeMode() {
+        Json.Obj global = Json.obj().with("Global", Json.obj());
+        Json.Obj bound = on(databaseHost(), database(VOLUME, false));
+        List.of(db, WEB).forEach(this::remove);
+        create(bound.with("Mode", global));
+        create(web().with("Mode", global));
+        world.settle();
+        world.oracle.writeRows();
+        List.of(db, WEB).forEach(this::remove);
+        createBoth();
+    }
+
+    /// Starts over under a new name.
+    private void removeVolumes() {
+        List.of(db, WEB).forEach(this::remove);
+        world.settle();
+        for (SimHost host : world.cluster.hosts()) {
+            host.engine.volumes().remove(VOLUME);
+            host.wakeAgent();
+            world.oracle.onRemoved(host, VOLUME);
+        }
+        world.settle();
+        db = "db" + world.cluster.ms();
+        deploy();
+    }
+
+    /// Follows the guide: stop the database, copy its volume, move it, and start it.
+    private void moveWithRows() {
+        SimHost to = otherHost();
+        update(database(VOLUME, false).with("Mode", Users.replicas(0)));
+        world.settle();
+        fill(to);
+        operator.ask("POST", movePath(to), Json.obj());
+        update(database(VOLUME, false));
+    }
+
+    /// The move cannot work, because the host is full. Later the host has room.
+    private void failToMove() {
+        SimHost to = otherHost();
+        create(on(to, reserving(Users.spec("ballast", Users.replicas(1), "run", "any"), 8)));
+        world.settle();
+        operator.send("POST", movePath(to), Json.obj());
+        world.settle();
+        remove("ballast");
+    }
+
+    private String movePath(SimHost to) {
+        return "/services/" + db + "/move?slot=1&node=" + to.node.text();
+    }
+
+    private void drain(SimHost host) {
+        operator.updateNode(host, "Availability", new Json.Str("drain"));
+        operator.pass(world.any(List.of(5_000L, 50_000L)));
+        operator.updateNode(host, "Availability", new Json.Str("active"));
+    }
+
+    private void keepAway(SimHost host) {
+        host.kill("power", true);
+        operator.pass(world.any(List.of(20_000L, AWAY_MS)));
+        host.start();
+        operator.pass(AWAY_MS / 2);
+    }
+
+    /// The only manager loses its state directory. With several managers, the leader restarts.
+    private void restore() {
+        SimManager leader = world.cluster.leader().orElseThrow();
+        if (world.cluster.membership.managers.size() == 1) {
+            leader.host.restore(leader.view());
+        } else {
+            leader.host.restart();
+        }
+        operator.pass(AWAY_MS / 2);
+    }
+
+    void force(String service) {
+        operator.update("/services/" + service, "", spec -> RandomSpecs.with(spec,
+                "TaskTemplate.ForceUpdate", Json.Num.of(world.cluster.ms())));
+    }
+
+    void remove(String service) {
+        world.log("remove " + service);
+        operator.ask("DELETE", "/services/" + service, Json.obj());
+    }
+
+    private void create(Json.Obj spec) {
+        world.log("create " + spec.str("Name"));
+        operator.ask("POST", "/services/create", spec);
+    }
+
+    private void update(Json.Obj spec) {
+        operator.update("/services/" + spec.str("Name"), "", _ -> spec);
+    }
+
+    private SimHost databaseHost() {
+        return world.oracle.openings().stream().filter(RowsOracle.Opening::writes).findFirst()
+                .orElseThrow().host();
+    }
+
+    private SimHost otherHost() {
+        return world.any(
+                world.cluster.hosts().stream().filter(host -> host != databaseHost()).toList());
+    }
+
+    private Json.Obj database(String volume, boolean readOnly) {
+        Json.Obj spec = Users.withContainer(Users.spec(db, Users.replicas(1), "stubborn", "any"),
+                "Image", new Json.Str(RowsOracle.DATABASE + ":" + db));
+        return mounting(reserving(spec, 1), volume, readOnly);
+    }
+
+    private Json.Obj web() {
+        return mounting(Users.spec(WEB, Users.replicas(readers), "run", "any"), VOLUME, true);
+    }
+
+    private static Json.Obj mounting(Json.Obj spec, String volume, boolean readOnly) {
+        Json mount = Json.obj().with("Type", "volume").with("Source", volume)
+                .with("Target", "/data").with("ReadOnly", readOnly);
+        return Users.withContainer(spec, "Mounts", new Json.Arr(List.of(mount)));
+    }
+
+    /// A host has 8 GiB.
+    private static Json.Obj reserving(Json.Obj spec, long gib) {
+        return RandomSpecs.with(spec, "TaskTemplate.Resources.Reservations.MemoryBytes",
+                Json.Num.of(gib * GIB));
+    }
+
+    private static Json.Obj on(SimHost host, Json.Obj spec) {
+        return RandomSpecs.with(spec, RandomSpecs.CONSTRAINTS,
+                Json.arr(List.of("node.id==" + host.node.text())));
+    }
+}

@@ -1,0 +1,150 @@
+package sim.worlds;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sim.oracles.RowsOracle;
+import sim.oracles.RowsOracle.Opening;
+import sim.oracles.Violation;
+import swarm.json.Json;
+
+/// A database, a web server that reads its volume and a backup job, under the [VolumeOperations]
+/// of a seed. After each one, every program must have its rows, or `swarm status` must name it
+/// ([RowsOracle]). The operator then types the printed remedies, which must end the problems.
+///
+/// Two of three seeds pin volumes. Even seeds have one manager, which is restored from backups.
+public final class VolumeWorld {
+    private static final int STEPS = 12;
+    /// Longer than an update of these services, or the detection of a lost host.
+    private static final long SETTLE_MS = 15_000;
+    /// More than the remedies that the slots can need.
+    private static final int REMEDIES_MAX = 10;
+    private static final Pattern COMMAND = Pattern.compile("`swarm service ([^`]+)`");
+
+    final ClusterWorld cluster;
+    final Operator operator;
+    final RowsOracle oracle;
+    final boolean pinned;
+    private final SplittableRandom random;
+    private final Story story;
+    private final VolumeOperations operations;
+    /// The number of remedies typed so far.
+    private int remedies;
+
+    /// What `swarm status` says about a service.
+    private record Notice(String service, String cause, String remedy) { }
+
+    private VolumeWorld(long seed) {
+        random = new SplittableRandom(seed);
+        pinned = seed % 3 != 0;
+        cluster = ClusterWorld.steady(seed);
+        if (seed % 2 == 0) {
+            cluster.membership.managers.retainAll(List.of(1));
+        }
+        operator = new Operator(cluster);
+        oracle = new RowsOracle(cluster.hosts());
+        story = new Story(cluster);
+        operations = new VolumeOperations(this, random);
+        cluster.onEngineRun = oracle::checkWriters;
+        cluster.onApplied = story::onApplied;
+    }
+
+    /// Plays a seed and returns a summary. A [Violation] has the story so far.
+    public static String run(long seed) {
+        VolumeWorld world = new VolumeWorld(seed);
+        try {
+            world.play();
+        } catch (RuntimeException e) {
+            Violation told = new Violation(e.getMessage() + world.story.all());
+            told.initCause(e);
+            throw told;
+        }
+        return "remedies " + world.remedies + ", virtual s " + world.cluster.ms() / 1000;
+    }
+
+    private void play() {
+        cluster.begin();
+        cluster.calm = true;
+        cluster.costs.wholeSwarm = true;
+        operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
+                .with("TaskHistoryRetentionLimit", any(List.of(0, 1, 5)))
+                .with("PinVolumes", pinned)));
+        operations.deploy();
+        check("the first deploy", false);
+        for (int step = 0; step < STEPS; step++) {
+            story.beginStep();
+            VolumeOperations.Kind kind = any(List.of(VolumeOperations.Kind.values()));
+            log(kind.name());
+            operations.perform(kind);
+            check(kind.name(), kind.mayPart(pinned));
+        }
+    }
+
+    /// Checks the promise once the swarm is at rest. Unless the operation `mayPart` a program from
+    /// its rows, there must be nothing to tell.
+    void check(String operation, boolean mayPart) {
+        settle();
+        for (int round = 0; ; round++) {
+            List<Notice> notices = notices();
+            for (Opening opening : oracle.lackingRows()) {
+                Violation.unless(!notices.isEmpty(),
+                        "after " + operation + ", nobody is told that " + opening + " lacks rows");
+            }
+            if (notices.isEmpty()) {
+                break;
+            }
+            Violation.unless(mayPart && round < REMEDIES_MAX,
+                    "after " + operation + ", a problem remains: " + notices);
+            follow(notices.getFirst());
+            settle();
+        }
+        operations.checkAllRun();
+        oracle.writeRows();
+        log("at rest: " + oracle.openings());
+    }
+
+    /// Returns the notices about volumes, those about the database first.
+    private List<Notice> notices() {
+        List<Notice> notices = new ArrayList<>();
+        for (Json item : operator.read("/tasks?summary=1").asArr()) {
+            Json.Obj service = item.asObj();
+            List<Json> problems = new ArrayList<>(service.obj("ServiceStatus").arr("Problems"));
+            service.arr("Tasks")
+                    .forEach(task -> problems.addAll(task.asObj().obj("Status").arr("Problems")));
+            problems.stream().map(Json::asObj).forEach(problem -> notices.add(new Notice(
+                    service.obj("Spec").str("Name"), problem.str("Cause"), problem.str("Remedy"))));
+        }
+        notices.removeIf(notice -> !notice.cause.contains("volume"));
+        return notices;
+    }
+
+    /// Types the commands that lead to the data.
+    private void follow(Notice notice) {
+        log("status: " + notice);
+        remedies++;
+        Matcher commands = COMMAND.matcher(notice.remedy.split("To stay")[0]);
+        while (commands.find()) {
+            String[] words = commands.group(1).split("[ .]");
+            switch (words[0]) {
+                case "rm" -> operations.remove(words[1]);
+                case "update" -> operations.force(words[2]);
+                default -> operator.ask("POST", "/services/" + words[1] + "/move?slot=" + words[2]
+                        + "&node=" + words[3], Json.obj());
+            }
+        }
+    }
+
+    void settle() {
+        operator.pass(SETTLE_MS);
+    }
+
+    <T> T any(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    void log(String line) {
+        story.add(line);
+    }
+}
