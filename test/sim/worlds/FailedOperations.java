@@ -45,10 +45,9 @@ final class FailedOperations {
         world.pass(endMs - world.cluster.ms());
     }
 
-    /// Any update runs a job again, resumes a paused update, and ends the avoidance of a node.
+    /// Any update runs a job again, and resumes a paused update.
     private boolean suits(Workload service) {
-        return !service.removed && !service.job() && !service.onePerHost() && !service.paused
-                && !service.wasRejected;
+        return !service.removed && !service.job() && !service.onePerHost() && !service.paused;
     }
 
     private void rebalance(Json.Obj plan) {

@@ -14,6 +14,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Resources;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 
@@ -43,7 +44,10 @@ final class NodeInfo {
     /// Those of them whose replacement has a node, by service.
     private final TreeMap<ServiceId, Integer> leavingOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
-    private final TreeMap<String, Deque<Long>> failures = new TreeMap<>();
+
+    /// The times of recent failures, by service and spec. Unlike the service's version, the spec
+    /// outlasts scaling and a rollback.
+    private final TreeMap<ServiceId, Map<TaskSpec, Deque<Long>>> failures = new TreeMap<>();
 
     NodeInfo(Node node) {
         this.node = node;
@@ -145,8 +149,12 @@ final class NodeInfo {
     ///
     /// Departs: Docker counts a rejection as one failure, and tries the same node five times.
     void failed(Task task, long now) {
-        failures.values().removeIf(times -> times.getLast() <= now - FAILURE_MS);
-        Deque<Long> times = failures.computeIfAbsent(failureKey(task), _ -> new ArrayDeque<>());
+        for (Map<TaskSpec, Deque<Long>> bySpec : failures.values()) {
+            bySpec.values().removeIf(times -> times.getLast() <= now - FAILURE_MS);
+        }
+        failures.values().removeIf(Map::isEmpty);
+        Deque<Long> times = failures.computeIfAbsent(task.serviceId(), _ -> new LinkedHashMap<>())
+                .computeIfAbsent(task.spec(), _ -> new ArrayDeque<>());
         times.addAll(Collections.nCopies(
                 task.state() == TaskState.REJECTED ? FAILURES_MAX : 1, now));
         while (times.size() > FAILURES_KEPT) {
@@ -154,15 +162,13 @@ final class NodeInfo {
         }
     }
 
-    /// Returns the number of recent failures of this service and spec version on the node.
+    /// Returns the number of recent failures of this service and spec on the node.
     int failures(Task task, long now) {
-        return failures.isEmpty() ? 0
-                : (int) failures.getOrDefault(failureKey(task), new ArrayDeque<>()).stream()
-                .filter(time -> time > now - FAILURE_MS).count();
-    }
-
-    private static String failureKey(Task task) {
-        return task.serviceId() + "/" + task.specVersion().index();
+        if (!failures.containsKey(task.serviceId())) {
+            return 0;
+        }
+        return (int) failures.get(task.serviceId()).getOrDefault(task.spec(), new ArrayDeque<>())
+                .stream().filter(time -> time > now - FAILURE_MS).count();
     }
 
     /// Returns the ports that the task binds on its node, as `number/protocol`.

@@ -3,8 +3,10 @@ package swarm.core.scheduler;
 import static swarm.runtime.Deadline.NEVER;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Cluster;
@@ -40,8 +42,8 @@ public final class Scheduler implements ControlLoop {
     private final VolumePlacer byVolumes = new VolumePlacer(placer, nodes);
     private final Replacements replacements = new Replacements(placer, nodes);
     private final Deadlocks deadlocks = new Deadlocks(nodes);
-    /// Single tasks to schedule. Those that may go to any node are passed on to `groups`.
-    private final TreeSet<TaskId> singles = new TreeSet<>();
+    /// Single tasks to schedule, in order. Those that may go to any node are passed on to `groups`.
+    private final SequencedSet<TaskId> singles = new LinkedHashSet<>();
     /// Single tasks that have a verdict and no node yet.
     private final Retries<TaskId> waitingSingles = new Retries<>();
     private final GroupQueue groups = new GroupQueue();
@@ -263,7 +265,7 @@ public final class Scheduler implements ControlLoop {
                         .ifPresent(singles::add);
                 continue;
             }
-            Task task = batch.read(singles.first());
+            Task task = batch.read(singles.getFirst());
             if (!slots.add(SlotRecord.key(task)) || batch.hasClaimedVolumeOf(task)) {
                 return;
             }

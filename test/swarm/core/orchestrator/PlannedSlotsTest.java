@@ -276,6 +276,20 @@ final class PlannedSlotsTest {
         assertEquals(n1, running().getLast().nodeId().orElseThrow());
     }
 
+    @Test void aNodeThatRejectsATaskIsStillAvoidedAfterAFailedUpdate() {
+        start(1, "", "'FailureAction':'rollback'");
+        NodeId n2 = leader.node("n2");
+        leader.rejecting.add(n2);
+        change("\"Replicas\":1", "\"Replicas\":2");
+        run(10);
+        deploy("missing");
+        run(20);
+        assertEquals("rollback_completed", updateState());
+        leader.rejecting.clear();
+        change("\"Replicas\":2", "\"Replicas\":3");
+        assertEquals(n1, newest().nodeId().orElseThrow());
+    }
+
     private NodeId loseTheStartingTaskOfAnUpdate() {
         start(1, NEVER_RESTARTED, START_FIRST);
         NodeId n2 = leader.node("n2");
