@@ -149,6 +149,9 @@ public final class Proxy implements AutoCloseable {
                     tickAt = now + TICK_MS;
                     apply(wanted);
                     udp.expire();
+                    if (isAtRest()) {
+                        selector.select(Proxy::onReady);
+                    }
                 } else {
                     long waitMs = Math.min(tickAt - now, tcp.expire());
                     selector.select(Proxy::onReady, waitMs + 1);
@@ -157,6 +160,17 @@ public final class Proxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot serve published ports: " + e.getMessage(), e);
         }
+    }
+
+    /// Whether only a client or a change can give the thread work: no timeout runs, no socket is
+    /// missing or paused, and none depends on the host's addresses.
+    private boolean isAtRest() {
+        boolean onlyPlainTcp = applied.values().stream().map(Listener::port)
+                .allMatch(port -> !port.udp() && port.subnet().isEmpty());
+        boolean onlyListens = selector.keys().stream()
+                .allMatch(key -> key.isValid() && key.interestOps() == SelectionKey.OP_ACCEPT);
+        boolean upToDate = wanted == applied && !closed;
+        return onlyPlainTcp && onlyListens && upToDate && status.problem().isEmpty();
     }
 
     private static void onReady(SelectionKey key) {
