@@ -76,9 +76,11 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         return node.schedulableAsHome() && works ? NodeState.UP : NodeState.PAUSED;
     }
 
-    /// A node without its engine keeps the current task, but cannot stop a former writer.
+    /// A node without its engine keeps the tasks that it may run, but cannot stop a former writer.
     private boolean isLost(Node node) {
-        return node.down() || !node.reports() && slot.storage(next).hasData() && !hasCurrent(node);
+        boolean runsSlot = hasCurrent(node)
+                || slot.candidate().filter(task -> task.mayStart() && isOn(node, task)).isPresent();
+        return node.down() || !node.reports() && slot.storage(next).hasData() && !runsSlot;
     }
 
     /// A node that comes and goes must not cancel a started replacement with each return.

@@ -129,7 +129,11 @@ final class DataFixture {
 
     /// Changes what `home` reports about its engine.
     void describeEngine(UnaryOperator<Node.Engine> change) {
-        Node node = leader.view.node(home).orElseThrow();
+        describeEngine(leader, home, change);
+    }
+
+    static void describeEngine(LeaderFixture leader, NodeId id, UnaryOperator<Node.Engine> change) {
+        Node node = leader.view.node(id).orElseThrow();
         Node.Description said = node.description();
         leader.write(new Change.Update(node.withDescription(new Node.Description(said.hostname(),
                 said.platform(), said.resources(), change.apply(said.engine()), said.tlsInfo()))));

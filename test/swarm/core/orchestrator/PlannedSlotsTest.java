@@ -262,6 +262,20 @@ final class PlannedSlotsTest {
         assertEquals("new", db.assertRunsOn(db.home).spec().container().image());
     }
 
+    @Test void aStartedSuccessorWithDataOutlastsARestartOfItsEngine() {
+        create(1, "{'Type':'bind','Source':'/srv','Target':'/d'}", "", START_FIRST);
+        change("\"Labels\":\\{", "\"Labels\":{\"swarm.data\":\"shared\"");
+        run(1);
+        NodeId n2 = leader.node("n2");
+        leader.setStatus(n1, Node.Availability.PAUSE);
+        deploy("new");
+        Task successor = newest();
+        leader.report(successor, TaskState.READY);
+        assertEquals(TaskState.RUNNING, leader.current(successor).desiredState());
+        DataFixture.describeEngine(leader, n2, _ -> Node.Engine.in("no answer"));
+        assertEquals(TaskState.RUNNING, leader.current(successor).desiredState());
+    }
+
     @Test void aNodeThatMeetsTheConstraintsAgainIsNotAvoided() {
         String template = "'ContainerSpec':{'Image':'old'},"
                 + "'Placement':{'Constraints':['node.labels.closed!=yes']}";
