@@ -28,7 +28,7 @@ final class JvmFlags {
             -Xms12m -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=28g
             -XX:GCTimeRatio=1 -XX:G1ExpandByPercentOfAvailable=1
             -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=15
-            -XX:TrimNativeHeapInterval=30000 -Xss512k
+            -XX:TrimNativeHeapInterval=30000
             """;
 
     /// Marking begins only above the share of the heap that a collection leaves in use, or it would
