@@ -3,6 +3,7 @@ package swarm.core.api;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.DataWait;
 import swarm.core.model.Node;
 import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
@@ -107,7 +108,8 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         for (Task writer : writers) {
             Optional<Node> node = slot.view().nodeOf(writer);
             if (node.isPresent() && !node.get().reports() && !node.get().drained()) {
-                return Optional.of(dataInUse(writer, node.get(), facts.lostWait().until()));
+                DataWait wait = facts.lostWait(node.get());
+                return Optional.of(dataInUse(writer, node.get(), wait.until()));
             }
         }
         return Optional.empty();

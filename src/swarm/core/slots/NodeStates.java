@@ -62,7 +62,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
 
     private NodeState state(Node node) {
         if (isLost(node)) {
-            boolean over = timers.passed("lost " + node.id(), lostWait().ms());
+            boolean over = timers.passed("lost " + node.id(), lostWait(node).ms());
             return over ? NodeState.GONE : NodeState.DOWN;
         }
         if (node.drained()) {
@@ -91,8 +91,9 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
     }
 
-    /// A task that is never repeated gets the whole wait. After `service move` there is none.
-    DataWait lostWait() {
+    /// A task that is never repeated gets the whole wait. After `service move` there is none for a
+    /// node that is down.
+    DataWait lostWait(Node node) {
         if (slot.storage(next) != Storage.LOCAL) {
             return DataWait.of(slot.service().spec(), Storage.SHARED);
         }
@@ -100,7 +101,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         if (runsOnce() && slot.current().isPresent()) {
             return wait;
         }
-        if (slot.roles().home().moved()) {
+        if (slot.roles().home().moved() && node.down()) {
             return new DataWait("0", 0);
         }
         return wait.ms() < LOCAL_WRITER.ms() ? wait : LOCAL_WRITER;

@@ -75,8 +75,8 @@ public final class SlotFacts {
     }
 
     /// Returns how long a node is down before the slot's tasks there are assumed to have ended.
-    public DataWait lostWait() {
-        return nodes.lostWait();
+    public DataWait lostWait(Node node) {
+        return nodes.lostWait(node);
     }
 
     StoredSlot stored() {

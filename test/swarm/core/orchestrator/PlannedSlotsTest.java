@@ -276,6 +276,18 @@ final class PlannedSlotsTest {
         assertEquals(TaskState.RUNNING, leader.current(successor).desiredState());
     }
 
+    @Test void aMovedSlotWaitsForItsOldTaskWhileThatEngineRestarts() {
+        DataFixture db = new DataFixture("", "");
+        LeaderFixtures.ask(db.leader, "POST", "/services/db/move?slot=1&node=" + db.spare, "");
+        db.leader.report(db.newest(), TaskState.READY);
+        assertTrue(db.leader.current(db.first).shouldStop());
+        db.describeEngine(_ -> Node.Engine.in("no answer"));
+        db.leader.pass(10_000);
+        assertEquals(TaskState.READY, db.newest().desiredState());
+        db.leader.pass(60_000);
+        assertEquals(TaskState.RUNNING, db.newest().desiredState());
+    }
+
     @Test void aNodeThatMeetsTheConstraintsAgainIsNotAvoided() {
         String template = "'ContainerSpec':{'Image':'old'},"
                 + "'Placement':{'Constraints':['node.labels.closed!=yes']}";
