@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.Lab;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,7 +33,7 @@ final class EventLogTest {
         }
     }
 
-    @Test void unreadLinesDoNotBlockAndAreCounted() {
+    @Test void unreadLinesDoNotBlockAndAreCounted() throws IOException {
         Pipe pipe = new Pipe();
         int more = 2 * EventLog.LINES_MAX;
         try (EventLog log = new EventLog(new PrintStream(pipe, true), _ -> { })) {
@@ -40,12 +41,17 @@ final class EventLogTest {
                 log.info("line " + i);
             }
             pipe.read.release();
+            Lab.await("each line is written or counted", () -> accounted(pipe) >= more);
         }
-        List<String> lines = pipe.taken.toString().lines().toList();
-        assertTrue(lines.getFirst().endsWith(" line 0"), lines.getFirst());
-        String missing = lines.stream().filter(line -> line.contains(" log lines were dropped"))
-                .findFirst().orElseThrow();
-        assertEquals(more, lines.size() - 1 + Integer.parseInt(missing.split(" ")[1]));
+        String text = pipe.taken.toString();
+        assertTrue(text.lines().findFirst().orElseThrow().endsWith(" line 0"));
+        assertTrue(text.contains(" log lines were dropped"));
+        assertEquals(more, accounted(pipe));
+    }
+
+    private static int accounted(Pipe pipe) {
+        return pipe.taken.toString().lines().mapToInt(line ->
+                line.contains(" were dropped") ? Integer.parseInt(line.split(" ")[1]) : 1).sum();
     }
 
     @Test void eventsThatOutsidersCauseAreRateLimited() {
