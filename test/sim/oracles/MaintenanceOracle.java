@@ -228,7 +228,7 @@ public final class MaintenanceOracle {
         ExpectedSlot slot = run.slot;
         note(run, "starts");
         checkDeadlines();
-        boolean endIsUnknown = slot.lost && slot.service.restarts();
+        boolean endIsUnknown = slot.lost && (slot.service.restarts() || returnsWithHost(slot));
         Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
                 run + " runs again after it has finished");
         Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
@@ -323,12 +323,15 @@ public final class MaintenanceOracle {
             return;
         }
         slot.mayStayOutdated |= slot.updated;
-        boolean returnsWithHost = slot.service.global() && !slot.service.job();
-        if (returnsWithHost || slot.replaced.contains(run.container.name())) {
+        if (returnsWithHost(slot) || slot.replaced.contains(run.container.name())) {
             slot.mayFinish();
         } else {
             slot.runs = Runs.NEVER;
         }
+    }
+
+    private static boolean returnsWithHost(ExpectedSlot slot) {
+        return slot.service.global() && !slot.service.job();
     }
 
     private void end(Run run, String verb) {
