@@ -288,6 +288,19 @@ final class PlannedSlotsTest {
         assertEquals(TaskState.RUNNING, db.newest().desiredState());
     }
 
+    @Test void anUpdateDoesNotStopTheReplacementOfALostTaskWhileItStarts() {
+        start(1, "", PAUSE);
+        leader.node("n2");
+        leader.setStatus(n1, Node.State.DOWN);
+        Task replacement = newest();
+        leader.report(replacement, TaskState.STARTING);
+        deploy("missing");
+        leader.report(replacement, TaskState.RUNNING);
+        run(20);
+        assertEquals("paused", updateState());
+        assertEquals(replacement.id(), running().getFirst().id());
+    }
+
     @Test void aNodeThatMeetsTheConstraintsAgainIsNotAvoided() {
         String template = "'ContainerSpec':{'Image':'old'},"
                 + "'Placement':{'Constraints':['node.labels.closed!=yes']}";
