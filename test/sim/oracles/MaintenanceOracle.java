@@ -312,6 +312,10 @@ public final class MaintenanceOracle {
     /// global service may return with the host.
     private void onInterruption(Run run) {
         ExpectedSlot slot = run.slot;
+        if (!slot.service.restarts() && run.current() && slot.isAwayOn(run.host)) {
+            // The home is back before the new task has taken over. The update pauses.
+            slot.mayStayOutdated |= slot.updated;
+        }
         if (slot.service.restarts() || !run.isDisplaced()) {
             return;
         }

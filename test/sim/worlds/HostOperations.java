@@ -66,12 +66,13 @@ final class HostOperations {
         meanwhile = Optional.empty();
     }
 
-    /// The user acts well before or after a lost leader is declared down. That moment follows an
+    /// The user does not act while a lost leader is being declared down. That moment follows an
     /// election, and so differs a little between the worlds.
     private void stayAway(long ms) {
         long backAt = cluster.ms() + ms;
         if (ms > 2 * MaintenanceOracle.REACTION_MS + DOWN_MS) {
-            world.pass(world.any(List.of(2_200L, ms - 1_100)));
+            long lateMs = ms - 2_000 > DOWN_MS + ELECTION_MS ? ms - 2_000 : 2_200;
+            world.pass(world.any(List.of(2_200L, lateMs)));
             act();
         }
         world.pass(backAt - cluster.ms());
