@@ -89,6 +89,8 @@ public final class MaintenanceOracle {
     private final TreeMap<String, Run> running = new TreeMap<>();
     /// The names of the containers whose tasks were shut down since the last rest.
     private final TreeSet<String> shutDown = new TreeSet<>();
+    /// The runs since then that began only because the order to stop was still on its way.
+    public final List<Run> startedLate = new ArrayList<>();
     /// The exceptions of the present operations, for containers that start later.
     private final List<Allowance> exceptions = new ArrayList<>();
 
@@ -227,6 +229,9 @@ public final class MaintenanceOracle {
     private void onStart(Run run) {
         ExpectedSlot slot = run.slot;
         note(run, "starts");
+        if (shutDown.contains(run.container.name())) {
+            startedLate.add(run);
+        }
         checkDeadlines();
         boolean endIsUnknown = slot.lost && (slot.service.restarts() || returnsWithHost(slot));
         Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
@@ -402,6 +407,7 @@ public final class MaintenanceOracle {
         slots.removeIf(slot -> slot.service.removed);
         slots.forEach(ExpectedSlot::onRest);
         shutDown.clear();
+        startedLate.clear();
         exceptions.clear();
         events.clear();
     }

@@ -147,6 +147,7 @@ public final class MaintenanceWorld {
             throw told;
         }
         List<Decision> decisions = oracle.events.stream()
+                .filter(event -> !oracle.startedLate.contains(event.run()))
                 .map(event -> new Decision(event.text(), event.atMs() - beganMs)).toList();
         oracle.onRest();
         return decisions;
