@@ -25,6 +25,10 @@ record Container(boolean isNew, NodeId node, Stage stage, Program program, int r
         return program == Program.ALIVE;
     }
 
+    boolean hasExited() {
+        return program == Program.EXIT_0 || program == Program.EXIT_1;
+    }
+
     Container at(Stage next) {
         return new Container(isNew, node, next, program, restarts);
     }

@@ -194,9 +194,17 @@ final class Events {
                 w -> w.candidate = w.candidate.on(node).at(Stage.PREPARING));
         add(Kind.WORK, "the old task on " + node + " ends",
                 w -> w.leftover(node) != Stage.ABSENT && w.reports(node),
-                w -> w.setLeftover(node, Stage.ABSENT));
+                w -> reportEnd(node, w));
         add(Kind.SLOW_STOP, "the old task on " + node + " is overdue",
                 w -> w.leftover(node) == Stage.RUNNING, w -> w.setLeftover(node, Stage.OVERDUE));
+    }
+
+    private static void reportEnd(NodeId node, World w) {
+        w.setLeftover(node, Stage.ABSENT);
+        if (node.equals(w.former.node())) {
+            w.former = w.former.at(w.former.trueStage());
+            new Promises(w).onLateReport(w.former);
+        }
     }
 
     /// A new leader begins a wait again: a node also goes from GONE to DOWN, and drains again.

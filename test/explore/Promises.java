@@ -124,6 +124,13 @@ final class Promises {
         }
     }
 
+    /// Handles the exit of a program that was shut down before the leader knew of it.
+    void onLateReport(Container task) {
+        if (hasSucceeded(task) || own.runsOnce()) {
+            endWork(task);
+        }
+    }
+
     private boolean hasSucceeded(Container task) {
         return task.is(Stage.COMPLETE) && world.policy(task).restart() != Condition.ANY;
     }

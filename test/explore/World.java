@@ -42,6 +42,8 @@ final class World {
     Policy other;
     Container current = Container.NONE;
     Container candidate = Container.NONE;
+    /// The last current task of a vacant slot, if it has exited by itself.
+    Container former = Container.NONE;
     /// For each node, the stage of a task that was shut down. It runs until it reports its end.
     List<Stage> leftovers;
     List<NodeState> states;
@@ -67,6 +69,7 @@ final class World {
         other = from.other;
         current = from.current;
         candidate = from.candidate;
+        former = from.former;
         leftovers = from.leftovers;
         states = from.states;
         wanted = from.wanted;
@@ -76,9 +79,9 @@ final class World {
 
     /// Returns the values that tell this world from others. No field may be missing.
     Object[] parts() {
-        return new Object[] {slot, own, other, current, candidate, leftovers, states, wanted, held,
-                homeWaitOver, ledger.work, ledger.otherWork, ledger.failures, ledger.delayed,
-                ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved};
+        return new Object[] {slot, own, other, current, candidate, former, leftovers, states,
+                wanted, held, homeWaitOver, ledger.work, ledger.otherWork, ledger.failures,
+                ledger.delayed, ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved};
     }
 
     List<NodeId> nodes() {
@@ -141,7 +144,8 @@ final class World {
         Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
         return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
                 own, stored.changesVersion() ? other : own, current.facts(), candidate.facts(),
-                stopping, nodes, homeWaitOver);
+                former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(), stopping, nodes,
+                homeWaitOver);
     }
 
     /// Takes the planner's next step, as the leader would. A start has the given result.
@@ -158,6 +162,10 @@ final class World {
         if (current.exists() && !CURRENT.equals(nextCurrent)) {
             promises.onCurrentShutDown();
             shutDown(current);
+            former = current.hasExited() ? current.withRestarts(0) : Container.NONE;
+        }
+        if (nextCurrent != null || step == Step.RESET) {
+            former = Container.NONE;
         }
         if (candidate.exists() && !CANDIDATE.equals(nextCurrent)
                 && !CANDIDATE.equals(nextCandidate)) {
@@ -203,9 +211,9 @@ final class World {
 
     private void exchangeVersions() {
         Promises.check(!slot.hasTurn() && !candidate.exists(), "an update is done twice");
-        Policy former = own;
+        Policy previous = own;
         own = other;
-        other = former;
+        other = previous;
         held = false;
         current = current.asNew(current.exists() && !current.isNew());
     }

@@ -28,8 +28,6 @@ import swarm.core.model.TaskState;
 public final class MaintenanceOracle {
     /// A working swarm reacts to an event within this time.
     public static final long REACTION_MS = 1_000;
-    /// The managers hear of a container's end within this time.
-    private static final long REPORT_MS = 50;
 
     /// One run of a container.
     public record Run(ExpectedSlot slot, SimHost host, Container container) {
@@ -155,9 +153,7 @@ public final class MaintenanceOracle {
     /// Notes where a slot's next container is to start. The first permission gives it its home.
     public void onTask(Task task) {
         if (task.shouldStop()) {
-            if (shutDown.add(task.containerName()) && task.state() == TaskState.RUNNING) {
-                onStopOrdered(task.containerName());
-            }
+            shutDown.add(task.containerName());
             return;
         }
         if (task.state().after(TaskState.STARTING) || running.containsKey(task.containerName())) {
@@ -172,18 +168,6 @@ public final class MaintenanceOracle {
             }
             renewExceptions();
         });
-    }
-
-    /// A program may complete in the moment in which its host is drained. If the report of its end
-    /// and the order to stop cross, either may count.
-    private void onStopOrdered(String container) {
-        for (Event event : events) {
-            boolean crosses = event.verb.equals("completes") && world.ms() < event.atMs + REPORT_MS
-                    && event.run.container.name().equals(container);
-            if (crosses && event.run.isDisplaced() && event.run.slot.service.restarts()) {
-                event.run.slot.runs = Runs.MAY;
-            }
-        }
     }
 
     /// Lets the program of a container fail. One that is being stopped uses up no attempt.
@@ -233,7 +217,7 @@ public final class MaintenanceOracle {
             startedLate.add(run);
         }
         checkDeadlines();
-        boolean endIsUnknown = slot.lost && (slot.service.restarts() || returnsWithHost(slot));
+        boolean endIsUnknown = slot.lost && slot.service.restarts();
         Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
                 run + " runs again after it has finished");
         Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");

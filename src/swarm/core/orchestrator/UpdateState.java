@@ -53,8 +53,8 @@ enum UpdateState {
 
     private static UpdateState beforeTurn(SlotState slot) {
         // A turn would drop the started task, perhaps for one that cannot run.
-        boolean replacementStarts = slot.candidate()
-                .filter(task -> task.mayStart() && !task.state().terminal()).isPresent();
+        boolean replacementStarts = slot.startedCandidate()
+                .filter(task -> !task.state().terminal()).isPresent();
         if (replacementStarts && !slot.service().rollingBack()) {
             return MONITORED;
         }

@@ -46,6 +46,7 @@ public final class Planner {
     private final Policy next;
     private final Task current;
     private final Task candidate;
+    private final Task former;
 
     public Planner(StoredSlot slot, Facts facts) {
         this.slot = slot;
@@ -55,6 +56,7 @@ public final class Planner {
         this.next = facts.next();
         this.current = facts.current();
         this.candidate = facts.candidate();
+        this.former = facts.former();
     }
 
     /// Returns the action of the first rule that fits. After a step the caller asks again.
@@ -76,6 +78,9 @@ public final class Planner {
         }
         if (current.stage().endedByItself()) {
             return applyRestartPolicy();
+        }
+        if (formerEndedBeforeItsStop()) {
+            return former.is(Stage.COMPLETE) ? Step.COMPLETE : Step.GIVE_UP;
         }
         if (current.is(Stage.INTERRUPTED)) {
             return stopCurrent();
@@ -104,6 +109,14 @@ public final class Planner {
         }
         boolean attemptsUsedUp = own.limitsAttempts() && slot.attempts() >= own.maxAttempts();
         return own.runsOnce() || attemptsUsedUp ? Step.GIVE_UP : Step.RESTART;
+    }
+
+    /// A result may arrive after the order to stop. It still counts if no successor has started.
+    private boolean formerEndedBeforeItsStop() {
+        if (slot.phase() == Roles.Phase.COMPLETED || slot.phase() == Roles.Phase.GIVEN_UP) {
+            return false;
+        }
+        return hasDoneTheWork(former, own) || former.is(Stage.FAILED) && own.runsOnce();
     }
 
     private static boolean hasDoneTheWork(Task task, Policy policy) {

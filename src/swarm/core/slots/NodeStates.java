@@ -79,7 +79,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// A node without its engine keeps the tasks that it may run, but cannot stop a former writer.
     private boolean isLost(Node node) {
         boolean runsSlot = hasCurrent(node)
-                || slot.candidate().filter(task -> task.mayStart() && isOn(node, task)).isPresent();
+                || slot.startedCandidate().filter(task -> isOn(node, task)).isPresent();
         return node.down() || !node.reports() && slot.storage(next).hasData() && !runsSlot;
     }
 
@@ -87,7 +87,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     private boolean isUnstableAndReplaced(Node node) {
         boolean unstable = node.status().state() == Node.State.UNKNOWN;
         boolean startedElsewhere =
-                slot.candidate().filter(task -> task.mayStart() && !isOn(node, task)).isPresent();
+                slot.startedCandidate().filter(task -> !isOn(node, task)).isPresent();
         return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
     }
 

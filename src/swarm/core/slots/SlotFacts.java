@@ -94,7 +94,7 @@ public final class SlotFacts {
         return new Facts(demands, policy(own, data(own), states.keySet()),
                 policy(next, nextData(), states.keySet()),
                 slot.current().map(this::inRole).orElse(Facts.Task.ABSENT),
-                slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT),
+                slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT), former(),
                 stopping.stream().map(this::asStopping).toList(), states,
                 slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
     }
@@ -138,6 +138,14 @@ public final class SlotFacts {
 
     private Facts.Task inRole(Task task) {
         return new Facts.Task(stage(task), task.nodeId());
+    }
+
+    private Facts.Task former() {
+        Optional<Task> last = slot.last();
+        if (slot.current().isPresent() || last.isEmpty() || !last.get().state().terminal()) {
+            return Facts.Task.ABSENT;
+        }
+        return inRole(last.get());
     }
 
     private Stage stage(Task task) {

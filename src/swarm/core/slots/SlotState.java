@@ -71,6 +71,11 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return task(roles.candidate().map(Roles.Candidate::task));
     }
 
+    /// Returns the candidate if it is allowed to start, so that its program may run.
+    public Optional<Task> startedCandidate() {
+        return candidate().filter(Task::mayStart);
+    }
+
     /// Returns the current task, or else the last one that was current in the slot's version.
     public Optional<Task> last() {
         return task(roles.own().task());

@@ -7,7 +7,6 @@ import swarm.core.model.Placement;
 import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
-import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateProgress.Stage;
@@ -109,7 +108,7 @@ final class SpecChange {
         if (!slot.service().updatePaused() || !slot.roles().isAt(Stage.TURN)) {
             return false;
         }
-        boolean started = slot.candidate().filter(Task::mayStart).isPresent();
+        boolean started = slot.startedCandidate().isPresent();
         return slot.isOutdated() && slot.current().isPresent() && !started;
     }
 

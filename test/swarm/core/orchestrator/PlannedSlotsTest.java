@@ -38,6 +38,29 @@ final class PlannedSlotsTest {
         assertEquals(List.of(), images());
     }
 
+    @Test void workThatCompletesAsItsNodeIsDrainedIsNotRepeated() {
+        endInADrain(TaskState.COMPLETE);
+        assertEquals(List.of(), images());
+        deploy("new");
+        run(10);
+        assertEquals(List.of("new"), images());
+    }
+
+    @Test void workThatFailsAsItsNodeIsDrainedIsTriedAgain() {
+        endInADrain(TaskState.FAILED);
+        assertEquals(List.of("old"), images());
+    }
+
+    private void endInADrain(TaskState end) {
+        start(1, "'Condition':'on-failure'", PAUSE);
+        Task task = newest();
+        leader.node("n2");
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        assertTrue(leader.current(task).shouldStop());
+        leader.report(task, end);
+        run(60);
+    }
+
     @Test void aCrashedTaskIsReplacedAfterFailedRebalances() {
         start(2, "'MaxAttempts':1", PAUSE);
         NodeId n2 = leader.node("n2");
