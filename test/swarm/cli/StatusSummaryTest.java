@@ -80,6 +80,8 @@ class StatusSummaryTest {
         leader.write(new Change.TaskUpdate(first.withStatus(first.status()
                 .ended(new ScriptedEnvironment("world.json").now(), TaskState.FAILED, "255")
                 .withProblem(Problem.Kind.INTERRUPTED.of("255")))));
+        String shown = status(false, "status");
+        assertTrue(shown.contains("ended when its host or engine stopped"), shown);
         leader.runAgents();
         assertCheck(0);
     }

@@ -237,7 +237,7 @@ final class StatusProblems {
         }
         return ReportedProblems.ofTask(service, failed.get(), Kind.OUT_OF_MEMORY)
                 .map(Problem::remedy)
-                .orElse("Run `swarm service " + command(failed.get()) + service + "`.");
+                .orElse("Run `swarm service " + command(service, failed.get()) + service + "`.");
     }
 
     /// Reports the slots that have left their data or wait for it, by the node that has the data.
@@ -290,19 +290,32 @@ final class StatusProblems {
         String node = names.getOrDefault(task.str("NodeID"), task.str("NodeID"));
         String error = error(task);
         String state = task.obj("Status").str("State");
-        return (task.num("Slot") > 0 ? service + "." + task.num("Slot") : "A task")
-                + (node.isEmpty() ? "" : " on " + node) + (state.equals("failed") ? " " : " is ")
+        String subject = (task.num("Slot") > 0 ? service + "." + task.num("Slot") : "A task")
+                + (node.isEmpty() ? "" : " on " + node);
+        if (wasInterrupted(service, task)) {
+            return subject + " ended when its host or engine stopped";
+        }
+        return subject + (state.equals("failed") ? " " : " is ")
                 + state + ": " + error.substring(0, Math.min(error.length(), REASON_MAX))
                 + (error.length() > REASON_MAX ? "…" : "")
                 + ReportedProblems.ofTask(service, task, Kind.OUT_OF_MEMORY)
                         .map(_ -> ", killed for lack of memory").orElse("");
     }
 
-    /// Returns the command that shows more: the output if the program ran, otherwise the errors in
-    /// full. A task without a node does not fit on any.
-    private static String command(Json.Obj task) {
-        return task.str("NodeID").isEmpty() ? "inspect --pretty "
-                : task.obj("Status").obj("ContainerStatus").num("ExitCode") != 0
-                ? "logs --tail 20 " : "ps --no-trunc ";
+    /// Returns the command that shows more: the output if the program has failed, otherwise the
+    /// errors in full. A task without a node does not fit on any.
+    private static String command(String service, Json.Obj task) {
+        if (task.str("NodeID").isEmpty()) {
+            return "inspect --pretty ";
+        }
+        boolean exitedWithError = task.obj("Status").obj("ContainerStatus").num("ExitCode") != 0;
+        return exitedWithError && !wasInterrupted(service, task) ? "logs --tail 20 "
+                : "ps --no-trunc ";
+    }
+
+    /// Returns whether the host has ended the task, so that its exit code means nothing.
+    private static boolean wasInterrupted(String service, Json.Obj task) {
+        return task.obj("Status").str("State").equals("failed")
+                && ReportedProblems.ofTask(service, task, Kind.INTERRUPTED).isPresent();
     }
 }
