@@ -52,7 +52,8 @@ final class Connection {
     void close(boolean byDialer) {
         (byDialer ? toDialer : toListener).readClosed = true;
         Pipe out = byDialer ? toListener : toDialer;
-        out.send(byDialer ? onEndAtListener : onEndAtDialer);
+        // The other end may set its handler only when the earlier messages arrive.
+        out.send(() -> (byDialer ? onEndAtListener : onEndAtDialer).run());
         out.writeClosed = true;
         world.network.remove(this);
     }

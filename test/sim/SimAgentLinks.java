@@ -22,9 +22,12 @@ final class SimAgentLinks {
     /// Accepts the connection of an agent. `hear` runs at the agent's end for each message to it.
     void register(AgentId agent, Connection connection, Consumer<AgentMessage.ToAgent> receiver) {
         OpenLink link = new OpenLink(connection, receiver);
-        links.put(agent, link);
+        Optional<OpenLink> replaced = Optional.ofNullable(links.put(agent, link));
         connection.onEndAtListener = () -> {
-            links.remove(agent, link);
+            // An outdated connection may arrive last. As in the daemon, the agent must dial again.
+            if (links.remove(agent, link)) {
+                replaced.ifPresent(older -> older.connection.close(false));
+            }
             if (!links.containsKey(agent)) {
                 manager.put(new ManagerInput.AgentDisconnected(agent));
             }
