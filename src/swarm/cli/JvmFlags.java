@@ -7,6 +7,7 @@ import java.util.List;
 ///
 /// The flags only tune the JVM, so a JDK that does not know one of them ignores it.
 final class JvmFlags {
+    /// With its counters, the JVM would keep writing to a file in /tmp, and leave it after a crash.
     private static final String GENERAL = """
             -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:-UsePerfData
             """;
