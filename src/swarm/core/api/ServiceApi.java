@@ -2,9 +2,11 @@ package swarm.core.api;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
@@ -61,14 +63,17 @@ final class ServiceApi {
                 .filter(task -> task.jobIteration().equals(iteration)).toList();
         long running = tasks.stream().filter(task ->
                 task.state() == TaskState.RUNNING && heard(view, task)).count();
-        long completed = tasks.stream().filter(task -> iteration.isPresent()
-                && task.state() == TaskState.COMPLETE).count();
+        Predicate<Task> isDone =
+                task -> iteration.isPresent() && task.state() == TaskState.COMPLETE;
+        // A lost task may complete, and its replacement too.
+        long completed = tasks.stream().filter(isDone).map(Slot::of).distinct().count();
         TaskState goal = iteration.isPresent() ? TaskState.COMPLETE : TaskState.RUNNING;
         long desired = switch (service.spec().modeOrReplicated()) {
             case ServiceMode.Replicated replicated -> replicated.replicas().orElse(1L);
             case ServiceMode.ReplicatedJob job -> job.maxConcurrent().orElse(1L);
             case ServiceMode.Global _, ServiceMode.GlobalJob _ -> tasks.stream()
-                    .filter(task -> ShownTask.desiredState(view, task) == goal).count() - completed;
+                    .filter(isDone.negate())
+                    .filter(task -> ShownTask.desiredState(view, task) == goal).count();
         };
         return Json.obj().with("RunningTasks", running).with("DesiredTasks", desired)
                 .with("CompletedTasks", completed);

@@ -18,6 +18,7 @@ import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
+import swarm.json.Json;
 
 /// Jobs run to completion. (swarmkit manager/orchestrator/jobs)
 final class JobLoopTest {
@@ -205,5 +206,34 @@ final class JobLoopTest {
         leader.runAgents();
         leader.pass(1_000);
         assertEquals(List.of(), leader.tasks(JOB));
+    }
+
+    /// Docker's client lists no service at all if one has a negative count.
+    @Test void lateResultOfAGlobalJobCountsAsCompleted() {
+        job("'GlobalJob':{}", "");
+        List<Task> tasks = running();
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        tasks.forEach(task -> leader.report(task, TaskState.COMPLETE));
+        leader.setStatus(n1, Node.Availability.ACTIVE);
+        leader.runAgents();
+        assertEquals(0, status().num("DesiredTasks"));
+        assertEquals(2, status().num("CompletedTasks"));
+    }
+
+    @Test void lostTaskAndItsReplacementAreOneCompletion() {
+        job("'ReplicatedJob':{'MaxConcurrent':1,'TotalCompletions':2}", "");
+        Task lost = running().getFirst();
+        leader.setStatus(lost.nodeId().orElseThrow(), Node.State.DOWN);
+        leader.pass(60_000);
+        leader.runAgents();
+        assertEquals(2, running().size());
+        running().forEach(task -> leader.report(task, TaskState.COMPLETE));
+        assertEquals(1, status().num("CompletedTasks"));
+    }
+
+    private Json.Obj status() {
+        Json services = Json.parseOrNull(
+                LeaderFixtures.ask(leader, "GET", "/services?status=true", "").body());
+        return services.asArr().getFirst().asObj().obj("ServiceStatus");
     }
 }
