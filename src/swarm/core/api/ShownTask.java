@@ -19,6 +19,9 @@ final class ShownTask {
     /// Returns the desired state that clients see. Every task is stored as READY until it may
     /// start. Docker shows that only during a restart delay, and if an old task stops first.
     static TaskState desiredState(View view, Task task) {
+        if (hasCompletedJobLate(view, task)) {
+            return TaskState.COMPLETE;
+        }
         if (task.desiredState() != TaskState.READY) {
             return task.desiredState();
         }
@@ -27,6 +30,14 @@ final class ShownTask {
             return TaskState.READY;
         }
         return task.jobIteration().isPresent() ? TaskState.COMPLETE : TaskState.RUNNING;
+    }
+
+    /// A client that waits for a job must also count a result that came after the order to stop.
+    private static boolean hasCompletedJobLate(View view, Task task) {
+        boolean late = task.jobIteration().isPresent() && task.state() == TaskState.COMPLETE
+                && task.desiredState() == TaskState.SHUTDOWN;
+        return late && slot(view, task).flatMap(SlotState::last).map(Task::id)
+                .equals(Optional.of(task.id()));
     }
 
     private static boolean isHeldBack(SlotState slot) {

@@ -218,6 +218,9 @@ final class JobLoopTest {
         leader.runAgents();
         assertEquals(0, status().num("DesiredTasks"));
         assertEquals(2, status().num("CompletedTasks"));
+        for (Json task : get("/tasks").asArr()) {
+            assertEquals("complete", task.asObj().str("DesiredState"));
+        }
     }
 
     @Test void lostTaskAndItsReplacementAreOneCompletion() {
@@ -232,8 +235,10 @@ final class JobLoopTest {
     }
 
     private Json.Obj status() {
-        Json services = Json.parseOrNull(
-                LeaderFixtures.ask(leader, "GET", "/services?status=true", "").body());
-        return services.asArr().getFirst().asObj().obj("ServiceStatus");
+        return get("/services?status=true").asArr().getFirst().asObj().obj("ServiceStatus");
+    }
+
+    private Json get(String target) {
+        return Json.parseOrNull(LeaderFixtures.ask(leader, "GET", target, "").body());
     }
 }
