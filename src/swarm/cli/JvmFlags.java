@@ -9,7 +9,7 @@ import java.util.List;
 final class JvmFlags {
     /// With its counters, the JVM would keep writing to a file in /tmp, and leave it after a crash.
     private static final String GENERAL = """
-            -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:-UsePerfData
+            -XX:+IgnoreUnrecognizedVMOptions -XX:-UsePerfData
             """;
 
     /// G1 collects old objects while the daemon runs, also for the `IdleCollector`. The serial
@@ -22,20 +22,12 @@ final class JvmFlags {
             """;
 
     /// A small heap that grows if needed and shrinks again. With its usual goal for the time in
-    /// pauses, G1 grows the heap of a busy leader to ten times what it needs. With its usual steps,
-    /// the heap grows faster than the garbage, which is then never collected. A heap above the
+    /// pauses, G1 grows the heap of a busy leader to ten times what it needs. A heap above the
     /// limit would have no compressed pointers, which the class cache needs.
     private static final String MEMORY = """
             -Xms12m -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=28g
-            -XX:GCTimeRatio=1 -XX:G1ExpandByPercentOfAvailable=1
-            -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=15
+            -XX:GCTimeRatio=1 -XX:MaxHeapFreeRatio=40 -XX:MinHeapFreeRatio=15
             -XX:TrimNativeHeapInterval=30000
-            """;
-
-    /// Marking begins only above the share of the heap that a collection leaves in use, or it would
-    /// never end. `G1IHOP` is the name of that share from JDK 27.
-    private static final String MARKING = """
-            -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1IHOP=70
             """;
 
     /// The slow compiler waits five times as long as usual: it would work on code that only the
@@ -47,7 +39,7 @@ final class JvmFlags {
             """;
 
     static final List<String> DAEMON =
-            List.of((GENERAL + COLLECTOR + MEMORY + MARKING + COMPILER).split("\\s+"));
+            List.of((GENERAL + COLLECTOR + MEMORY + COMPILER).split("\\s+"));
 
     private JvmFlags() { }
 }

@@ -47,8 +47,7 @@ class DaemonFlagsTest {
         List<String> unknown = JvmFlags.DAEMON.stream().filter(flag -> flag.startsWith("-XX:"))
                 .map(flag -> flag.replaceAll("^-XX:[+-]?|=.*", ""))
                 .filter(name -> !known.contains(" " + name + " ")).toList();
-        boolean renamed = Runtime.version().feature() >= 27;
-        assertEquals(List.of(renamed ? "InitiatingHeapOccupancyPercent" : "G1IHOP"), unknown);
+        assertEquals(List.of(), unknown);
     }
 
     @Test
