@@ -10,7 +10,6 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
-import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -36,7 +35,8 @@ import swarm.runtime.Invariant;
 /// ... RUNNING   SHUTDOWN   the task should stop, and its container does not run
 /// ```
 ///
-/// The dots include all earlier states. A new run begins in PREPARING, with a new container, if:
+/// The dots include all earlier states. A task that can finish, and ends before the agent stops it,
+/// keeps its result. A new run begins in PREPARING, with a new container, if:
 /// - the task has ended, no manager answers, and [LocalRestarts] allows it;
 /// - the container has not run, and it or its files, image, network or ports are lost.
 ///
@@ -112,6 +112,7 @@ final class TaskMachine {
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
         run.onRecorded(state());
+        run.onRestored(task);
     }
 
     /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
@@ -149,7 +150,7 @@ final class TaskMachine {
         }
         if (observed.isStale()) {
             String container = observed.id().orElse(task.containerName());
-            return Optional.of(new EngineCall.Inspect(container, mayHaveFinished()));
+            return Optional.of(new EngineCall.Inspect(container, needsExitCode()));
         }
         if (servesLastClients(now)) {
             return Optional.empty();
@@ -304,15 +305,9 @@ final class TaskMachine {
         return settled() && (observed.alive() || boot.confirmed() && !awaitsResult);
     }
 
-    /// Whether the program may have done work that must not be repeated.
-    private boolean mayHaveFinished() {
-        return run.mayHaveRun() && canFinish() && !mustEnd();
-    }
-
-    /// Whether an exit with 0 is the end of the task's slot.
-    private boolean canFinish() {
-        return task.jobIteration().isPresent()
-                || task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+    /// Whether the exit code is needed even if the container was removed.
+    private boolean needsExitCode() {
+        return run.mayHaveFinished(task) && !forgotten && !state().terminal();
     }
 
     private boolean servesLastClients(long now) {
@@ -414,7 +409,7 @@ final class TaskMachine {
     /// Whether a status must be saved before the next call, so that the task is not repeated.
     boolean mustRemember(TaskStatus status) {
         return status.state() == TaskState.COMPLETE
-                || status.state() == TaskState.STARTING && canFinish();
+                || status.state() == TaskState.STARTING && task.canFinish();
     }
 
     /// Requests an inspection, because the container has changed or may have.

@@ -32,6 +32,9 @@ final class TaskRun {
     /// be replaced unnoticed. A start and a recorded state set it, a refused start clears it, and
     /// an inspection decides it.
     private boolean mayHaveRun;
+    /// False while it is certain that no agent has stopped the program. Only then is an exit with 0
+    /// a result: many programs exit like that when they are asked to stop.
+    private boolean mayHaveBeenStopped;
 
     TaskRun(ObservedContainer container, TaskBoot boot) {
         this.container = container;
@@ -40,7 +43,9 @@ final class TaskRun {
 
     /// Returns the task's next status; empty if it must wait. `inspected`: `container` is current.
     Optional<TaskStatus> nextStatus(Task task, TaskStatus status, boolean inspected, Instant now) {
-        if (task.shouldStop() && !status.state().terminal()) {
+        boolean hasResult =
+                status.state().after(TaskState.READY) && container.ended() && mayHaveFinished(task);
+        if (task.shouldStop() && !status.state().terminal() && !hasResult) {
             return inspected && !container.alive() ? Optional.of(shutDown(task, status, now))
                     : Optional.empty();
         }
@@ -78,14 +83,25 @@ final class TaskRun {
         return mayHaveRun;
     }
 
+    /// Returns whether the program may have done work that must not be repeated.
+    boolean mayHaveFinished(Task task) {
+        return task.canFinish() && mayHaveRun && !mayHaveBeenStopped;
+    }
+
+    /// Takes an assignment on which an earlier process of the agent may have acted.
+    void onRestored(Task task) {
+        mayHaveBeenStopped = task.shouldStop();
+    }
+
     /// Takes a state that an earlier process of the agent has saved, or reported to a manager.
     void onRecorded(TaskState state) {
         mayHaveRun |= state.after(TaskState.READY);
     }
 
-    /// Takes a call as it is made, because a start may succeed without an answer.
+    /// Takes a call as it is made, because it may succeed without an answer.
     void onCallStarted(EngineCall call) {
         mayHaveRun |= call instanceof EngineCall.Start;
+        mayHaveBeenStopped |= call instanceof EngineCall.Stop;
     }
 
     void onStartFailed(String error) {

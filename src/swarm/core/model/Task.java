@@ -146,6 +146,12 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return nodeId.isPresent() && state().after(TaskState.PENDING) && !state().terminal();
     }
 
+    /// Returns whether an exit with 0 is the end of the task's slot.
+    public boolean canFinish() {
+        return jobIteration.isPresent()
+                || spec.restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+    }
+
     /// Returns whether the task should no longer run or complete.
     public boolean shouldStop() {
         return desiredState.after(TaskState.COMPLETE);
