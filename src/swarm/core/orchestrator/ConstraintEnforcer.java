@@ -125,10 +125,11 @@ public final class ConstraintEnforcer implements ControlLoop {
         return rejected;
     }
 
-    /// A task with data keeps its state. As a rejected one it would count as ended, and its
-    /// replacement would start while it still writes.
+    /// A rejected task counts as ended, and its replacement starts. So a task keeps its state if it
+    /// may still write its data, or report its result.
     private static Transaction reject(Task task, View view, Moment moment) {
-        return Transaction.updateTask(task.withStatus(hasData(task, view) ? task.status().unfit()
+        boolean endMatters = hasData(task, view) || task.canFinish();
+        return Transaction.updateTask(task.withStatus(endMatters ? task.status().unfit()
                 : task.status().rejectedAsUnfit(moment.wallClock())));
     }
 

@@ -116,11 +116,11 @@ public final class SlotReconciler {
         }
     }
 
-    /// As in Docker, a task shows that its node has ceased to meet its constraints. A task with
-    /// data does not, because it would count as ended while it still writes.
+    /// As in Docker, a task shows that its node has ceased to meet its constraints. It then counts
+    /// as ended, so this is not for a task that may still write its data, or report its result.
     private Task withCause(Task task, Step step) {
-        boolean stopped = step == Step.STOP || step == Step.ABANDON;
-        if (!stopped || !task.occupiesNode() || slot.storage(task).hasData()) {
+        boolean endMatters = slot.storage(task).hasData() || task.canFinish();
+        if (step != Step.STOP || !task.occupiesNode() || endMatters) {
             return task;
         }
         boolean excluded = slot.view().nodeOf(task).filter(Node::schedulable)

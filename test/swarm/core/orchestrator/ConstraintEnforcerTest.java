@@ -92,6 +92,29 @@ final class ConstraintEnforcerTest {
         assertEquals(TaskState.RUNNING, leader.tasks(small).getFirst().state());
     }
 
+    @Test void workThatCompletesAsItsNodeIsExcludedIsNotRepeated() {
+        completeAfter("'Placement':{'Constraints':['node.role == worker']}", this::promote);
+    }
+
+    @Test void workThatCompletesAsItsNodeShrinksIsNotRepeated() {
+        completeAfter("'Resources':{'Reservations':{'MemoryBytes':" + 100 * MIB + "}}",
+                () -> describe(4, 50 * MIB));
+    }
+
+    private void completeAfter(String demand, Runnable changeOfNode) {
+        ServiceId work = leader.service("work", 1,
+                LeaderFixtures.template("i", "'Condition':'on-failure'") + "," + demand);
+        leader.runAgents();
+        Task task = leader.tasks(work).getFirst();
+        leader.node("n2");
+        changeOfNode.run();
+        assertTrue(leader.current(task).shouldStop());
+        assertEquals(TaskState.RUNNING, leader.current(task).state());
+        leader.report(task, TaskState.COMPLETE);
+        leader.runAgents();
+        assertEquals(List.of(), leader.desired(work));
+    }
+
     @Test void tasksOfARemovedNodeAreOrphanedAlsoByANewLeader() {
         for (boolean elected : List.of(false, true)) {
             NodeId away = elected ? node : leader.node("n2");
