@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
+import swarm.core.model.Roles;
 import swarm.core.planner.Action.Wait;
 import swarm.core.planner.Facts.NodeState;
 import swarm.core.planner.Facts.Stage;
@@ -18,7 +19,7 @@ import swarm.core.planner.Turn;
 
 /// The promises of the manual, checked whenever a program starts or is shut down, and at rest.
 /// They call no method of the planner, and do not know which step it took. Of the stored slot they
-/// read what a user is shown: its version, its turn, and the nodes with its data.
+/// read what a user is shown: its version, its turn, its result, and the nodes with its data.
 final class Promises {
     /// A promise that does not hold.
     static final class Broken extends RuntimeException {
@@ -227,6 +228,8 @@ final class Promises {
         }
         boolean retried = candidate.stage().endedByItself() && !promoted
                 && next.candidate().isPresent() && !next.candidate().equals(world.slot.candidate());
+        boolean shownAsFailed = next.phase() == Roles.Phase.GIVEN_UP;
+        check(!hasSucceeded(current) || !shownAsFailed, "finished work is shown as failed");
         check(!retried || current.exists(), "a rejected task escapes the restart policy");
         if (retried || promoted && candidate.is(Stage.REJECTED)) {
             check(!ledger.delayed, "a rejected task is replaced in a busy loop");
