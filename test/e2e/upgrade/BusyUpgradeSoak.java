@@ -112,7 +112,8 @@ class BusyUpgradeSoak extends StackHosts {
         List<Container> web = running("web");
         assertTrue(web.containsAll(updated), "no replica is updated twice");
         long untouched = web.stream().filter(outdated::contains).count();
-        assertTrue(untouched + updated.size() >= REPLICAS - 1, "one replica at a time");
+        assertTrue(untouched + updated.size() >= REPLICAS - 1, "one replica at a time:\n"
+                + docker("service ps --no-trunc web"));
         List<Container> api = running("api");
         if (!api.equals(draining)) {
             assertEquals(List.of(draining.getFirst()), api);
