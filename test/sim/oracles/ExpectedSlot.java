@@ -47,8 +47,8 @@ public final class ExpectedSlot {
     public boolean disturbed;
     /// The numbers of the hosts that it has had to give up.
     final TreeSet<Integer> givenUp = new TreeSet<>();
-    /// The numbers of its hosts that were down, however briefly.
-    final TreeSet<Integer> down = new TreeSet<>();
+    /// The numbers of its hosts that were down or failed a constraint, however briefly.
+    final TreeSet<Integer> closed = new TreeSet<>();
     /// Whether its host was lost for longer than it waits, so that it may run twice at once.
     public boolean lost;
     /// Until when it may start away from its home, in virtual ms.
@@ -135,8 +135,13 @@ public final class ExpectedSlot {
     /// The slot's wait is for the task that does its work. It is not for one that the user has
     /// moved away, nor for a new one that starts beside the old.
     public void onHostDown(SimHost host) {
-        down.add(host.number);
+        onHostClosed(host);
         lost |= moved;
+    }
+
+    /// A new task that starts there may be given up, if the old one keeps running.
+    public void onHostClosed(SimHost host) {
+        closed.add(host.number);
         mayStayOutdated |= updated && service.startsFirst() && !service.restarts();
     }
 
@@ -178,7 +183,7 @@ public final class ExpectedSlot {
         moved = false;
         surplus = false;
         disturbed = false;
-        down.clear();
+        closed.clear();
         givenUp.clear();
         nextHost = Optional.empty();
         lost = false;

@@ -290,7 +290,7 @@ public final class MaintenanceOracle {
         ExpectedSlot slot = run.slot;
         boolean oldOneStays = runsOf(slot).stream().anyMatch(other -> other != run
                 && slot.replaced.contains(other.container.name()) && !isStopping(other));
-        if (oldOneStays && slot.down.contains(run.host.number)) {
+        if (oldOneStays && slot.closed.contains(run.host.number)) {
             return true;
         }
         return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())

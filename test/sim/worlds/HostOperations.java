@@ -260,9 +260,13 @@ final class HostOperations {
             oracle.allow(host, slot -> {
                 Workload service = slot.service;
                 boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
-                if (service.constraints().contains(RandomSpecs.LABELLED)
-                        && (service.global() || service.data == Workload.Data.NONE || !stays)) {
+                if (!service.constraints().contains(RandomSpecs.LABELLED)) {
+                    return;
+                }
+                if (service.global() || service.data == Workload.Data.NONE || !stays) {
                     sendAway(slot, host, nowMs, awayMs);
+                } else {
+                    slot.onHostClosed(host);
                 }
             });
             world.operator.updateNode(host, "Labels", Json.obj());
