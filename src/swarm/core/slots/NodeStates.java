@@ -19,6 +19,8 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     private static final long DRAIN_MS = 60_000;
     /// How long it waits for one that no node can take. Another node's daemon may be restarting.
     private static final long SCHEDULE_MS = 10_000;
+    /// How long a job waits for a drained node that is lost. The drain may be older than the loss.
+    private static final long DRAINED_JOB_MS = 30_000;
     /// How long a lost task with local data delays one that has another node, and other volumes.
     private static final DataWait LOCAL_WRITER = new DataWait("1m", 60_000);
 
@@ -43,7 +45,13 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         if (slot.view().node(id).isEmpty()) {
             return true;
         }
-        return node(id).drained() && isLost(node(id)) && !(slot.service().isJob() && runsOnce());
+        Node node = node(id);
+        boolean isJob = slot.service().isJob();
+        if (!node.drained() || !isLost(node) || isJob && runsOnce()) {
+            return false;
+        }
+        boolean worksDespiteDrain = isJob && !slot.service().isGlobal() && hasCurrent(node);
+        return !worksDespiteDrain || timers.passed("lost " + id, DRAINED_JOB_MS);
     }
 
     /// Returns whether a version may not run on a node. The current task stays for its turn on a

@@ -161,6 +161,24 @@ final class JobLoopTest {
         assertEquals(List.of(first), leader.tasks(JOB));
     }
 
+    @Test void taskOnADrainedNodeOutlastsOnlyAShortLossOfThatNode() {
+        create("'ReplicatedJob':{}", "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}");
+        Task first = running().getFirst();
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.pass(29_000);
+        leader.runAgents();
+        leader.setStatus(n1, Node.State.READY);
+        leader.runAgents();
+        leader.pass(1_000);
+        assertEquals(List.of(first), leader.tasks(JOB));
+        leader.setStatus(n1, Node.State.DOWN);
+        leader.pass(30_000);
+        leader.runAgents();
+        assertEquals(List.of(Optional.of(n2)),
+                running().stream().filter(Task::wanted).map(Task::nodeId).toList());
+    }
+
     @Test void taskWithDataOutlastsAShortLossOfItsNode() {
         create("'ReplicatedJob':{}", "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}");
         Task first = running().getFirst();
