@@ -37,7 +37,7 @@ public final class ClusterWorld extends World {
     /// A snapshot of a site is large, so it is taken after this many more entries.
     private static final int SITE_SNAPSHOT_ENTRIES = 2_000;
 
-    private enum Shape { ANY, LARGE, STEADY }
+    private enum Shape { ANY, LARGE, STEADY, STEADY_FASTER }
 
     public final SimTcpNetwork network;
     public final SimMembership membership;
@@ -68,7 +68,8 @@ public final class ClusterWorld extends World {
     private ClusterWorld(long seed, Shape shape) {
         super(seed);
         boolean large = shape == Shape.LARGE;
-        boolean steady = shape == Shape.STEADY;
+        boolean steady = shape == Shape.STEADY || shape == Shape.STEADY_FASTER;
+        double lead = shape == Shape.STEADY_FASTER ? 0.5 : 0;
         calm = true;
         SplittableRandom root = new SplittableRandom(seed);
         random = root.split();
@@ -81,7 +82,8 @@ public final class ClusterWorld extends World {
         int workers = steady ? 1 : 1 + random.nextInt(3);
         hosts = IntStream.rangeClosed(1, managers + workers)
                 .mapToObj(number -> new SimHost(number, this, !steady ? root.split()
-                        : new SteadyRandom(root.split(), (number + random.nextDouble(0.5)) / 5)))
+                        : new SteadyRandom(root.split(),
+                                (number - lead + random.nextDouble(0.5)) / 5)))
                 .toList();
         IntStream.rangeClosed(1, managers).forEach(membership.managers::add);
         splits = new Splits(this, root.split());
@@ -98,6 +100,11 @@ public final class ClusterWorld extends World {
     /// Returns three managers and a worker, each with constant delays of its own.
     static ClusterWorld steady(long seed) {
         return new ClusterWorld(seed, Shape.STEADY);
+    }
+
+    /// Returns the same hosts with the same ids, and slightly shorter delays.
+    static ClusterWorld steadyAndFaster(long seed) {
+        return new ClusterWorld(seed, Shape.STEADY_FASTER);
     }
 
     public List<SimHost> hosts() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import sim.SimHost;
 import sim.oracles.ExpectedSlot;
@@ -50,10 +51,10 @@ public final class MaintenanceWorld {
     /// The state after the last entry that any manager has applied.
     private View latest = View.empty();
 
-    private MaintenanceWorld(long seed, Variant variant) {
+    private MaintenanceWorld(long seed, ClusterWorld cluster, Variant variant) {
+        this.cluster = cluster;
         this.variant = variant;
         random = new SplittableRandom(seed);
-        cluster = ClusterWorld.steady(seed);
         operator = new Operator(cluster);
         story = new Story(cluster);
         oracle = new MaintenanceOracle(cluster, story::add);
@@ -84,21 +85,41 @@ public final class MaintenanceWorld {
     }
 
     /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
+    ///
+    /// One more log entry can decide which of two reports arrives first. So a difference between
+    /// the worlds counts only if they also differ on hosts of another speed.
     public static String run(long seed) {
-        MaintenanceWorld plain = new MaintenanceWorld(seed, new Variant(false, false, false));
-        MaintenanceWorld other = new MaintenanceWorld(seed,
+        Comparison first = compare(seed, ClusterWorld::steady);
+        if (first.agrees) {
+            return first.text;
+        }
+        Comparison second = compare(seed, ClusterWorld::steadyAndFaster);
+        Violation.unless(second.agrees, first.text);
+        return second.text + ", played again after a race";
+    }
+
+    /// Whether two worlds agree, with a summary or the story of their difference.
+    private record Comparison(boolean agrees, String text) { }
+
+    private static Comparison compare(long seed, LongFunction<ClusterWorld> clusters) {
+        MaintenanceWorld plain =
+                new MaintenanceWorld(seed, clusters.apply(seed), new Variant(false, false, false));
+        MaintenanceWorld other = new MaintenanceWorld(seed, clusters.apply(seed),
                 new Variant(seed % 4 != 0, seed % 4 != 1, seed % 3 != 0));
         int events = 0;
         for (int step = 0; step <= STEPS; step++) {
             List<Decision> expected = plain.play(step);
             Optional<Decision> difference = difference(expected, other.play(step));
-            Violation.unless(difference.isEmpty(), () -> other.variant + " changes a decision: "
-                    + difference.get().what + plain.story.all() + "\nand in the other world:"
-                    + other.story.lastStep());
+            if (difference.isPresent()) {
+                return new Comparison(false, other.variant + " changes a decision: "
+                        + difference.get().what + plain.story.all() + "\nand in the other world:"
+                        + other.story.lastStep());
+            }
             events += expected.size();
             electSameLeader(List.of(plain, other));
         }
-        return "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000;
+        return new Comparison(true,
+                "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000);
     }
 
     /// An election may have another winner in each world. The next fault of a host would then cost
