@@ -37,7 +37,9 @@ class AutolockSoak {
             LockedNodeSlow.unlock(cluster.node(2), second).ok();
 
             assertTrue(!locked(cluster, 3), "a worker has nothing to lock");
-            cluster.node(0).swarm("node", "promote", "node4").ok();
+            cluster.node(0).docker("node", "promote", "node4").ok();
+            Lab.await("it is a manager", () -> cluster.node(0).docker("node", "inspect", "node4",
+                    "--format", "{{.ManagerStatus.Reachability}}").text().equals("reachable"));
             Lab.await("a new manager is locked too", () -> locked(cluster, 3));
             cluster.node(0).swarm("node", "demote", "node4").ok();
             Lab.await("a worker is not", () -> !locked(cluster, 3));

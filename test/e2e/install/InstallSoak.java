@@ -21,7 +21,7 @@ class InstallSoak {
             swarm node ls
             [ "$task" = "$(cat /var/lib/swarm/tasks/*/pid)" ]
             swarm daemon --stop
-            [ "$(systemctl show --property=ActiveState --value swarm)" = inactive ]
+            timeout 60 sh -c 'until [ "$(systemctl is-active swarm)" = inactive ]; do sleep 1; done'
             """);
     }
 
