@@ -77,6 +77,18 @@ final class ConstraintEnforcerTest {
         assertEquals(TaskState.REJECTED, leader.current(before.getFirst()).state());
     }
 
+    @Test void pausedNodeThatShrinksKeepsItsTasks() {
+        ServiceId web = leader.service("web", 1, LeaderFixtures.template("i", "")
+                + ",'Resources':{'Reservations':{'MemoryBytes':" + 100 * MIB + "}}");
+        leader.runAgents();
+        leader.setStatus(node, Node.Availability.PAUSE);
+        List<Task> before = leader.tasks(web);
+        describe(4, 50 * MIB);
+        assertEquals(before, leader.tasks(web));
+        leader.setStatus(node, Node.Availability.ACTIVE);
+        assertEquals(TaskState.REJECTED, leader.current(before.getFirst()).state());
+    }
+
     @Test void youngestIsRejectedWhenTheNodeShrinks() {
         String memory = LeaderFixtures.template("i", "") + ",'Resources':{'Reservations':"
                 + "{'MemoryBytes':" + 100 * MIB + "}}";
