@@ -122,6 +122,14 @@ class PortNumbersTest {
         }
     }
 
+    @Test void taskKeepsItsReportedPortAlthoughAnEarlierOneIsFree() {
+        run(task("t1", "web"));
+        Container second = run(task("t2", "web"));
+        Task reported = world.task("t2");
+        numbers.observe(reported, reported.status(), false);
+        assertEquals(second.ports(), List.of(assign(reported)));
+    }
+
     @Test void taskGetsAnotherPortIfAProgramHasTheChosenOne() {
         PortConfig taken = assign(task("t1", "web"));
         host.engine().addContainer(new EngineCall.ContainerRequest("other",
