@@ -47,13 +47,13 @@ SERIAL  = $(ON_PATH) -XX:+UseSerialGC
 # their ciphers and hashes would take three times as long.
 BRIEF   = $(SERIAL) -XX:TieredStopAtLevel=1
 RUN     = $(BRIEF) run.Run
-# The simulator runs much code and has no hot loop. With the usual inlining, compiling it takes more
-# processor time than the first seeds themselves. A large young generation outlasts most of a
-# seed's objects, which are then never copied.
-SIMULATOR = $(SERIAL) -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders \
-	-XX:InitialRAMPercentage=10 -XX:NewRatio=1 \
+# `make test` and the simulator run much code, with few hot loops. The usual inlining would cost
+# more processor time than it saves.
+QUICK   = $(SERIAL) -XX:+UseTransparentHugePages \
 	-XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 \
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
+# A large young generation outlasts most of a seed's objects, which are then never copied.
+SIMULATOR = $(QUICK) -XX:+UseCompactObjectHeaders -XX:InitialRAMPercentage=10 -XX:NewRatio=1
 APART  := sh test/run/world.sh
 
 .PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
@@ -74,7 +74,7 @@ lab-down:                 ## stop what `make lab` started and remove its files
 	@JAVA=$(JAVA) sh examples/lab.sh down
 
 test: build/tests.stamp   ## run the tests that need no root and no Docker, or some: make test ONLY=Scheduler
-	@$(APART) $(SERIAL) run.Run quick '$(ONLY)'
+	@$(APART) $(QUICK) run.Run quick '$(ONLY)'
 
 accept:                   ## show which recordings in test/golden have changed; YES=1 accepts them
 	@cd build/recorded 2>/dev/null && find . -type f | while read -r file; do \
