@@ -85,6 +85,10 @@ final class ServerConnection implements Runnable {
         try {
             Optional<Request> request = connection.in.request();
             connection.setDeadline(0, true);
+            if (connection.expired()) {
+                // The input is shut down, so a handler would take the client for gone.
+                throw new SocketTimeoutException("timed out");
+            }
             return request.isEmpty() ? Optional.empty()
                     : Optional.of(new Exchange(connection, request.get(), server));
         } catch (HttpException e) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 import swarm.http.ClientResponse;
 import swarm.http.HttpClient;
 import swarm.http.HttpServer;
-import swarm.http.Request;
 import swarm.http.ServerLimits;
 import swarm.http.Timeouts;
 
@@ -171,6 +170,15 @@ final class HttpSocketTest {
             assertTrue(answer.startsWith("HTTP/1.1 408 Request Timeout\r\n"), answer);
             assertTrue(answer.contains("request head took too long"), answer);
         }
+    }
+
+    /// A handler would find the input shut down, and take the client for gone.
+    @Test
+    void headThatIsCompleteJustAfterItsDeadlineIsNotServed() throws Exception {
+        LateStream stream = new LateStream("GET /target HTTP/1.1\r\n" + HOST + "\r\n");
+        fixture.serve("quick", new ServerLimits(10, LONG_MS, SHORT_MS, LONG_MS, LONG_MS), routes)
+                .serve(stream);
+        assertTrue(stream.written().startsWith("HTTP/1.1 408"), stream.written());
     }
 
     @Test
