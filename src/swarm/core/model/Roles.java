@@ -53,6 +53,10 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
         public static final HomeState NONE =
                 new HomeState(false, Optional.empty(), Optional.empty(), HomeWait.NOT_OVER);
 
+        public HomeState withBeforeUpdate(Optional<NodeId> former) {
+            return new HomeState(moved, claimant, former, waited);
+        }
+
         public HomeState withWaited(HomeWait next) {
             return new HomeState(moved, claimant, beforeUpdate, next);
         }

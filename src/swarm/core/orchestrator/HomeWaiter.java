@@ -30,6 +30,10 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         if (!home.down() && (runsAtHome() || available && failsElsewhereToo())) {
             return HomeWait.NOT_OVER;
         }
+        if (available && !slot.ownTask().spec().allows(home)) {
+            // The slot does not ask an excluded home, and must do so once that is allowed again.
+            return HomeWait.NOT_OVER;
+        }
         if (before == cause || before == HomeWait.UNSUITABLE) {
             return cause;
         }

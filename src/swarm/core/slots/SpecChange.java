@@ -3,9 +3,11 @@ package swarm.core.slots;
 import java.time.Instant;
 import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Roles;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceSpec;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
@@ -67,10 +69,23 @@ final class SpecChange {
 
     private static SlotState begunAgain(SlotState slot) {
         SlotState fresh = slot.withRoles(slot.roles().withRestarts(Roles.Restarts.NONE)
-                .withOwn(Roles.OwnSpec.of(slot.service().specVersion())));
+                .withOwn(Roles.OwnSpec.of(slot.service().specVersion()))
+                .withHome(slot.roles().home().withBeforeUpdate(homeExcludedByUpdate(slot))));
         boolean replacesTask = slot.candidate()
                 .filter(task -> NewTask.isOutdated(task, slot.service(), slot.view())).isPresent();
         return replacesTask ? fresh.withStage(Stage.MONITOR) : fresh.withoutProgress();
+    }
+
+    /// Returns the home to which a rollback must lead the slot back.
+    private static Optional<NodeId> homeExcludedByUpdate(SlotState slot) {
+        Optional<Node> home = slot.record().home().flatMap(slot.view()::node);
+        Optional<ServiceSpec> previous = slot.service().previousSpec();
+        if (home.isEmpty() || previous.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean wasAllowed = previous.get().taskTemplate().allows(home.get());
+        boolean isAllowed = slot.service().spec().taskTemplate().allows(home.get());
+        return wasAllowed && !isAllowed ? slot.record().home() : Optional.empty();
     }
 
     /// Returns whether the service would create a task like the slot's last one, as after the
@@ -93,14 +108,13 @@ final class SpecChange {
     /// Like any further update, this makes the move of the last one final.
     private static SlotState renumbered(SlotState slot) {
         Roles roles = slot.roles();
-        Roles.HomeState home = roles.home();
+        Roles.HomeState home = roles.home().withBeforeUpdate(Optional.empty());
         Placement placement = slot.service().spec().taskTemplate().placementOrAnywhere();
         boolean samePlacement =
                 slot.last().orElseThrow().spec().placementOrAnywhere().equals(placement);
         Roles.OwnSpec own = new Roles.OwnSpec(slot.service().specVersion(), roles.own().task(),
                 samePlacement ? Optional.empty() : Optional.of(placement));
-        return slot.withRoles(roles.withOwn(own).withHome(new Roles.HomeState(home.moved(),
-                home.claimant(), Optional.empty(), home.waited()))).withoutProgress();
+        return slot.withRoles(roles.withOwn(own).withHome(home)).withoutProgress();
     }
 
     /// A paused update stops no further task, however late a new one is prepared.

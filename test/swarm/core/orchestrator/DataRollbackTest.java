@@ -81,6 +81,42 @@ final class DataRollbackTest {
         db.assertRunsOn(db.home);
     }
 
+    @Test void alsoIfNoNodeCouldTakeTheUpdateForLongerThanTheWait() {
+        DataFixture db = waitingForItsPausedHome();
+        db.leader.setStatus(db.spare, Node.Availability.PAUSE);
+        db.leader.update(DB, spec(1, "j", NOT_HOME, ""));
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(130_000);
+        db.leader.setStatus(db.spare, Node.Availability.ACTIVE);
+        db.run(3_000);
+        db.assertRunsOn(db.spare);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void alsoIfTheUpdateCameBeforeTheFirstStartAfterAScaleToZero() {
+        DataFixture db = waitingForItsPausedHome();
+        db.leader.update(DB, spec(1, "j", NOT_HOME, ""));
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(2 * PROVED_MS);
+        db.assertRunsOn(db.spare);
+        db.rollBack();
+        assertRolledBack(db);
+        db.assertRunsOn(db.home);
+    }
+
+    /// Returns a slot that has a home, and no task that has run.
+    private static DataFixture waitingForItsPausedHome() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(0, "i", "", ""));
+        db.run(1_000);
+        db.leader.setStatus(db.home, Node.Availability.PAUSE);
+        db.leader.update(DB, spec(1, "i", "", ""));
+        db.run(1_000);
+        return db;
+    }
+
     @Test void byItselfIfTheProgramFailsOnTheEmptyVolume() {
         String config = "'UpdateConfig':{'FailureAction':'rollback'}";
         DataFixture db = new DataFixture("", config);
