@@ -162,6 +162,11 @@ final class NodeInfo {
         }
     }
 
+    /// Returns whether tasks like this one keep failing on the node.
+    boolean fails(Task task, long now) {
+        return failures(task, now) >= FAILURES_MAX;
+    }
+
     /// Returns the number of recent failures of this service and spec on the node.
     int failures(Task task, long now) {
         if (!failures.containsKey(task.serviceId())) {

@@ -62,7 +62,7 @@ final class Replacements {
 
     private Optional<Refusal> choose(Replacement next, Batch batch) {
         Task task = next.task();
-        for (NodeId node : preferred(next)) {
+        for (NodeId node : preferred(next, batch.moment.nowMs())) {
             if (obstacle(next, node).isEmpty()) {
                 return placer.assign(task, nodes.get(node), batch);
             }
@@ -74,8 +74,9 @@ final class Replacements {
     }
 
     /// A slot with new volumes stays at its home, unless another node has them. One that cannot go
-    /// home stays where it has last run, because clients have written there.
-    private static List<NodeId> preferred(Replacement next) {
+    /// home stays where it has last run, because clients have written there. The nodes of its
+    /// earlier stays come next, unless the task keeps failing on them.
+    private List<NodeId> preferred(Replacement next, long nowMs) {
         SlotState slot = next.slot();
         Optional<NodeId> home = slot.home(next.task());
         if (home.isEmpty()) {
@@ -89,6 +90,7 @@ final class Replacements {
         }
         List<NodeId> visited = new ArrayList<>(slot.record().away());
         Optional<NodeId> last = slot.last().flatMap(Task::nodeId).filter(visited::contains);
+        visited.removeIf(id -> !nodes.containsKey(id) || nodes.get(id).fails(next.task(), nowMs));
         if (last.isPresent()) {
             visited.remove(last.get());
             if (!slot.last().get().couldNotStart()) {

@@ -58,7 +58,7 @@ final class VolumePlacer {
     private Optional<NodeInfo> preferred(Task task, VolumeChoice choice, List<Filter> filters,
             Batch batch) {
         Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task)
-                && node.failures(task, batch.moment.nowMs()) < NodeInfo.FAILURES_MAX;
+                && !node.fails(task, batch.moment.nowMs());
         for (List<Node> equal : choice.ranked()) {
             Optional<NodeInfo> found = placer.pick(task, among(equal).and(fits), batch);
             if (found.isPresent()) {

@@ -163,6 +163,22 @@ final class DataReturnTest {
         db.assertRunsOn(db.spare);
     }
 
+    @Test void nodeOfAnEarlierStayIsPreferredOnlyUntilItRejectsTheTask() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(6_000);
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.run(6_000);
+        db.assertRunsOn(db.home);
+        NodeId third = db.leader.node("n0");
+        db.leader.update(DB,
+                spec(1, "j", DataFixture.NOT_HOME, "'UpdateConfig':{'FailureAction':'continue'}"));
+        assertEquals(Optional.of(db.spare), db.newest().nodeId());
+        db.leader.report(db.newest(), TaskState.REJECTED);
+        db.run(10_000);
+        db.assertRunsOn(third);
+    }
+
     @Test void slotThatNeverRanIsNotBound() {
         LeaderFixture leader = LeaderFixtures.all();
         leader.node("n1");
