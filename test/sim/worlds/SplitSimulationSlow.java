@@ -1,6 +1,7 @@
 package sim.worlds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Comparator;
@@ -157,6 +158,20 @@ final class SplitSimulationSlow {
                 splits.settle();
             });
         }
+    }
+
+    @Test void workersStayReadyIfAManagerIsForcedWhileTheyHaveTheirSessions() {
+        story(3, last -> {
+            List<SimHost> workers = workers();
+            world.onApplied = applied -> workers.forEach(worker ->
+                    assertFalse(applied.view().node(worker.node).orElseThrow().down()));
+            kill(others());
+            for (int i = 0; i < 5; i++) {
+                splits.force(last);
+                splits.pass(2 * WAIT_MS + 200 * i);
+                assertEquals(epochs(List.of(last)), epochs(workers));
+            }
+        });
     }
 
     @Test void twoForcedManagersBothGoOnAndReportIt() {

@@ -1,5 +1,6 @@
 package swarm.core.dispatcher;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
+import swarm.core.model.Epoch;
 import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
@@ -103,6 +105,17 @@ public final class Dispatcher implements ControlLoop {
                 liveness.unheard(node.id(), moment.nowMs(), periodMs);
                 awaitIfStopping(node.id(), node.description(), moment.nowMs());
             }
+        }
+        view.cluster().ifPresent(cluster -> awaitIfJustForced(cluster.epoch(), moment));
+    }
+
+    /// A worker follows a forced or restored manager only once its old session has expired. Its
+    /// silence counts from then.
+    private void awaitIfJustForced(Epoch epoch, Moment moment) {
+        long sessionMs = Liveness.silenceMs(periodMs);
+        long ageMs = Duration.between(epoch.since(), moment.wallClock()).toMillis();
+        if (epoch.isForced() && ageMs >= 0 && ageMs < sessionMs) {
+            liveness.extendAll(sessionMs - ageMs);
         }
     }
 
