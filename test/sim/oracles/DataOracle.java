@@ -228,9 +228,11 @@ public final class DataOracle {
 
     /// Checks a task when it is first seen running although it should stop.
     private void checkShutdown(Task task, List<Task> others, Service service) {
+        if (task.desiredState() != TaskState.SHUTDOWN || !stopped.add(task.id())) {
+            return;
+        }
         Settled slot = slots.get(task.slot());
         if (slot == null || !slot.task.id().equals(task.id()) || slot.givenUp
-                || task.desiredState() != TaskState.SHUTDOWN || !stopped.add(task.id())
                 || task.status().run() > 0) {
             return;
         }

@@ -30,7 +30,8 @@ import swarm.core.store.Store;
 public final class ClusterWorld extends World {
     /// After a heal everything is at rest within this time: a node is given up, its tasks are
     /// placed again, restarts wait for their delay, and updates replace one task after the other.
-    private static final long PATIENCE_US = 120 * SECOND_US;
+    /// Two tasks of the [DataUser] may need 70 s each to stop: one serves until the other is gone.
+    private static final long PATIENCE_US = 190 * SECOND_US;
 
     /// Each seed that is a multiple of this has a site.
     public static final long SITE_EVERY = 10;
