@@ -179,11 +179,16 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
 
     /// Returns whether the task's program has run. A task that ends quickly is never seen RUNNING.
     public boolean hasRun() {
-        return state() == TaskState.RUNNING || state() == TaskState.COMPLETE
-                || has(Problem.Kind.STOPPED_EARLY)
-                || (state() == TaskState.FAILED || state() == TaskState.SHUTDOWN)
-                && status.containerStatus().filter(container -> state() == TaskState.FAILED
-                        || container.exitCode() != 0).isPresent() && !couldNotStart();
+        boolean reported = state() == TaskState.RUNNING || state() == TaskState.COMPLETE
+                || has(Problem.Kind.STOPPED_EARLY);
+        if (reported) {
+            return true;
+        }
+        if (status.containerStatus().isEmpty() || couldNotStart()) {
+            return false;
+        }
+        boolean hasExitCode = status.containerStatus().get().exitCode() != 0;
+        return state() == TaskState.FAILED || state() == TaskState.SHUTDOWN && hasExitCode;
     }
 
     /// Returns whether the task's node has rejected it, or has failed to start its program.
