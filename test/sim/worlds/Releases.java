@@ -7,6 +7,7 @@ import java.util.random.RandomGenerator;
 import sim.SimManager;
 import sim.oracles.Violation;
 import swarm.core.model.Service;
+import swarm.core.model.Task;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.store.View;
@@ -52,7 +53,7 @@ public final class Releases {
         var state = service.updateStatus().map(UpdateStatus::state);
         if (state.equals(Optional.of(UpdateStatus.State.UPDATING))) {
             TreeMap<Long, Integer> failures = new TreeMap<>();
-            view.tasksOf(service.id()).stream().filter(task -> task.state().failure()
+            view.tasksOf(service.id()).stream().filter(task -> programHasFailed(task)
                     && task.specVersion().equals(service.specVersion()))
                     .forEach(task -> failures.merge(task.slot(), 1, Integer::sum));
             if (failures.values().stream().anyMatch(n -> n >= FAILURES_DETECTED)) {
@@ -62,6 +63,12 @@ public final class Releases {
         Violation.unless(!state.equals(Optional.of(UpdateStatus.State.COMPLETED))
                 || !service.specVersion().equals(failed),
                 "the update to version " + failed + " is complete, and its tasks fail");
+    }
+
+    /// A container that has died with its host says nothing about its version.
+    private static boolean programHasFailed(Task task) {
+        return task.status().containerStatus().filter(ended -> ended.exitCode() == 1).isPresent()
+                && task.state().failure();
     }
 
     /// Whether the current version of the service can run.
