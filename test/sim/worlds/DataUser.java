@@ -4,8 +4,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import sim.SimHost;
+import sim.SimManager;
 import sim.oracles.DataOracle;
 import swarm.core.engine.Container;
+import swarm.core.model.Service;
+import swarm.core.store.View;
 import swarm.json.Json;
 
 /// A user of services whose tasks must not be replaced carelessly. The user updates them, scales
@@ -94,18 +97,27 @@ public final class DataUser {
     }
 
     /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
-    /// But an update keeps the healthy task there, until the user has mended the host.
+    /// But an update keeps the healthy task there, and a rollback insists on the data there, until
+    /// the user has mended the host.
     private void rejectLater() {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
                 world.hosts().forEach(host -> host.engine.refused.clear());
                 hostOf("cache").engine.refused.add("cache");
             } else {
-                world.hosts().stream().filter(host -> !host.engine.running("cache.").isEmpty())
+                world.hosts().stream().filter(this::blocksCache)
                         .forEach(host -> host.engine.refused.clear());
             }
             rejectLater();
         });
+    }
+
+    private boolean blocksCache(SimHost host) {
+        View view = world.leader().map(SimManager::view).orElseGet(View::empty);
+        boolean rollsBack = view.serviceNamed("cache").filter(Service::rollingBack).isPresent();
+        boolean isHome = view.slotRecordsOn(host.node).stream()
+                .anyMatch(slot -> slot.serviceName().equals("cache"));
+        return rollsBack && isHome || !host.engine.running("cache.").isEmpty();
     }
 
     /// Ends the containers of `rows` that have run on an empty volume for a moment.
