@@ -153,7 +153,11 @@ public final class MaintenanceOracle {
     /// Notes where a slot's next container is to start. The first permission gives it its home.
     public void onTask(Task task) {
         if (task.shouldStop()) {
-            shutDown.add(task.containerName());
+            String name = task.containerName();
+            boolean endsRun = shutDown.add(name) && running.containsKey(name);
+            if (endsRun && mayYieldToOld(running.get(name))) {
+                running.get(name).slot.replaced.add(name);
+            }
             return;
         }
         if (task.state().after(TaskState.STARTING) || running.containsKey(task.containerName())) {
@@ -286,15 +290,18 @@ public final class MaintenanceOracle {
         return shutDown.contains(run.container.name()) || run.is(container -> container.stopping);
     }
 
-    private boolean mayStop(Run run) {
+    /// This counts at the order to stop: the next attempt may replace the old task before the end.
+    private boolean mayYieldToOld(Run run) {
         ExpectedSlot slot = run.slot;
         boolean oldOneStays = runsOf(slot).stream().anyMatch(other -> other != run
                 && slot.replaced.contains(other.container.name()) && !isStopping(other));
-        if (oldOneStays && slot.closed.contains(run.host.number)) {
-            return true;
-        }
+        return oldOneStays && slot.closed.contains(run.host.number);
+    }
+
+    private boolean mayStop(Run run) {
+        ExpectedSlot slot = run.slot;
         return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())
-                || run.isDisplaced() || slot.isAwayOn(run.host);
+                || run.isDisplaced() || slot.isAwayOn(run.host) || mayYieldToOld(run);
     }
 
     /// A task with the restart condition `none` is not repeated when it has lost its host. Only a
