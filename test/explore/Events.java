@@ -178,6 +178,7 @@ final class Events {
             w.slot = w.slot.onTurn(turn);
             if (!w.candidate.isNew()) {
                 w.ledger.otherWork = Ledger.Work.DUE;
+                w.dropped = Container.NONE;
             }
         });
     }
@@ -201,6 +202,9 @@ final class Events {
 
     private static void reportEnd(NodeId node, World w) {
         w.setLeftover(node, Stage.ABSENT);
+        if (node.equals(w.dropped.node())) {
+            w.dropped = w.dropped.at(w.dropped.trueStage());
+        }
         if (node.equals(w.former.node())) {
             w.former = w.former.at(w.former.trueStage());
             new Promises(w).onLateReport(w.former);

@@ -61,6 +61,7 @@ final class Promises {
         check(world.state(node).keepsTasks() && isAllowed(node, policy),
                 "a program starts on a node that may not have it");
         check((candidate.isNew() ? ledger.otherWork : ledger.work) == Work.DUE, "work is repeated");
+        check(!candidate.isNew() || !hasSucceeded(world.dropped), "an update's work is repeated");
         check(candidate.isNew() || !ledger.delayed, "a restart delay is cut short");
         check(candidate.isNew() || !world.held, "a version restarts during its rollback");
         check(candidate.is(Stage.PREPARED) || !policy.runsOnce() && !candidate.isNew(),
@@ -130,6 +131,12 @@ final class Promises {
         if (hasSucceeded(task) || own.runsOnce()) {
             endWork(task);
         }
+    }
+
+    /// Handles a dropped candidate whose result is taken after all.
+    void onRecalled(Container task) {
+        check(hasSucceeded(task), "a program that is to restart counts as done");
+        endWork(task);
     }
 
     private boolean hasSucceeded(Container task) {

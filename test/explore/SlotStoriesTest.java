@@ -83,6 +83,13 @@ class SlotStoriesTest {
     }
 
     @Test
+    void updateThatCompletesDuringAGapIsNotRepeated() {
+        running("pinned on-failure start-first").then("update").untilStart()
+                .then("node1 is down", "the candidate exits with 0").expect(V1, Wait.FOR_HOME)
+                .then("node1 is back").expect(NOTHING, Wait.COMPLETED).expectStarts(2);
+    }
+
+    @Test
     void lostTaskIsReplacedAfterFailedUpdates() {
         running("1-attempt").then("update", REJECTED, "update", REJECTED).expect(V1, Wait.NONE)
                 .then("node1 is down").expect("v1 on node2", Wait.NONE);

@@ -34,6 +34,7 @@ final class World {
     private static final TaskId CURRENT = new TaskId("current");
     private static final TaskId CANDIDATE = new TaskId("candidate");
     private static final TaskId CREATED = new TaskId("created");
+    private static final TaskId DROPPED = new TaskId("dropped");
 
     final Setup setup;
     final Ledger ledger;
@@ -44,6 +45,8 @@ final class World {
     Container candidate = Container.NONE;
     /// The last current task of a vacant slot, if it has exited by itself.
     Container former = Container.NONE;
+    /// A candidate of the present update that was dropped before its exit with 0 was known.
+    Container dropped = Container.NONE;
     /// For each node, the stage of a task that was shut down. It runs until it reports its end.
     List<Stage> leftovers;
     List<NodeState> states;
@@ -70,6 +73,7 @@ final class World {
         current = from.current;
         candidate = from.candidate;
         former = from.former;
+        dropped = from.dropped;
         leftovers = from.leftovers;
         states = from.states;
         wanted = from.wanted;
@@ -81,7 +85,8 @@ final class World {
     Object[] parts() {
         return new Object[] {slot, own, other, current, candidate, former, leftovers, states,
                 wanted, held, homeWaitOver, ledger.work, ledger.otherWork, ledger.failures,
-                ledger.delayed, ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved};
+                ledger.delayed, ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved,
+                dropped};
     }
 
     List<NodeId> nodes() {
@@ -142,10 +147,12 @@ final class World {
             }
         }
         Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
+        Optional<TaskId> lateResult = stored.changesVersion() && dropped.is(Stage.COMPLETE)
+                ? Optional.of(DROPPED) : Optional.empty();
         return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
                 own, stored.changesVersion() ? other : own, current.facts(), candidate.facts(),
-                former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(), stopping, nodes,
-                homeWaitOver);
+                former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(), lateResult, stopping,
+                nodes, homeWaitOver);
     }
 
     /// Takes the planner's next step, as the leader would. A start has the given result.
@@ -171,12 +178,21 @@ final class World {
                 && !CANDIDATE.equals(nextCandidate)) {
             promises.onCandidateShutDown();
             shutDown(candidate);
+            if (candidate.isNew() && candidate.program() == Program.EXIT_0 && !dropped.exists()) {
+                dropped = candidate;
+            }
+        }
+        if (DROPPED.equals(nextCandidate)) {
+            promises.onRecalled(dropped);
         }
         promises.onStored(next, CANDIDATE.equals(nextCurrent));
         homeWaitOver &= Objects.equals(home(), next.home().map(Home::node).orElse(null));
         slot = renamed(next);
         current = task(nextCurrent, next);
         candidate = task(nextCandidate, next);
+        if (!next.changesVersion() || DROPPED.equals(nextCandidate)) {
+            dropped = Container.NONE;
+        }
         if (!next.version().equals(OWN)) {
             exchangeVersions();
         }
@@ -191,6 +207,9 @@ final class World {
     private Container task(TaskId id, StoredSlot next) {
         if (id == null) {
             return Container.NONE;
+        }
+        if (id.equals(DROPPED)) {
+            return dropped;
         }
         if (id.equals(CREATED)) {
             return Container.NONE.at(Stage.PENDING)

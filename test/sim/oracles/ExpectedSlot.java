@@ -1,5 +1,7 @@
 package sim.oracles;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import sim.SimHost;
@@ -24,6 +26,8 @@ public final class ExpectedSlot {
     /// open whether the count begins again.
     int failuresMin;
     int failuresMax;
+    /// The host of each failure that may not have reached the leader, because that host was lost.
+    final List<SimHost> unseenFailures = new ArrayList<>();
     /// The state before the last new version.
     private int failuresBefore;
     boolean finishedBefore;
@@ -93,6 +97,13 @@ public final class ExpectedSlot {
             startFrom = nowMs + (skipsDelay ? 0 : service.restartDelayMs());
             startBy = nowMs + service.restartDelayMs() + MaintenanceOracle.REACTION_MS;
         }
+    }
+
+    /// A task that is replaced as lost uses up no attempt, whatever has happened to it meanwhile.
+    void onStart(SimHost host) {
+        int before = unseenFailures.size();
+        unseenFailures.removeIf(other -> other != host);
+        failuresMin -= before - unseenFailures.size();
     }
 
     /// Any update may run a finished slot again. One with a `newVersion` must, with all attempts.
@@ -177,6 +188,7 @@ public final class ExpectedSlot {
     }
 
     void onRest() {
+        unseenFailures.clear();
         mayStayOutdated &= service.paused;
         updated = false;
         replaced.clear();

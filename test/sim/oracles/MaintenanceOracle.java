@@ -187,6 +187,9 @@ public final class MaintenanceOracle {
         // Without its engine, a node cannot tell a crash from the engine's own doing.
         boolean unexplained = world.ms() < run.host.engine.downUntil;
         run.slot.onFailure(world.ms(), returns || run.isDisplaced() || unexplained);
+        if (run.slot.lost && run.isDisplaced()) {
+            run.slot.unseenFailures.add(run.host);
+        }
     }
 
     /// Compares a host's containers with those that were seen last.
@@ -246,6 +249,7 @@ public final class MaintenanceOracle {
             slot.replaced.add(run.container.name());
         }
         running.put(run.container.name(), run);
+        slot.onStart(run.host);
         slot.dropStartBounds();
     }
 

@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import java.util.Optional;
 import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress.Stage;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
@@ -36,17 +37,25 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
     }
 
     /// A host's fault is no failure of the new version. The slot's next task is monitored instead.
+    /// A task that completes beside the old one has lost its role before it is seen here.
     private SlotState afterRunning(long ms, Stage next) {
-        Optional<Task> task = slot.current().or(slot::candidate);
+        Optional<Task> task = slot.current().or(slot::candidate).or(this::completedTask);
         if (task.isEmpty()) {
             return slot.withStage(Stage.DONE);
         }
-        boolean isNew = !NewTask.isOutdated(task.get(), slot.service(), slot.view());
-        if (isNew && task.get().endedByItself()) {
+        if (isNew(task.get()) && task.get().endedByItself()) {
             return slot.withFailure(task.get().id());
         }
         boolean over = slot.isServed() && timers.passed("runs " + task.get().id(), ms);
         return over ? slot.withStage(next) : slot;
+    }
+
+    private Optional<Task> completedTask() {
+        return slot.last().filter(task -> task.state() == TaskState.COMPLETE && isNew(task));
+    }
+
+    private boolean isNew(Task task) {
+        return !NewTask.isOutdated(task, slot.service(), slot.view());
     }
 
     private SlotState afterFailure(long ms, Stage next) {

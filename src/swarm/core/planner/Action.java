@@ -12,6 +12,8 @@ public sealed interface Action {
         PROMOTE,
         /// Gives up the candidate.
         DROP,
+        /// Gives up the candidate for an earlier one, which has done the work after all.
+        RECALL,
         /// Replaces a failed candidate, and begins a restart delay. No attempt is counted.
         RETRY,
         /// Gives up the turn and the candidate. The caller stores the failure for the updater.

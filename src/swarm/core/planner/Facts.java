@@ -4,18 +4,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
 
 /// The leader's knowledge about a slot, besides the [StoredSlot]. Elapsed time is given as a fact.
 ///
 /// - `own`, `next`: the policies of the slot's version and of its next version.
 /// - `former`: in a slot without a current task, the last one of its version, once that has ended.
+/// - `lateResult`: a dropped candidate of the turn's version that exited with 0 before its stop.
 /// - `stopping`: also has the tasks that a removed service has left in a slot of the same name.
 /// - `nodes`: those that the slot and its tasks name, and any that the scheduler asks about.
 /// - `homeWaitOver`: the home has been down for the slot's data wait, or has had no task of the
 ///   slot and could not start one of the slot's own version. It ends when the home is back, or
 ///   runs a task of the slot.
 public record Facts(Service service, Policy own, Policy next, Task current, Task candidate,
-        Task former, List<Task> stopping, Map<NodeId, NodeState> nodes, boolean homeWaitOver) {
+        Task former, Optional<TaskId> lateResult, List<Task> stopping,
+        Map<NodeId, NodeState> nodes, boolean homeWaitOver) {
 
     /// The service's present demands. A global slot has a `fixedNode`. It `holdsRestarts` of a
     /// version that is being rolled back, or has just failed in an update that may roll back.

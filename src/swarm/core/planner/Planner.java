@@ -301,6 +301,9 @@ public final class Planner {
 
     /// Starts the candidate. Only here does a task stop for a successor that does not run yet.
     private Action handOver() {
+        if (droppedCandidateHasDoneTheWork()) {
+            return Step.RECALL;
+        }
         if (isDelayed()) {
             return Wait.FOR_RESTART_DELAY;
         }
@@ -317,6 +320,12 @@ public final class Planner {
             return own.runsOnce() && !wasMovedByOperator() ? Step.SUPERSEDE : Step.STOP;
         }
         return candidate.is(Stage.BLOCKED) ? Wait.FOR_OLD_TASK : Step.START;
+    }
+
+    /// The result of an update's task may arrive after it was dropped. RECALL makes it the
+    /// candidate again, so that it is promoted and the update does not run twice.
+    private boolean droppedCandidateHasDoneTheWork() {
+        return facts.lateResult().isPresent() && next.restart() != Condition.ANY;
     }
 
     /// Returns whether two tasks at once would write the same data, or do the same job.

@@ -16,6 +16,7 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
             case START -> start(slot);
             case PROMOTE -> promote(slot);
             case DROP -> drop(slot);
+            case RECALL -> withCandidate(drop(slot), facts.lateResult().orElseThrow());
             case RETRY -> create(drop(slot)).withPhase(Phase.DELAYED);
             case RETURN_TURN -> drop(slot).onTurn(new Turn.None());
             case STOP -> stop(slot);
@@ -32,8 +33,11 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
     }
 
     private StoredSlot create(StoredSlot slot) {
-        Candidate candidate = new Candidate(newId.get(), slot.nextVersion());
-        return slot.withRoles(slot.current(), Optional.of(candidate));
+        return withCandidate(slot, newId.get());
+    }
+
+    private static StoredSlot withCandidate(StoredSlot slot, TaskId id) {
+        return slot.withRoles(slot.current(), Optional.of(new Candidate(id, slot.nextVersion())));
     }
 
     private StoredSlot start(StoredSlot slot) {

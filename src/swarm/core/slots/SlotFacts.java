@@ -95,7 +95,7 @@ public final class SlotFacts {
                 policy(next, nextData(), states.keySet()),
                 slot.current().map(this::inRole).orElse(Facts.Task.ABSENT),
                 slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT), former(),
-                stopping.stream().map(this::asStopping).toList(), states,
+                lateResult(), stopping.stream().map(this::asStopping).toList(), states,
                 slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
     }
 
@@ -146,6 +146,16 @@ public final class SlotFacts {
             return Facts.Task.ABSENT;
         }
         return inRole(last.get());
+    }
+
+    /// A task of a version that the slot has not reached can only have been a candidate.
+    private Optional<TaskId> lateResult() {
+        if (next.specVersion().equals(own.specVersion())) {
+            return Optional.empty();
+        }
+        return slot.tasks().stream().filter(task -> task.state() == TaskState.COMPLETE
+                && task.specVersion().equals(next.specVersion()) && !slot.hasRole(task))
+                .map(Task::id).findFirst();
     }
 
     private Stage stage(Task task) {

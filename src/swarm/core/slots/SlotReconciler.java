@@ -117,10 +117,9 @@ public final class SlotReconciler {
     }
 
     /// As in Docker, a task shows that its node has ceased to meet its constraints. It then counts
-    /// as ended, so this is not for a task that may still write its data, or report its result.
+    /// as ended, so this is not for a task whose end matters.
     private Task withCause(Task task, Step step) {
-        boolean endMatters = slot.storage(task).hasData() || task.canFinish();
-        if (step != Step.STOP || !task.occupiesNode() || endMatters) {
+        if (step != Step.STOP || !task.occupiesNode() || endMatters(task)) {
             return task;
         }
         boolean excluded = slot.view().nodeOf(task).filter(Node::schedulable)
@@ -129,7 +128,7 @@ public final class SlotReconciler {
         return excluded ? task.withStatus(task.status().rejectedAsUnfit(moment.wallClock())) : task;
     }
 
-    /// A replacement that was not needed after all leaves no history, unless it may have written.
+    /// A replacement that was not needed after all leaves no history, unless its end matters.
     /// Nor does a replica that was scaled away, or an unfinished task of a job's last iteration.
     private boolean staysAsHistory(Task task, Step step) {
         if (task.state().terminal()) {
@@ -138,7 +137,13 @@ public final class SlotReconciler {
         if (step == Step.RESET) {
             return slot.service().isGlobal() && !slot.service().isJob();
         }
-        return step != Step.DROP || task.mayStart() && slot.storage(task).hasData();
+        boolean wasNotNeeded = step == Step.DROP || step == Step.RECALL;
+        return !wasNotNeeded || task.mayStart() && endMatters(task);
+    }
+
+    /// Returns whether a task may still write its data, or report its result.
+    private boolean endMatters(Task task) {
+        return slot.storage(task).hasData() || task.canFinish();
     }
 
     private void put(Task task) {

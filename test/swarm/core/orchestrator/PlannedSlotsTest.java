@@ -61,6 +61,52 @@ final class PlannedSlotsTest {
         run(60);
     }
 
+    @Test void anUpdateWhoseTaskCompletesDuringAGapIsNotRepeated() {
+        endTheNewTaskDuringAGap("on-failure", TaskState.COMPLETE);
+        assertEquals(List.of(), images());
+        assertEquals("paused", updateState());
+        rollBack();
+        run(60);
+        assertEquals(List.of("old"), images());
+        deploy("new");
+        run(60);
+        assertEquals(List.of("new"), images());
+    }
+
+    @Test void aVersionThatExitsAtOnceBesideTheOldTaskReachesNoFurtherReplica() {
+        start(3, "'Condition':'on-failure'", START_FIRST);
+        deploy("new");
+        leader.report(newest(), TaskState.READY);
+        leader.report(newest(), TaskState.COMPLETE);
+        run(60);
+        assertEquals("paused", updateState());
+        assertEquals(List.of("old", "old"), images());
+    }
+
+    @Test void anUpdateWhoseTaskFailsDuringAGapIsTriedAgain() {
+        endTheNewTaskDuringAGap("on-failure", TaskState.FAILED);
+        assertEquals(List.of("new"), images());
+    }
+
+    @Test void anUpdateWhoseTaskAlwaysRestartsIsTriedAgainAfterAGap() {
+        endTheNewTaskDuringAGap("any", TaskState.COMPLETE);
+        assertEquals(List.of("new"), images());
+    }
+
+    private void endTheNewTaskDuringAGap(String condition, TaskState end) {
+        start(1, "'Condition':'" + condition + "'", START_FIRST);
+        deploy("new");
+        Task task = newest();
+        leader.report(task, TaskState.READY);
+        leader.report(task, TaskState.STARTING);
+        leader.setStatus(n1, Node.State.DOWN);
+        assertTrue(leader.current(task).shouldStop());
+        leader.setStatus(n1, Node.State.READY);
+        leader.report(task, end);
+        leader.elect();
+        run(60);
+    }
+
     @Test void aCrashedTaskIsReplacedAfterFailedRebalances() {
         start(2, "'MaxAttempts':1", PAUSE);
         NodeId n2 = leader.node("n2");
