@@ -113,8 +113,8 @@ fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz S
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
 	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
 
-compare: build/tests.stamp ## play random maintenance on Docker's swarm and ours: make compare SEED=1 N=15
-	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)'
+compare: build/tests.stamp ## play slow hosts and maintenance on Docker's swarm and ours: make compare NAME=all-disks
+	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)' '$(NAME)'
 
 agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
 	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'

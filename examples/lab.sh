@@ -212,7 +212,7 @@ up() {
     choose_engine
     for one in $(seq $count); do mkdir "$dir/$one"; done
     wall
-    $tell 1 init --advertise-addr "$net.1:$port"
+    $tell 1 init --dispatcher-heartbeat 1s --advertise-addr "$net.1:$port"
     token=$(on 1 join-token --quiet manager)
     for one in $(seq 2 $count); do
         [ "$one" -ne $((managers + 1)) ] || token=$(on 1 join-token --quiet worker)

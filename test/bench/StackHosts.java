@@ -26,6 +26,8 @@ final class StackHosts implements AutoCloseable {
 
     final DockerSwarm engines;
     final int count;
+    /// The settings that differ from the defaults, each after a space.
+    String initFlags = "";
     private final Optional<Installation> ours;
     private final List<Lab> daemons = new ArrayList<>();
 
@@ -35,13 +37,13 @@ final class StackHosts implements AutoCloseable {
         this.ours = ours;
     }
 
-    /// Forms a swarm with the default settings. The first hosts are its managers.
+    /// Forms a swarm. The first hosts are its managers.
     void form(int managers) throws IOException {
         for (int host = 0; ours.isPresent() && host < count; host++) {
             daemons.add(Lab.ofContainers(engines.host(host)));
             startDaemon(host);
         }
-        docker(0, "swarm init --advertise-addr " + engines.net().address(0));
+        docker(0, "swarm init --advertise-addr " + engines.net().address(0) + initFlags);
         for (int host = 1; host < count; host++) {
             docker(host, "swarm join --advertise-addr %s --token %s %s".formatted(
                     engines.net().address(host),

@@ -221,7 +221,8 @@ public final class Lab implements AutoCloseable {
     /// with addresses of their own, so `init` could not choose an address by itself.
     public Lab init() throws IOException {
         String address = "127.0.0.1:" + freePort();
-        swarm("init", "--advertise-addr", address, "--listen-addr", address).ok();
+        swarm("init", "--dispatcher-heartbeat", "1s",
+                "--advertise-addr", address, "--listen-addr", address).ok();
         return this;
     }
 

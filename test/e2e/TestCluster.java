@@ -9,7 +9,8 @@ import org.opentest4j.TestAbortedException;
 import swarm.json.Json;
 
 /// Several daemons on this machine that form one swarm: first the managers, then the workers. Each
-/// has its own directory, processes and address.
+/// has its own directory, processes and address. The heartbeat is 1 s, so that tests which wait
+/// for a loss are short.
 ///
 /// Invariants: `close` leaves no process and no file of any of them.
 public final class TestCluster implements AutoCloseable {
@@ -87,7 +88,7 @@ public final class TestCluster implements AutoCloseable {
             for (int i = 0; i < managers + workers; i++) {
                 cluster.add();
             }
-            cluster.enter(0, "init", "");
+            cluster.enter(0, "init", ",\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":1000000000}}");
             for (int i = 1; i < managers + workers; i++) {
                 cluster.enter(i, "join", ",\"RemoteAddrs\":[\"%s\"],\"JoinToken\":\"%s\"".formatted(
                         cluster.address(0), cluster.token(i < managers ? "manager" : "worker")));

@@ -1,6 +1,7 @@
 package e2e;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,17 @@ public final class TestNetwork implements AutoCloseable {
     public void isolate(int host) throws IOException {
         drop(host, "INPUT");
         drop(host, "OUTPUT");
+    }
+
+    /// Takes the host's port of the switch down.
+    public void unplug(int host) throws IOException {
+        ip("link", "set", name(host), "down");
+    }
+
+    public void switchOffFor(Duration time) throws IOException {
+        ip("link", "set", BRIDGE, "down");
+        Lab.pause(time);
+        ip("link", "set", BRIDGE, "up");
     }
 
     /// Drops all packets to the host. Packets from it still arrive.

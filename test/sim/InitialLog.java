@@ -20,7 +20,7 @@ public final class InitialLog {
 
     /// Returns the swarm itself, with a real root certificate, so that the root can be rotated.
     static Cluster cluster(SimHost host, long snapshotInterval) {
-        ClusterSpec initial = ClusterSpec.initial();
+        ClusterSpec initial = TestObjects.settings();
         ClusterSpec spec = new ClusterSpec("default", new TreeMap<>(), initial.orchestration(),
                 new ClusterSpec.Raft(snapshotInterval, Optional.of(0L), 500, 10, 1),
                 initial.dispatcher(), initial.caConfig(), initial.taskDefaults(),

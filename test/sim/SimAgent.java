@@ -10,6 +10,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.SaveQueue;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.links.ManagerLinkPolicy;
@@ -44,6 +45,7 @@ public final class SimAgent {
     private final SimHost host;
     private final Agent agent;
     private final AgentId id;
+    private final SaveQueue outputs = new SaveQueue(this::write, this::perform);
     private long wakesAtUs = Long.MAX_VALUE;
     private Optional<Connection> activeLink = Optional.empty();
     private final TreeMap<String, Connection> standbyLinks = new TreeMap<>();
@@ -66,6 +68,7 @@ public final class SimAgent {
     }
 
     void start() {
+        step(new AgentInput.TimeoutsRestored(host.savedTimeouts));
         host.savedNumbers.ifPresent(saved -> step(new AgentInput.NumbersRestored(saved)));
         step(new AgentInput.DataPathRead(
                 new DataPath(host.ip(), false, List.of(host.ip()), 1_500, true)));
@@ -101,11 +104,21 @@ public final class SimAgent {
         }
         host.bootOracle.onInput(input);
         host.world.ports.onInput(host, input);
-        for (AgentOutput output : agent.step(host.clock.nowMs(), host.wallClock(), input)) {
-            host.bootOracle.onOutput(output);
-            perform(output);
+        if (input instanceof AgentInput.Saved) {
+            outputs.onSaved();
         }
+        List<AgentOutput> made = agent.step(host.clock.nowMs(), host.wallClock(), input);
+        made.forEach(host.bootOracle::onOutput);
+        outputs.addAll(made);
         wakeLater();
+    }
+
+    /// Each file needs a sync of its own and one of its directory.
+    private void write(List<AgentOutput> saves) {
+        host.later(2_000 * host.disk().syncMs() * saves.size(), () -> {
+            saves.forEach(this::perform);
+            step(new AgentInput.Saved());
+        });
     }
 
     /// Plans the next step. The engine uses the world's time, the agent its host's time.
@@ -151,6 +164,7 @@ public final class SimAgent {
             case AgentOutput.Call call ->
                 host.engine.call(call.callId(), call.call(), host.world.ms());
             case AgentOutput.Save save -> host.savedTasks = save.state();
+            case AgentOutput.SaveTimeouts save -> host.savedTimeouts = save.timeouts();
             case AgentOutput.Redial redial ->
                 policy.redial(redial.to()).ifPresent(start -> dial(start.number()));
             case AgentOutput.OpenStandbyLinks _ -> openStandbyLinks();

@@ -92,6 +92,10 @@ public final class SimDisk implements Disk {
         syncMs = ms;
     }
 
+    long syncMs() {
+        return syncMs;
+    }
+
     /// Returns how long the syncs since the last call took.
     public long tookMs() {
         long took = tookMs;

@@ -36,6 +36,7 @@ import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.node.recovery.ForceNewCluster;
 import swarm.node.recovery.SwarmRestore;
+import swarm.runtime.NodeTimeouts;
 
 /// One machine of the cluster: its clock, its disk, its container engine, and the daemon's process
 /// while it runs. The process is an agent and, if the host is a raft member, a manager. The
@@ -66,6 +67,7 @@ public final class SimHost extends SimProcess {
     byte[] savedTasks = new byte[0];
     Optional<SavedRoutes> savedRoutes = Optional.empty();
     Optional<PortNumbers.Saved> savedNumbers = Optional.empty();
+    NodeTimeouts savedTimeouts = NodeTimeouts.SHORTEST;
     private SavedEpoch savedEpoch;
 
     /// The tracker of the process that runs, or ran last.

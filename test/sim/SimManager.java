@@ -14,6 +14,7 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
 import swarm.core.raft.RaftOutput;
 import swarm.core.store.View;
 import swarm.io.disk.Snapshots;
@@ -46,6 +47,8 @@ public final class SimManager {
     private List<ManagerOutput> visible = new ArrayList<>();
     private final TreeMap<Long, Consumer<ManagerOutput.Reply>> pending = new TreeMap<>();
     private long lastToken;
+    /// The time of the present round's syncs before its last AppendEntries.
+    private long syncedMs;
     /// Whether a round is in progress, perhaps waiting for the disk.
     private boolean busy;
     private boolean scheduled;
@@ -69,7 +72,7 @@ public final class SimManager {
                 host.random, host.clock.nowMs());
         startIndex = manager.lastIndex();
         view = manager.committed();
-        round = new Round(manager, wal, output -> visible.add(output));
+        round = new Round(manager, wal, this::onOutput);
         raftLinks = new SimRaftLinks(this);
         snapshots = new SnapshotTransfer(host.snapshots(), this::put, raftLinks::send);
         agentLinks = new SimAgentLinks(this);
@@ -164,10 +167,22 @@ public final class SimManager {
         boolean led = manager.isLeading();
         host.world.costs.checkRound(() -> round.run(host.clock.nowMs(), host.wallClock(), inputs));
         host.world.oracle.afterRound(this, led);
-        long tookMs = host.disk().tookMs();
+        long tookMs = syncedMs + host.disk().tookMs();
+        syncedMs = 0;
         List<ManagerOutput> outputs = visible;
         host.later(100 + host.random.nextLong(400) + 1000 * tookMs,
                 () -> perform(outputs));
+    }
+
+    /// AppendEntries do not wait for a slow disk.
+    private void onOutput(ManagerOutput output) {
+        if (host.disk().syncMs() > 0
+                && output instanceof ManagerOutput.FromRaft(RaftOutput.Send(_, Message.Append _))) {
+            syncedMs += host.disk().tookMs();
+            host.later(1000 * syncedMs, () -> perform(output));
+        } else {
+            visible.add(output);
+        }
     }
 
     private void perform(List<ManagerOutput> outputs) {

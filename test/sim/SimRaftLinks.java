@@ -18,8 +18,6 @@ import swarm.json.Since;
 /// One manager's connections to the other raft members. Each carries messages in one direction,
 /// and follows the daemon's [RaftLinkPolicy].
 public final class SimRaftLinks {
-    /// What the host adds to its timeouts, in ms.
-    public long slackMs;
     private final SimManager manager;
     private final TreeMap<MemberId, Link> links = new TreeMap<>();
     /// The addresses that members have sent.
@@ -32,7 +30,7 @@ public final class SimRaftLinks {
     /// The connection to one member.
     private final class Link {
         private final MemberId to;
-        private final RaftLinkPolicy policy = new RaftLinkPolicy();
+        private final RaftLinkPolicy policy = new RaftLinkPolicy(manager.manager::timeouts);
         private Optional<Connection> connection = Optional.empty();
         private boolean dialing;
         /// The time on the other end's clock before which it sends no acknowledgement.
@@ -60,7 +58,14 @@ public final class SimRaftLinks {
             dialing = true;
             policy.beginDial();
             addr(to).ifPresentOrElse(addr -> manager.host.world.network.dial(manager.host, addr,
-                    Protocol.RAFT, this::onConnected, _ -> onFailure()), this::onFailure);
+                    Protocol.RAFT, this::onConnected, this::onDialFailed), this::onFailure);
+        }
+
+        private void onDialFailed(boolean refused) {
+            if (refused) {
+                put(new RaftInput.ConnectionRefused(to));
+            }
+            onFailure();
         }
 
         private void onConnected(Connection opened) {
@@ -102,7 +107,7 @@ public final class SimRaftLinks {
             if (!wanted() || !connection.equals(Optional.of(open))) {
                 return;
             }
-            if (policy.check(now(), slackMs)) {
+            if (policy.check(now())) {
                 manager.host.later(policy.checkInMs(now()) * 1000, () -> check(open));
             } else {
                 open.close(true);

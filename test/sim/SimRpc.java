@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sim.oracles.Violation;
@@ -15,7 +16,6 @@ import swarm.core.api.NetworkAttachments;
 import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
 import swarm.core.links.LeaderSearch;
-import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Cluster;
@@ -26,8 +26,8 @@ import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
 import swarm.io.transport.ProxiedRequest;
 import swarm.io.wire.Protocol;
-import swarm.json.Since;
 import swarm.node.membership.RpcDecision;
+import swarm.runtime.NodeTimeouts;
 
 /// Requests to managers, from clients and from other hosts. The daemon's own classes decide:
 /// `io.transport.ProxiedRequest` what a client is answered, `node.membership.RpcDecision` what the
@@ -62,19 +62,47 @@ public final class SimRpc {
 
     /// Returns the deadline of a request that arrives now.
     private static long deadlineMs(SimHost at) {
-        return at.clock.nowMs() + Manager.REQUEST_MS;
+        return at.clock.nowMs() + timeouts(at).requestMs();
+    }
+
+    private static NodeTimeouts timeouts(SimHost at) {
+        return at.manager().map(own -> own.manager.timeouts()).orElse(at.savedTimeouts);
+    }
+
+    private static long ledTerm(SimHost at) {
+        return at.manager().map(own -> own.manager.ledTerm()).orElse(0L);
+    }
+
+    /// Returns the receiver of a forwarded request's reply. The wait for it ends without a reply
+    /// once another leader is known.
+    private static Consumer<Optional<RpcReply>> untilNextLeader(SimHost at,
+            Consumer<Optional<RpcReply>> done) {
+        boolean[] ended = {false};
+        Consumer<Optional<RpcReply>> once = reply -> {
+            if (!ended[0]) {
+                ended[0] = true;
+                done.accept(reply);
+            }
+        };
+        long term = ledTerm(at);
+        poll(at, () -> ended[0] || ledTerm(at) != term, () -> once.accept(Optional.empty()));
+        return once;
+    }
+
+    private static void poll(SimHost at, BooleanSupplier met, Runnable then) {
+        at.later(50_000, met.getAsBoolean() ? then : () -> poll(at, met, then));
     }
 
     private static void proxy(SimHost host, ProxiedRequest proxied, ApiRequest request,
             Route.Swarm route, Consumer<ApiResponse> done) {
         long deadlineMs = deadlineMs(host);
-        run(host, LeaderSearch.forClient(deadlineMs), (attempt, next) -> {
-            Consumer<Optional<RpcReply>> fromOther =
-                    reply -> next.accept(Optional.of(proxied.fromOther(reply)));
+        run(host, LeaderSearch.forClient(timeouts(host), deadlineMs), (attempt, next) -> {
             if (attempt.toOwnManager()) {
                 handle(host, proxied.id(), route, deadlineMs,
                         reply -> next.accept(Optional.of(proxied.fromOwn(reply))));
             } else {
+                Consumer<Optional<RpcReply>> fromOther = untilNextLeader(host,
+                        reply -> next.accept(Optional.of(proxied.fromOther(reply))));
                 new Call(host, Protocol.ASK, new RpcRequest.Forward(proxied.id(), request))
                         .send(attempt, () -> fromOther.accept(UNREACHABLE), fromOther);
             }
@@ -175,8 +203,8 @@ public final class SimRpc {
         }
         switch (request) {
             case RpcRequest.Join join -> decide(at, reply, view -> perform(at,
-                    RpcDecision.join(view, join, new RpcDecision.Caller(caller.node, caller.ip(),
-                            Since.RELEASE), at.wallClock(), _ -> certificate(view)), reply));
+                    RpcDecision.join(view, join, new RpcDecision.Caller(caller.node, caller.ip()),
+                            at.wallClock(), _ -> certificate(view)), reply));
             case RpcRequest.JoinRaft joinRaft -> decide(at, reply, view ->
                     dialBack(at, caller, reply, () -> perform(at, RpcDecision.joinRaft(view,
                             joinRaft, caller.node, _ -> certificate(view)), reply)));

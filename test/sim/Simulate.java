@@ -7,6 +7,7 @@ import sim.oracles.Violation;
 import sim.worlds.ClusterWorld;
 import sim.worlds.MaintenanceWorld;
 import sim.worlds.RaftWorld;
+import sim.worlds.SlowWorld;
 import sim.worlds.VolumeWorld;
 import sim.worlds.World;
 
@@ -19,9 +20,10 @@ public final class Simulate {
     private static final long COUNT_MAX = 1_000_000_000;
 
     /// The worlds: raft alone, the whole swarm, a swarm whose managers are forced to begin new
-    /// clusters, one under ordinary maintenance, or one whose services share a volume.
+    /// clusters, one under ordinary maintenance, one whose services share a volume, or one with
+    /// slow hosts.
     private static final List<String> WORLDS =
-            List.of("raft", "cluster", "split", "maintenance", "volumes");
+            List.of("raft", "cluster", "split", "maintenance", "volumes", "slow");
 
     /// The virtual seconds of one seed in each world.
     private static final long RAFT_S = 600;
@@ -55,6 +57,7 @@ public final class Simulate {
             boolean holds = switch (name) {
                 case "maintenance" -> play(seed, MaintenanceWorld::run);
                 case "volumes" -> play(seed, VolumeWorld::run);
+                case "slow" -> play(seed, SlowWorld::run);
                 default -> run(name, seed);
             };
             if (!holds) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Backend;
+import swarm.core.model.Cluster;
+import swarm.core.model.ClusterSpec;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Dependency;
 import swarm.core.model.FileReference;
@@ -23,12 +25,28 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
+import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
 import swarm.core.store.SharedMap;
 
 /// Objects of the swarm in which everything is left out that a test does not need.
 public final class TestObjects {
     private TestObjects() { }
+
+    /// Returns the settings of a new swarm with a heartbeat of 1 s.
+    public static ClusterSpec settings() {
+        ClusterSpec usual = ClusterSpec.initial();
+        return new ClusterSpec(usual.name(), usual.labels(), usual.orchestration(), usual.raft(),
+                new ClusterSpec.Dispatcher(1_000_000_000), usual.caConfig(), usual.taskDefaults(),
+                usual.encryptionConfig());
+    }
+
+    /// Returns a swarm with these settings.
+    public static Cluster cluster() {
+        return new Cluster("c", Version.NONE, Instant.EPOCH, Instant.EPOCH, settings(),
+                TlsInfo.NONE, false, List.of(), 24, 4789, new Cluster.JoinTokens("w", "m"),
+                Cluster.Signer.of("key"), "", InitialLog.EPOCH, false);
+    }
 
     public static Node node(String id, Node.State state) {
         return new Node(new NodeId(id), Version.NONE, Instant.EPOCH, Instant.EPOCH,

@@ -5,6 +5,7 @@ import static swarm.cli.command.ValueType.LIST;
 import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import swarm.cli.command.Args;
@@ -15,6 +16,7 @@ import swarm.cli.command.Flag;
 import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
+import swarm.runtime.NodeTimeouts;
 
 /// `swarm node …`: the nodes of the swarm.
 final class NodeCommands {
@@ -119,14 +121,25 @@ final class NodeCommands {
         SwarmCommands.warn(context, swarm);
     }
 
-    /// Waits until the node is a manager that has a vote and that the others can reach.
+    private static boolean isDown(Json.Obj node) {
+        return node.obj("Status").str("State").equals("down");
+    }
+
+    private static long requestMs(CommandContext context) throws CommandException {
+        long periodNs = context.get("/swarm").obj("Spec").obj("Dispatcher").num("HeartbeatPeriod");
+        return new NodeTimeouts(Duration.ofNanos(periodNs).toMillis()).requestMs();
+    }
+
+    /// Waits until the node is a manager that has a vote and that the others can reach. A slow
+    /// node gets the time of a request.
     private static void awaitVote(CommandContext context, String id) throws CommandException {
-        long end = context.environment.now().toEpochMilli() + PROMOTED_MS;
+        long begun = context.environment.now().toEpochMilli();
         Json.Obj node = context.get("/nodes/" + id);
         while (!node.obj("ManagerStatus").str("Reachability").equals("reachable")) {
-            if (context.environment.now().toEpochMilli() >= end) {
+            long waitedMs = context.environment.now().toEpochMilli() - begun;
+            if (waitedMs >= PROMOTED_MS && (isDown(node) || waitedMs >= requestMs(context))) {
                 throw CommandException.of("node " + id + " is not a manager after "
-                        + PROMOTED_MS / 1_000 + " seconds: " + whyNone(node)
+                        + waitedMs / 1_000 + " seconds: " + whyNone(node)
                         + ". It keeps trying until it is demoted.");
             }
             context.environment.pause(POLL_MS);
@@ -137,7 +150,7 @@ final class NodeCommands {
     private static String whyNone(Json.Obj node) {
         String problem = node.obj("Status").str("Message");
         return !node.obj("Spec").str("Role").equals("manager") ? "it was demoted"
-                : node.obj("Status").str("State").equals("down") ? "it is down"
+                : isDown(node) ? "it is down"
                 : !node.obj("ManagerStatus").isEmpty()
                         ? "it is unreachable, or still copying the log"
                 : !problem.isEmpty() ? problem

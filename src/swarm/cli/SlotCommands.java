@@ -32,8 +32,7 @@ final class SlotCommands {
                 .toList();
         String route = "/services/" + service + "/move?slot=" + slot + "&node=";
         Json.Obj moved = context.post(route + Request.escaped(node), Json.obj()).asObj();
-        // A leader of version 0.6 answers nothing.
-        String to = moved.isEmpty() ? context.get("/nodes/", node).str("ID") : moved.str("To");
+        String to = moved.str("To");
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
         long monitorMs = ServiceProgress.monitor(found);

@@ -2,19 +2,25 @@ package swarm.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.SaveQueue;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.NodeProblems;
 import swarm.core.model.Problem;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.routes.RouteOutput;
 import swarm.io.disk.StateDir;
+import swarm.io.disk.SyncTimes;
 import swarm.io.engine.Engine;
 import swarm.io.transport.ManagerLink;
 import swarm.net.kernel.Prober;
@@ -24,22 +30,29 @@ import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
 /// The thread that owns an agent. Calls to the engine run on virtual threads, as many at once as
-/// the agent requests, and their results return as inputs. The agent's state is saved before any
-/// later output is performed. If the disk is full the agent continues without saving, because the
-/// managers have the tasks too. It saves them once there is room.
+/// the agent requests, and their results return as inputs. Another thread writes the saves of a
+/// [SaveQueue]. If the disk is full the agent continues without saving, because the managers have
+/// the tasks too. It saves them once there is room.
 final class AgentLoop implements AutoCloseable {
-    /// How long a stop waits for the managers: long enough for an election.
+    /// How long a stop waits for the managers. It must not delay the shutdown of a host.
     private static final long ANNOUNCE_MS = 3_000;
 
     private final Mailbox<AgentInput> mailbox;
     private final Agent agent;
     private final NodeContext host;
-    private final BiConsumer<Problem.Kind, String> problems;
     private final Context node;
     private final Thread thread;
     /// The stream of engine events; open from `start` to `close`.
     private Optional<Engine.Watch> watch = Optional.empty();
     private final RetriedWrite file;
+    private final Membership self;
+    private final SaveQueue outputs = new SaveQueue(this::write, this::perform);
+    private final ExecutorService disk =
+            Executors.newSingleThreadExecutor(Thread.ofPlatform().name("agent-disk").factory());
+    /// The last retry of the saves that have failed. Used by the agent's thread, like `slowDisk`.
+    private Future<?> retry = CompletableFuture.completedFuture("");
+    /// The problem of the disk that the agent was given last; empty for none.
+    private String slowDisk = "";
     private final CountDownLatch readyToStop = new CountDownLatch(1);
 
     /// Whether the agent has a session with a manager, as of its last event.
@@ -58,13 +71,14 @@ final class AgentLoop implements AutoCloseable {
         this.agent = agent;
         this.mailbox = mailbox;
         this.host = self.host;
-        this.problems = self.problems;
+        this.self = self;
         this.node = node;
         this.file = new RetriedWrite("this node's tasks cannot be saved", host.log());
         this.thread = Thread.ofPlatform().name("agent").unstarted(this::run);
     }
 
     void start() {
+        self.savedTimeouts.ifPresent(saved -> mailbox.put(new AgentInput.TimeoutsRestored(saved)));
         node.traffic().restoreNumbers().ifPresent(
                 saved -> mailbox.put(new AgentInput.NumbersRestored(saved)));
         reportDataPath();
@@ -118,61 +132,89 @@ final class AgentLoop implements AutoCloseable {
         mailbox.close();
         watch.ifPresent(Engine.Watch::close);
         Time.awaitEnd(thread);
+        disk.close();
     }
 
     private void run() {
         try {
-            long slackMs = 0;
             while (mailbox.open()) {
-                List<AgentInput> inputs = mailbox.take(agent.deadline());
-                if (slackMs != Time.slackMs()) {
-                    if (slackMs == 0) {
-                        host.log().info("this host is short of processor time; timeouts grow");
-                    }
-                    slackMs = Time.slackMs();
-                    inputs.addFirst(new AgentInput.Slack(slackMs));
-                }
-                for (AgentInput input : inputs) {
-                    perform(agent.step(Time.now(), Time.wall(), input));
-                }
+                mailbox.take(agent.deadline()).forEach(this::step);
                 if (agent.deadline() <= Time.now()) {
-                    perform(agent.step(Time.now(), Time.wall(), new AgentInput.Tick()));
+                    step(new AgentInput.Tick());
                 }
+                checkDisk();
                 current = agent.problems(Time.now());
                 refusal = agent.refusal();
                 awaitsEngine = agent.awaitsEngine();
-                file.retry();
-                node.traffic().numbers.retry();
+                if (inSession) {
+                    self.setAgentTimeouts(agent.timeouts());
+                }
             }
         } catch (Error | RuntimeException e) {
-            mailbox.close();
-            host.fail().accept(e);
+            fail(e);
         }
     }
 
-    private void perform(List<AgentOutput> outputs) {
-        for (AgentOutput output : outputs) {
-            switch (output) {
-                case AgentOutput.ToManager said -> node.link().send(said.message());
-                case AgentOutput.Call call -> Thread.ofVirtual().name("engine-" + call.callId())
-                        .start(() -> perform(call));
-                case AgentOutput.Save save ->
-                    file.run(() -> host.files().replace(StateDir.AGENT, save.state()));
-                case AgentOutput.Redial redial -> node.link().redial(redial.to());
-                case AgentOutput.OpenStandbyLinks _ -> node.link().openStandbyLinks();
-                case AgentOutput.RoleAndManagers roleAndManagers ->
-                    node.roles().onRoleAndManagers(roleAndManagers);
-                case AgentOutput.Traffic(RouteOutput traffic) -> perform(traffic);
-                case AgentOutput.ReleaseAddresses(List<String> ids) -> Thread.ofVirtual()
-                        .name("release-addresses")
-                        .start(() -> node.router().ask(new RpcRequest.DetachContainers(ids, "")));
-                case AgentOutput.ReportAttached(var statuses) -> Thread.ofVirtual()
-                        .name("report-attached")
-                        .start(() -> node.router().ask(new RpcRequest.UpdateContainers(statuses)));
-                case AgentOutput.Event event -> {
-                    onEvent(event.event());
-                    host.log().event((Record) event.event());
-                }
+    private void fail(Throwable bug) {
+        mailbox.close();
+        host.fail().accept(bug);
+    }
+
+    private void step(AgentInput input) {
+        if (input instanceof AgentInput.Saved) {
+            outputs.onSaved();
+        }
+        outputs.addAll(agent.step(Time.now(), Time.wall(), input));
+    }
+
+    private void write(List<AgentOutput> saves) {
+        disk.execute(() -> {
+            try {
+                saves.forEach(this::perform);
+                mailbox.put(new AgentInput.Saved());
+            } catch (Error | RuntimeException e) {
+                fail(e);
+            }
+        });
+    }
+
+    /// Repeats the saves that have failed, and reports a slow disk.
+    private void checkDisk() {
+        List<RetriedWrite> files = List.of(file, self.timeoutsFile, node.traffic().numbers);
+        if (retry.isDone() && files.stream().anyMatch(RetriedWrite::pending)) {
+            retry = disk.submit(() -> files.forEach(RetriedWrite::retry));
+        }
+        SyncTimes syncs = host.dir().syncTimes();
+        String cause = NodeProblems.slowDisk(syncs.medianMs(Time.now()),
+                syncs.waitingMs(Time.now()), self.timeouts());
+        if (!cause.equals(slowDisk)) {
+            slowDisk = cause;
+            step(new AgentInput.ProblemChanged(Problem.Kind.SLOW_DISK, cause));
+        }
+    }
+
+    private void perform(AgentOutput output) {
+        switch (output) {
+            case AgentOutput.ToManager said -> node.link().send(said.message());
+            case AgentOutput.Call call -> Thread.ofVirtual().name("engine-" + call.callId())
+                    .start(() -> perform(call));
+            case AgentOutput.Save save ->
+                file.run(() -> host.files().replace(StateDir.AGENT, save.state()));
+            case AgentOutput.SaveTimeouts save -> self.save(save.timeouts());
+            case AgentOutput.Redial redial -> node.link().redial(redial.to());
+            case AgentOutput.OpenStandbyLinks _ -> node.link().openStandbyLinks();
+            case AgentOutput.RoleAndManagers roleAndManagers ->
+                node.roles().onRoleAndManagers(roleAndManagers);
+            case AgentOutput.Traffic(RouteOutput traffic) -> perform(traffic);
+            case AgentOutput.ReleaseAddresses(List<String> ids) -> Thread.ofVirtual()
+                    .name("release-addresses")
+                    .start(() -> node.router().ask(new RpcRequest.DetachContainers(ids, "")));
+            case AgentOutput.ReportAttached(var statuses) -> Thread.ofVirtual()
+                    .name("report-attached")
+                    .start(() -> node.router().ask(new RpcRequest.UpdateContainers(statuses)));
+            case AgentOutput.Event event -> {
+                onEvent(event.event());
+                host.log().event((Record) event.event());
             }
         }
     }
@@ -244,10 +286,10 @@ final class AgentLoop implements AutoCloseable {
     /// Keeps what the creation of a container with secrets or configs says about all of them.
     private void onFiles(EngineAnswer answer) {
         switch (answer) {
-            case EngineAnswer.Created _ -> problems.accept(Problem.Kind.FILES, "");
+            case EngineAnswer.Created _ -> self.problems.accept(Problem.Kind.FILES, "");
             case EngineAnswer.Failed(EngineAnswer.Cause cause, String message)
                     when cause == EngineAnswer.Cause.FILES_UNSEEN ->
-                problems.accept(Problem.Kind.FILES, message);
+                self.problems.accept(Problem.Kind.FILES, message);
             case EngineAnswer _ -> { }
         }
     }

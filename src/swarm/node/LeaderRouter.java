@@ -3,6 +3,7 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
@@ -30,8 +31,8 @@ import swarm.runtime.Time;
 ///
 /// Threads: any; the caller waits for the reply.
 public final class LeaderRouter implements AutoCloseable {
-    /// How long a request of this node waits for the leader while a user waits for it.
-    static final long ASK_MS = 5_000;
+    /// How often a forwarded request checks whether another leader was elected.
+    private static final long POLL_MS = 50;
 
     private final Membership self;
     private final Credentials credentials;
@@ -48,15 +49,34 @@ public final class LeaderRouter implements AutoCloseable {
         ProxiedRequest proxied =
                 new ProxiedRequest(Ids.random(self.host.random()), route instanceof Route.Write);
         return askLeader((part, deadline) -> part.handle(proxied.id(), route, deadline),
-                (leader, replyMs) -> rpc.ask(leader,
+                (leader, replyMs) -> forward(leader,
                         new RpcRequest.Forward(proxied.id(), request), replyMs), proxied);
+    }
+
+    /// Like [RpcClient#ask], but without a reply as soon as another leader is known.
+    private Optional<RpcReply> forward(String leader, RpcRequest request, long replyMs) {
+        long term = ledTerm();
+        FutureTask<Optional<RpcReply>> call =
+                new FutureTask<>(() -> rpc.ask(leader, request, replyMs));
+        Thread thread = Thread.ofVirtual().name("forward").start(call);
+        while (!Time.awaitEnd(thread, POLL_MS)) {
+            if (ledTerm() != term || Thread.currentThread().isInterrupted()) {
+                thread.interrupt();
+                Time.awaitEnd(thread);
+            }
+        }
+        return call.resultNow();
+    }
+
+    private long ledTerm() {
+        return self.manager().map(part -> part.loop().now().ledTerm()).orElse(0L);
     }
 
     /// Sends the leader a request about this node, which may be a worker.
     public ApiResponse ask(RpcRequest request) {
         try {
-            return ask(self.addresses.addresses(), request, RpcReply.Result.class, ASK_MS)
-                    .response();
+            return ask(self.addresses.addresses(), request, RpcReply.Result.class,
+                    self.timeouts().leaderMs()).response();
         } catch (HttpException refused) {
             return ApiResponse.error(refused.status(), refused.getMessage());
         } catch (IOException e) {
@@ -92,7 +112,7 @@ public final class LeaderRouter implements AutoCloseable {
     /// Returns the number of other managers that accept a connection. Their node records are not
     /// updated while there is no leader.
     long reachableManagers() {
-        return rpc.reachable(self.otherManagers());
+        return rpc.reachable(self.otherManagers(), 2 * self.timeouts().replyMs());
     }
 
     /// Opens links for requests to the other managers in advance, because any of them may lead
@@ -124,8 +144,8 @@ public final class LeaderRouter implements AutoCloseable {
         if (part.isEmpty() || self.superseded().isPresent()) {
             return ApiResponse.error(503, self.superseded().orElse(Messages.WORKER));
         }
-        long deadline = LocalManager.deadline();
-        LeaderSearch search = LeaderSearch.forClient(deadline);
+        long deadline = part.get().deadline();
+        LeaderSearch search = LeaderSearch.forClient(self.timeouts(), deadline);
         LeaderRpc.run(search, attempt -> search.onReply(attempt.toOwnManager()
                 ? request.fromOwn(local.ask(part.get(), deadline))
                 : request.fromOther(remote.ask(attempt.addr(), attempt.replyMs()))));

@@ -12,7 +12,6 @@ import swarm.core.api.Messages;
 import swarm.core.api.Route;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.manager.Manager;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
 import swarm.core.model.Phrases;
@@ -36,7 +35,7 @@ import swarm.runtime.Time;
 /// Changes are made one at a time. Each leaves the node either completely before or
 /// completely after the change.
 public final class Lifecycle implements AutoCloseable {
-    /// How long `init` and `join` wait until the new node is ready. The node
+    /// How long `init` waits until the new node is ready. The node
     /// continues by itself after that.
     private static final long SETTLED_MS = 20_000;
     /// A join waits at least this many times as long as its admission took: on a crowded machine,
@@ -46,8 +45,8 @@ public final class Lifecycle implements AutoCloseable {
     /// takes on a busy machine.
     private static final long HAND_OVER_MS = 5_000;
     private static final long RETRY_MS = 20;
-    /// Longer than a manager needs to notice that it has lost its quorum.
-    private static final long QUORUM_MS = 5_000;
+    /// How long a daemon that starts waits for a leader before it serves clients.
+    private static final long START_MS = 5_000;
 
     private final NodeContext host;
     private final Leftovers leftovers;
@@ -145,16 +144,23 @@ public final class Lifecycle implements AutoCloseable {
                 Thread.ofVirtual().name("removed").start(() -> removed(gone))));
     }
 
-    /// On a manager, waits until the leader has answered a read, about as long as a request would
-    /// wait. To hear a leader is not enough: it steps down if this manager's reply comes too late.
-    public void awaitLeader() throws IOException {
-        long deadline = Time.now() + Manager.LEADER_MS + Time.slackMs();
+    /// On a manager, waits until the leader has answered a read, for a few seconds at most.
+    /// To hear a leader is not enough: it steps down if this manager's reply comes too late.
+    public void awaitLeader() {
+        member.filter(node -> node.manager().isPresent()).ifPresent(node -> Time.awaitEnd(
+                Thread.ofVirtual().name("first-read").start(() -> read(node.router())), START_MS));
+    }
+
+    private void read(LeaderRouter router) {
+        long deadline = Time.now() + START_MS;
         ApiRequest read = ApiRequest.of("GET", "/swarm", new TreeMap<>());
-        Optional<LeaderRouter> router =
-                member.filter(its -> its.manager().isPresent()).map(SwarmNode::router);
-        while (router.isPresent() && Time.now() < deadline
-                && router.get().answer(read, (Route.Swarm) ApiRouter.route(read)).status() == 503) {
-            Time.pause(RETRY_MS);
+        try {
+            while (Time.now() < deadline
+                    && router.answer(read, (Route.Swarm) ApiRouter.route(read)).status() == 503) {
+                Time.pause(RETRY_MS);
+            }
+        } catch (IOException e) {
+            host.log().warn("cannot read from the leader", e);
         }
     }
 
@@ -303,7 +309,9 @@ public final class Lifecycle implements AutoCloseable {
         String listen = AdvertiseAddress.named(wanted.listenAddr());
         NodeState moved = moved(wanted.dataPathAddr().isEmpty() ? state
                 : state.withDataPath(wanted.dataPathAddr()), wanted.advertiseAddr(), listen);
-        if (!Time.poll(Time.now() + QUORUM_MS, RETRY_MS, () -> !old.hasQuorum())) {
+        // Longer than a manager needs to notice that it has lost its quorum.
+        long noticeMs = 3 * old.membership().timeouts().electionMs();
+        if (!Time.poll(Time.now() + noticeMs, RETRY_MS, () -> !old.hasQuorum())) {
             return ApiResponse.error(503, Messages.HAS_QUORUM);
         }
         boolean started = false;
@@ -367,7 +375,8 @@ public final class Lifecycle implements AutoCloseable {
             checkEngine();
             throw failed;
         }
-        long readyMs = Math.max(SETTLED_MS, SLOW_FACTOR * (Time.now() - begun));
+        long requestMs = member.orElseThrow().membership().timeouts().requestMs();
+        long readyMs = Math.max(2 * requestMs, SLOW_FACTOR * (Time.now() - begun));
         return member.orElseThrow().awaitReady(readyMs) ? ApiResponse.empty(200)
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);
     }

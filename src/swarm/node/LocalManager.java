@@ -49,6 +49,7 @@ import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.runtime.EventLog;
 import swarm.runtime.Mailbox;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// The manager that runs on this node: the state machine and its log on their own thread, the links
@@ -57,8 +58,6 @@ public final class LocalManager implements AutoCloseable {
     /// The error when the manager's thread does not respond at all.
     public static final String MUTE =
             "this manager does not answer: it waits for its disk, or the daemon is stopping";
-    /// Timeout of a stale read, which needs no other manager.
-    private static final long STALE_READ_MS = 1_000;
     /// How long after its deadline a request waits for the manager, which answers at the deadline
     /// as long as its thread runs.
     private static final long MUTE_MS = 20_000;
@@ -276,8 +275,12 @@ public final class LocalManager implements AutoCloseable {
     }
 
     /// Returns the deadline of a request that arrives now.
-    static long deadline() {
-        return Time.now() + Manager.REQUEST_MS + Time.slackMs();
+    long deadline() {
+        return Time.now() + timeouts().requestMs();
+    }
+
+    NodeTimeouts timeouts() {
+        return loop.now().timeouts();
     }
 
     /// Performs a client's request; returns `Answer`, `NotLeader` or `NoLeader`. A write is
@@ -347,10 +350,10 @@ public final class LocalManager implements AutoCloseable {
     }
 
     /// Returns this manager's own view, which may be out of date, as `ReadView`; an `Answer` with
-    /// an error after `STALE_READ_MS`.
+    /// an error after an election timeout.
     public ManagerOutput.Reply staleRead() {
-        return loop.clients().ask(ManagerInput.StaleRead::new, Time.now() + STALE_READ_MS,
-                ApiResponse.error(503, MUTE));
+        return loop.clients().ask(ManagerInput.StaleRead::new,
+                Time.now() + timeouts().electionMs(), ApiResponse.error(503, MUTE));
     }
 
     /// Returns raft's state on this manager, with the first few entries from an index on.

@@ -3,20 +3,14 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import swarm.core.api.SwarmEvent;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
-import swarm.core.manager.WarmUp;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.RaftEvent;
-import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.store.View;
 import swarm.io.disk.OutOfSpaceException;
@@ -29,6 +23,7 @@ import swarm.runtime.EventLog;
 import swarm.runtime.Invariant;
 import swarm.runtime.IoAction;
 import swarm.runtime.Mailbox;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
@@ -39,12 +34,6 @@ import swarm.runtime.Time;
 final class ManagerLoop implements AutoCloseable {
     /// How often writing is tried again while the disk has no room.
     private static final long SHORTAGE_MS = 1_000;
-    /// Delay of the warm-up, so that it does not slow the start, and the number of
-    /// runs that the JIT needs.
-    private static final long START_MS = 1_000;
-    private static final int WARM_UP_RUNS = 3;
-    /// After a round of this length the other managers have long elected another leader.
-    private static final long STUCK_MS = 5_000;
 
     /// The environment of the loop: the node, the links to agents and to members of raft, and the
     /// snapshots.
@@ -69,21 +58,20 @@ final class ManagerLoop implements AutoCloseable {
     private final long startIndex;
     private final EventBuffer events;
     private final RetriedWrite credentialFiles;
-    /// Whether the warm-up was started.
-    private boolean warmedUp;
     /// The status after the last round. Written by the loop's thread, read by any.
     private volatile Status status;
     /// When the present round began, in monotonic ms; NEVER between rounds. Used like `status`.
     private volatile long roundSince = Deadline.NEVER;
-    /// The number of terms whose leader this manager has known, and the last one of them.
+    /// The number of terms whose leader this manager has known.
     private volatile long elections;
-    private long electedTerm;
 
     /// The committed state, raft's members according to the log, whether a leader is known and
     /// is this manager, why the disk has no room for the log or soon will have none, whether the
-    /// manager stands still for that reason, and whether the log has diverged.
+    /// manager stands still for that reason, and whether the log has diverged. The last two are
+    /// [Manager#ledTerm] and [Manager#timeouts].
     record Status(View view, Configuration members, boolean hearsLeader, boolean leads,
-            Optional<String> shortage, boolean stalled, boolean diverged) { }
+            Optional<String> shortage, boolean stalled, boolean diverged, long ledTerm,
+            NodeTimeouts timeouts) { }
 
     ManagerLoop(Manager manager, Wal wal, Mailbox<ManagerInput> mailbox, Context around) {
         this.manager = manager;
@@ -125,7 +113,7 @@ final class ManagerLoop implements AutoCloseable {
 
     /// Whether the thread has long been in one round, so that its status may be out of date.
     boolean stuck() {
-        return roundSince < Time.now() - STUCK_MS;
+        return roundSince < Time.now() - status.timeouts().leaderMs();
     }
 
     long elections() {
@@ -139,7 +127,8 @@ final class ManagerLoop implements AutoCloseable {
 
     private Status currentStatus() {
         return new Status(manager.committed(), manager.configuration(), manager.hearsLeader(),
-                manager.isLeading(), wal.outOfSpace(), wal.dirty(), manager.hasDiverged());
+                manager.isLeading(), wal.outOfSpace(), wal.dirty(), manager.hasDiverged(),
+                manager.ledTerm(), manager.timeouts());
     }
 
     KnownNodes known() {
@@ -186,14 +175,9 @@ final class ManagerLoop implements AutoCloseable {
     private void run() {
         try {
             boolean untended = true;
-            long slackMs = 0;
             while (mailbox.open()) {
                 List<ManagerInput> inputs = mailbox.take(nextWakeUp(Time.now(), untended));
                 roundSince = Time.now();
-                if (slackMs != Time.slackMs()) {
-                    slackMs = Time.slackMs();
-                    inputs.addFirst(new ManagerInput.ToRaft(new RaftInput.Slack(slackMs)));
-                }
                 boolean finished = hasRoom(() -> round.run(Time.now(), Time.wall(), inputs));
                 while (!finished && mailbox.open()) {
                     status = currentStatus();
@@ -231,13 +215,11 @@ final class ManagerLoop implements AutoCloseable {
     /// from a state older than the start are not saved, because they may be outdated.
     private void publish() {
         View before = status.view();
+        elections += manager.ledTerm() > status.ledTerm() ? 1 : 0;
         status = currentStatus();
         publishToEpochs();
         if (status.view() != before) {
             context.node().addresses.replace(known().managers());
-            if (known().current()) {
-                warmUp();
-            }
         }
         if (status.view() != before || unsaved()) {
             updateCredentials();
@@ -246,23 +228,6 @@ final class ManagerLoop implements AutoCloseable {
 
     private void publishToEpochs() {
         round.publish(context.node().credentials.epochs(), context.node().state().advertised());
-    }
-
-    /// Starts the warm-up once, when the swarm's state is known. Not needed
-    /// by a manager that leads.
-    private void warmUp() {
-        View view = status.view();
-        boolean mayFollow = status.members().voters().size() > 1 && !manager.isLeading();
-        if (!warmedUp && mayFollow && !view.nodes().isEmpty()) {
-            warmedUp = true;
-            Executor later = CompletableFuture.delayedExecutor(START_MS, TimeUnit.MILLISECONDS,
-                    inBackground);
-            later.execute(() -> {
-                for (int i = 0; i < WARM_UP_RUNS; i++) {
-                    WarmUp.run(view, RandomGenerator.getDefault(), Time.wall());
-                }
-            });
-        }
     }
 
     /// Takes the credentials from the published state.
@@ -296,17 +261,8 @@ final class ManagerLoop implements AutoCloseable {
     private void onEvent(RaftEvent event) {
         context.log().event((Record) event,
                 fields -> manager.names().named(fields, context.node().addresses::of));
-        switch (event) {
-            case RaftEvent.ConfigurationChanged changed ->
-                context.raft().setMembers(changed.configuration());
-            case RaftEvent.BecameLeader won -> onElected(won.term());
-            case RaftEvent.FollowsLeader follows -> onElected(follows.term());
-            case RaftEvent _ -> { }
+        if (event instanceof RaftEvent.ConfigurationChanged changed) {
+            context.raft().setMembers(changed.configuration());
         }
-    }
-
-    private void onElected(long term) {
-        elections += term > electedTerm ? 1 : 0;
-        electedTerm = term;
     }
 }

@@ -1,20 +1,24 @@
 package swarm.node;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import swarm.core.api.Messages;
 import swarm.core.model.Problem;
 import swarm.core.roles.SavedEpoch;
+import swarm.io.disk.StateDir;
 import swarm.io.wire.EpochTracker;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RemoteManagers;
+import swarm.runtime.NodeTimeouts;
+import swarm.runtime.RetriedWrite;
 
 /// What the parts of a node share while it is in a swarm: its credentials, the managers' addresses,
-/// its problems, and its current role.
+/// its timeouts, its problems, and its current role.
 ///
 /// Threads: [RoleReconciler] changes the role; any thread reads it.
 final class Membership {
@@ -23,7 +27,12 @@ final class Membership {
     final RemoteManagers addresses;
     /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
     final BiConsumer<Problem.Kind, String> problems;
+    /// The timeouts that the last daemon has saved; empty if it has saved none.
+    final Optional<NodeTimeouts> savedTimeouts;
+    final RetriedWrite timeoutsFile;
 
+    /// The timeouts that the agent has received last. Set by its thread.
+    private volatile NodeTimeouts agentTimeouts;
     /// The content of `node.json`.
     private volatile NodeState state;
     /// Present while this node's manager runs.
@@ -39,6 +48,27 @@ final class Membership {
                 NodeState.root(host.files()), NodeState.epochs(host.files(), onRival),
                 host.files(), host.random());
         addresses = RemoteManagers.open(host.files(), host.log());
+        timeoutsFile = new RetriedWrite("the swarm's heartbeat cannot be saved", host.log());
+        savedTimeouts = host.files().read(StateDir.HEARTBEAT)
+                .map(bytes -> new String(bytes, StandardCharsets.US_ASCII).strip())
+                .filter(text -> text.matches("\\d{1,9}"))
+                .map(text -> new NodeTimeouts(Long.parseLong(text)));
+        agentTimeouts = savedTimeouts.orElse(NodeTimeouts.STANDARD);
+        credentials.useTimeouts(this::timeouts);
+    }
+
+    /// Returns the swarm's timeouts: those in a manager's store, or those that a worker was sent.
+    NodeTimeouts timeouts() {
+        return manager.map(LocalManager::timeouts).orElse(agentTimeouts);
+    }
+
+    void setAgentTimeouts(NodeTimeouts received) {
+        agentTimeouts = received;
+    }
+
+    void save(NodeTimeouts timeouts) {
+        byte[] line = (timeouts.unitMs() + "\n").getBytes(StandardCharsets.US_ASCII);
+        timeoutsFile.run(() -> host.files().replace(StateDir.HEARTBEAT, line));
     }
 
     NodeState state() {

@@ -32,7 +32,7 @@ final class NodeTraffic implements AutoCloseable {
     private final NodeContext host;
     private final NodeState state;
     private final RetriedWrite file;
-    /// Used by the agent's thread.
+    /// Used by the thread that writes the agent's saves.
     final RetriedWrite numbers;
     /// Used by the thread of the overlay, once it runs.
     private final RouteFiles files;

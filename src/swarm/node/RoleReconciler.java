@@ -47,7 +47,6 @@ import swarm.runtime.Time;
 ///
 /// Threads: one thread makes all changes in turn; the others read them from [Membership].
 final class RoleReconciler implements AutoCloseable {
-    private static final long TIMEOUT_MS = 15_000;
     private static final String ROOT_UNSAVED = "the new root certificate cannot be saved";
 
     private final Membership node;
@@ -136,6 +135,11 @@ final class RoleReconciler implements AutoCloseable {
         put(new RoleInput.Rival());
     }
 
+    /// Returns the time for an election and a request.
+    private long timeoutMs() {
+        return node.timeouts().leaderMs() + node.timeouts().requestMs();
+    }
+
     /// Adds an input. Never waits, because the thread itself may call it.
     private synchronized void put(RoleInput input) {
         inputs.addLast(input);
@@ -204,7 +208,7 @@ final class RoleReconciler implements AutoCloseable {
                 }
                 send(() -> new RoleInput.NodeRecord(router.ask(managers,
                         new RpcRequest.IssueCertificate(request()),
-                        RpcReply.IssuedCertificate.class, TIMEOUT_MS)));
+                        RpcReply.IssuedCertificate.class, timeoutMs())));
             }
             case RoleOutput.AskToJoinRaft(List<String> managers, Node.Manager member) -> send(() ->
                     new RoleInput.JoinedRaft(joinRaft(managers, member, Optional.empty())));
@@ -291,12 +295,12 @@ final class RoleReconciler implements AutoCloseable {
                 joins.flatMap(Route.Join::availability).orElse(Node.Availability.ACTIVE),
                 node.state().joinedMs());
         if (node.state().manager()) {
-            return router.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
+            return router.ask(managers, request, RpcReply.JoinedRaft.class, timeoutMs());
         }
         try (LinkServer _ = LinkServer.open(AdvertiseAddress.socket(node.state().listen()),
                 credentials.handshakeConfig(), this::onlyDialBack, _ -> { },
                 e -> host.log().warn("a connection failed", e))) {
-            return router.ask(managers, request, RpcReply.JoinedRaft.class, TIMEOUT_MS);
+            return router.ask(managers, request, RpcReply.JoinedRaft.class, timeoutMs());
         }
     }
 

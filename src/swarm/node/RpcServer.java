@@ -119,7 +119,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
     private RpcReply join(RpcRequest.Join join, Link link) throws MalformedException {
         SigningRequest request = SigningRequest.fromPem(join.request());
         RpcDecision.Caller caller = new RpcDecision.Caller(new NodeId(request.nodeId()),
-                link.remoteAddress(), link.release());
+                link.remoteAddress());
         return decide(view ->
                 RpcDecision.join(view, join, caller, Time.wall(), signer(view, request)));
     }
@@ -178,7 +178,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
     /// manager does not answer itself.
     private Optional<String> dialBackError(String other, RpcRequest.DialBack question) {
         try (Link link = credentials.dialer().dial(other, Protocol.ASK, DIAL_BACK_MS)) {
-            return RpcClient.ask(link, question, 2 * DIAL_BACK_MS)
+            return RpcClient.ask(link, question, 4 * manager.timeouts().unitMs())
                     instanceof RpcReply.Result(var answer) && answer.status() >= 300
                     ? Optional.of("from the manager at " + other + ": " + answer.message())
                     : Optional.empty();
@@ -205,9 +205,9 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
         return switch (ApiRouter.route(forward.request())) {
             case Route.Refused refused -> new RpcReply.Result(refused.answer());
             case Route.Swarm asked -> RpcDecision.reply(manager.handle(forward.requestId(), asked,
-                    LocalManager.deadline()));
+                    manager.deadline()));
             case Route.Backup backup -> RpcDecision.reply(manager.handle(forward.requestId(),
-                    backup.index(), LocalManager.deadline()));
+                    backup.index(), manager.deadline()));
             case Route.Lifecycle _, Route.Logs _, Route.Events _, Route.Local _,
                     Route.PassThrough _ ->
                 RpcReply.error(400, "only reads and writes of the swarm's state are forwarded "
@@ -217,7 +217,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
 
     /// Performs what is decided on a view with every acknowledged write.
     private RpcReply decide(Function<View, RpcDecision> decision) {
-        ManagerOutput.Reply latest = manager.read(LocalManager.deadline());
+        ManagerOutput.Reply latest = manager.read(manager.deadline());
         if (!(latest instanceof ManagerOutput.ReadView readView)) {
             return RpcDecision.reply(latest);
         }
@@ -232,7 +232,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
 
     private RpcReply write(WriteOperation operation) {
         return RpcDecision.reply(manager.write(Ids.random(random), operation,
-                LocalManager.deadline()));
+                manager.deadline()));
     }
 
     private RpcDecision.Signer signer(View view, SigningRequest request) {

@@ -224,7 +224,7 @@ public final class SwarmNode implements AutoCloseable {
         return manager().map(LocalManager::handOver).orElse(true);
     }
 
-    /// Notifies the managers that this node leaves, if one can be reached within a few seconds. A
+    /// Notifies the managers that this node leaves, if one can be reached in time. A
     /// leader first transfers the leadership. A manager waits until raft has removed it, because a
     /// member that stops before its removal counts as failed.
     void announceLeave() {
@@ -236,7 +236,7 @@ public final class SwarmNode implements AutoCloseable {
         handOver();
         try {
             router.ask(others, new RpcRequest.Leave(state().joinedMs()), RpcReply.Result.class,
-                    LeaderRouter.ASK_MS);
+                    self.timeouts().leaderMs());
         } catch (IOException untold) {
             host.log().warn("the other managers may not know that this node leaves", untold);
         }

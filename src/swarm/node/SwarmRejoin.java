@@ -28,8 +28,6 @@ import swarm.runtime.Time;
 /// The address is saved beside the old ones, after a leader has answered there. A node that stops
 /// before that has changed nothing; one that stops later connects at its next start.
 record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
-    /// How long the agent may take to notice that the managers are back or lost.
-    private static final long NOTICE_MS = 5_000;
     /// How long the agent may take to connect: it may try every old address first.
     private static final long CONNECT_MS = 40_000;
     private static final long RETRY_MS = 100;
@@ -68,7 +66,7 @@ record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
     /// ends later than they are lost, so this waits until both agree. They never do if the managers
     /// have no leader.
     private boolean isCutOff() {
-        Time.poll(Time.now() + NOTICE_MS, RETRY_MS,
+        Time.poll(Time.now() + self.timeouts().leaderMs(), RETRY_MS,
                 () -> (node.router().reachableManagers() > 0) == node.inSession());
         return !node.inSession();
     }

@@ -36,11 +36,7 @@ public final class Mailbox<T> {
     /// Waits for an input, `deadline` or the close of the mailbox, and returns all inputs.
     public synchronized List<T> take(long deadline) {
         owner = Optional.of(Thread.currentThread());
-        boolean early = Time.now() < deadline;
         Time.await(this, deadline, () -> closed || !waiting.isEmpty());
-        if (early && Time.now() >= deadline) {
-            Time.onTimer(deadline);
-        }
         List<T> all = waiting;
         waiting = new ArrayList<>();
         notifyAll();

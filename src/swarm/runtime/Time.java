@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 public final class Time {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long START = System.nanoTime();
-    private static final LocalHealth HEALTH = new LocalHealth();
 
     private Time() { }
 
@@ -22,17 +21,6 @@ public final class Time {
     /// Returns the time of the wall clock.
     public static Instant wall() {
         return Instant.now();
-    }
-
-    /// Returns the time to add to a timeout, because this process is short of processor time. 0 on
-    /// a healthy host; see [LocalHealth].
-    public static long slackMs() {
-        return HEALTH.slackMs();
-    }
-
-    /// Tells [LocalHealth] that a thread has slept until `deadline`, and runs again now.
-    static void onTimer(long deadline) {
-        HEALTH.onTimer(deadline, now());
     }
 
     /// Waits for a condition under the lock of `on`, whose owner notifies of changes. Returns false
@@ -73,6 +61,16 @@ public final class Time {
         if (told) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Waits for the end of a thread. Returns false after `ms`, or if the caller is interrupted.
+    public static boolean awaitEnd(Thread thread, long ms) {
+        try {
+            thread.join(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
     }
 
     /// Returns an executor whose `close` waits for all threads, and interrupts them if

@@ -361,6 +361,7 @@ public final class SimulatedAgents implements AutoCloseable {
         private void step(AgentInput input) {
             for (AgentOutput output : agent.step(now(), Instant.now(), input)) {
                 switch (output) {
+                    case AgentOutput.SaveTimeouts _ -> { }
                     case AgentOutput.ToManager said -> link.send(said.message());
                     case AgentOutput.Call call -> engine.call(call.callId(), call.call(), now());
                     case AgentOutput.Redial redial -> link.redial(redial.to());

@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import run.Argument;
 
-/// `make compare SEED=1 N=15`: plays N scripts on Docker's swarm, then on ours, and fails where
-/// ours does more harm. The seed reproduces the script, but not the timing of the machine.
+/// `make compare`: plays the same on Docker's swarm and on ours, and fails where ours does more
+/// harm. `NAME` selects one [Trouble], or `maintenance`: N random scripts from SEED on. The seed
+/// reproduces the script, but not the timing of the machine.
 ///
 /// `build/compare` has a log of each play. It also keeps Docker's harms for each script and version
 /// of the engine; remove it after changing what an operation does.
@@ -21,6 +23,28 @@ public final class Compare {
     public static void main(String[] words) throws IOException {
         long first = Argument.of("SEED", words, 0).seed();
         long scripts = Argument.of("N", words, 1).number(1, SCRIPTS_MAX, 1);
+        List<String> names = new ArrayList<>(List.of("maintenance"));
+        Stream.of(Trouble.values()).map(Trouble::word).forEach(names::add);
+        List<String> chosen = Argument.of("NAME", words, 2).among(names);
+        boolean held = !chosen.contains("maintenance") || scriptsHold(first, scripts);
+        for (Trouble trouble : Trouble.values()) {
+            held &= !chosen.contains(trouble.word()) || holds(trouble);
+        }
+        System.exit(held ? 0 : 1);
+    }
+
+    private static boolean holds(Trouble trouble) throws IOException {
+        TroublePlayer.Result ours = TroublePlayer.play(trouble, true);
+        System.out.println(trouble.word() + " on swarm: " + ours);
+        TroublePlayer.Result dockers = TroublePlayer.play(trouble, false);
+        System.out.println(trouble.word() + " on docker: " + dockers);
+        if (ours.isWorseThan(dockers)) {
+            System.out.println("  FAILED; repeat it: make compare NAME=" + trouble.word());
+        }
+        return !ours.isWorseThan(dockers);
+    }
+
+    private static boolean scriptsHold(long first, long scripts) throws IOException {
         Files.createDirectories(RESULTS);
         int held = 0;
         try (Hosts hosts = new Hosts()) {
@@ -34,7 +58,7 @@ public final class Compare {
             }
         }
         System.out.println(held + " of " + scripts + " scripts hold; the logs are in " + RESULTS);
-        System.exit(held == scripts ? 0 : 1);
+        return held == scripts;
     }
 
     private static List<Harm> dockersHarms(Hosts hosts, long seed) throws IOException {
@@ -51,8 +75,8 @@ public final class Compare {
         Script script = Script.of(seed);
         List<Harm> failures = Verdict.failures(script, dockers, play(hosts, seed, "swarm"));
         for (Harm harm : failures) {
-            System.out.printf("  FAILED: step %s, by %s; repeat it: make compare SEED=%d%n", harm,
-                    script.steps().get(harm.step()), seed);
+            System.out.printf("  FAILED: step %s, by %s; repeat it: make compare NAME=maintenance "
+                    + "SEED=%d%n", harm, script.steps().get(harm.step()), seed);
         }
         return failures.isEmpty();
     }

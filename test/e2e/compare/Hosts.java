@@ -5,6 +5,7 @@ import e2e.CommandResult;
 import e2e.DockerSwarm;
 import e2e.Lab;
 import e2e.TempDirectory;
+import e2e.TestNetwork;
 import e2e.compare.Observation.Container;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,16 @@ final class Hosts implements AutoCloseable {
 
     Lab daemon(int host) {
         return daemons.get(host);
+    }
+
+    TestNetwork net() {
+        return engines.net();
+    }
+
+    /// Returns the pid of a host's engine, and then that of our daemon if there is one.
+    List<Long> pids(int host) throws IOException {
+        long engine = engines.pid(host);
+        return daemons.isEmpty() ? List.of(engine) : List.of(engine, daemon(host).pid());
     }
 
     String address(int host) {
@@ -159,7 +170,7 @@ final class Hosts implements AutoCloseable {
         return text.toString();
     }
 
-    private String api(int host) {
+    String api(int host) {
         return daemons.isEmpty() ? engines.host(host) : daemon(host).host();
     }
 

@@ -18,8 +18,8 @@ class PinnedVolumesSoak {
     @Test void databasesKeepTheirRowsThroughMaintenanceAndAMoveBack() throws IOException {
         try (Hosts hosts = new Hosts()) {
             hosts.startDaemons();
-            hosts.daemon(0).swarm("init", "--pin-volumes", "--advertise-addr", hosts.address(0))
-                    .ok();
+            hosts.daemon(0).swarm("init", "--pin-volumes", "--advertise-addr", hosts.address(0),
+                    "--dispatcher-heartbeat", "1s").ok();
             hosts.join("manager");
             try {
                 deploy(hosts);

@@ -1,6 +1,8 @@
 package e2e.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
 import e2e.CommandResult;
@@ -11,8 +13,31 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A disk on which each sync of the log takes longer than `init` waits.
+/// Disks whose syncs take longer than a command or a leader waits.
 class DiskSlow {
+    /// A save has two syncs, which together outlast three heartbeats.
+    @Test
+    void workerWithASlowDiskStaysUpAndIsNamed() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            cluster.heartbeat("2s");
+            Process delay = new ProcessBuilder("strace", "-f", "-p", "" + cluster.node(1).pid(),
+                    "-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=4s",
+                    "-o", "/dev/null").start();
+            try {
+                assertTrue(delay.errorReader().readLine().contains("attached"));
+                Lab manager = cluster.node(0);
+                manager.swarm("service", "create", "-d", "--mode", "global", "x", "sleep", "1d")
+                        .ok();
+                Lab.await("the disk is named", () -> manager.swarm("status").out()
+                        .contains("`swarm update --dispatcher-heartbeat 10s`"));
+                assertFalse(cluster.node(1).logText().contains("session invalid"), cluster.logs());
+            } finally {
+                delay.destroyForcibly();
+            }
+            Lab.await("both tasks run", () -> cluster.runningTasks(0).size() == 2);
+        }
+    }
+
     /// If `init` reported a failure, the user would try again and get the error that the
     /// node is already in a swarm.
     @Test

@@ -25,6 +25,8 @@ class OldStateSlow {
     private static final String MOVE_PASSPHRASE = "grüße aus 0.5.0";
     private static final String SLOTS = "27b1f01a-slots";
     private static final String SLOTS_PASSPHRASE = "grüße aus 0.6.0";
+    private static final String ROLES = "763f17f4-roles";
+    private static final String ROLES_PASSPHRASE = "grüße aus 0.7.0";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -116,6 +118,21 @@ class OldStateSlow {
         assertImported(SLOTS, SLOTS_PASSPHRASE);
     }
 
+    @Test
+    void killedNodeOfTheSeventhReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(ROLES);
+    }
+
+    @Test
+    void backupOfTheSeventhReleaseIsRestored() throws IOException {
+        assertRestored(ROLES, ROLES_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheSeventhReleaseIsImported() throws IOException {
+        assertImported(ROLES, ROLES_PASSPHRASE);
+    }
+
     private static void assertImported(String recorded, String passphrase) throws IOException {
         try (Lab lab = Lab.ofProcesses().start("--hostname", "node1", "--engine", "none");
                 ApiClient client = new ApiClient(lab)) {
@@ -164,7 +181,7 @@ class OldStateSlow {
     private static void assertNetworksAndTasks(ApiClient client, Json.Obj before, String... more)
             throws IOException {
         List<Json.Obj> stored = before.arr("networks").stream().map(Json::asObj)
-                .filter(network -> !network.bool("Ingress"))
+                .filter(network -> network.str("Scope").equals("swarm") && !network.bool("Ingress"))
                 .map(network -> network.without("EnableIPv4")).toList();
         assertEquals(stored, client.list("/networks").stream()
                 .filter(network -> network.str("Scope").equals("swarm") && !network.bool("Ingress"))

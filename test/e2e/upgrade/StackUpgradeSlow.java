@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.Program;
 
-/// Managers of the last release are upgraded one by one. The stack keeps its containers, and no
-/// request to it or to the managers fails.
+/// Managers of the last release are upgraded one by one, and taken back half way after an update.
+/// The stack keeps its containers, and no request to it or to the managers fails.
 class StackUpgradeSlow extends StackHosts {
     private static final String NEW = Program.VERSION;
 
     @Test
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
-        String old = "0.6.0";
+        String old = "0.7.0";
         form(released);
         deploy(1);
         List<String> containers = containers();
@@ -42,6 +42,14 @@ class StackUpgradeSlow extends StackHosts {
         awaitVersions(first, Map.of(leader, old, first, NEW, second, NEW));
         assertEquals(containers, containers());
 
+        updateClients();
+        containers = containers();
+        install(first, released);
+        install(second, released);
+        assertEquals(containers, containers(), "after the way back");
+        install(first, THIS);
+        install(second, THIS);
+
         assertKeepsItsAbilities(leader, nodes.get(first));
         deploy(2);
         containers = containers();
@@ -49,8 +57,32 @@ class StackUpgradeSlow extends StackHosts {
         awaitServed(2);
         awaitVersions(first, Map.of());
         assertEquals(containers, containers());
+        changeHeartbeat();
+        assertEquals(containers, containers());
         load.getOutputStream().close();
         assertEquals("[]", load.inputReader().readLine(), "the failed requests");
+    }
+
+    private void updateClients() throws IOException {
+        Lab manager = nodes.getFirst();
+        manager.swarm("service", "update", "-d", "--env-add", "A=b", "--update-parallelism", "0",
+                "--update-monitor", "1s", "demo_client1").ok();
+        Lab.await("the update completes", () -> manager.swarm("service", "inspect", "-f",
+                "{{.UpdateStatus.State}}", "demo_client1").text().equals("completed"));
+    }
+
+    /// Changes the timeouts in both directions while clients write.
+    private void changeHeartbeat() throws IOException {
+        int leader = leader();
+        BackgroundWriters writers = new BackgroundWriters(nodes);
+        try (writers) {
+            for (String period : List.of("4s", "10s")) {
+                nodes.getFirst().swarm("update", "--dispatcher-heartbeat", period).ok();
+                writers.awaitMore();
+            }
+        }
+        assertEquals(List.of(), writers.failures());
+        assertEquals(leader, leader());
     }
 
     /// Starts a client that requests pages of all hosts and keeps a connection to each busy.

@@ -361,6 +361,7 @@ public final class AgentWorld {
             }
             case AgentOutput.Call call -> host.engine.call(call.callId(), call.call(), now);
             case AgentOutput.Save save -> host.saved = save.state();
+            case AgentOutput.SaveTimeouts _ -> { }
             case AgentOutput.Redial redial -> {
                 Optional<Agent> dialer = host.agent;
                 boolean misdialed = misdialOneIn > 0 && redial.to().isEmpty()

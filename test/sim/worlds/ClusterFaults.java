@@ -10,8 +10,6 @@ import sim.SimDisk;
 import sim.SimHost;
 import swarm.core.agent.AgentInput;
 import swarm.core.engine.Container;
-import swarm.core.manager.ManagerInput;
-import swarm.core.raft.RaftInput;
 
 /// The faults of the cluster world: how long each lasts, and how it is repaired.
 public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
@@ -42,7 +40,6 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             host.changeClock(1_000_000, 0);
             host.resume();
             host.agent().ifPresent(agent -> agent.stall(false));
-            setSlack(host, 0);
             host.start();
         }
     }
@@ -106,10 +103,7 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
                 later(lastsUs, () -> disk.slowSync(0));
             }
             case CLOCK_LEAP -> host.changeClock(1_000_000, random.nextLong(20 * SECOND_US));
-            case CLOCK_PACE -> {
-                host.changeClock(900_000 + random.nextInt(200_000), 0);
-                setSlack(host, lastsUs / 1000);
-            }
+            case CLOCK_PACE -> host.changeClock(900_000 + random.nextInt(200_000), 0);
             case ENGINE_AWAY -> host.engine.down(world.ms(), lastsUs / 1000, false,
                     random.nextInt(3) == 0);
             case ENGINE_HANGS -> host.engine.down(world.ms(), lastsUs / 1000, true, false);
@@ -201,15 +195,6 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             if (world.time.nowUs() < untilUs) {
                 later(random.nextLong(pattern.runsUs), () -> stall(host, pattern, untilUs));
             }
-        });
-    }
-
-    /// Tells the machines of a daemon that its timers are late, or no longer.
-    private static void setSlack(SimHost host, long ms) {
-        host.agent().ifPresent(agent -> host.later(0, () -> agent.step(new AgentInput.Slack(ms))));
-        host.manager().ifPresent(manager -> {
-            manager.raftLinks.slackMs = ms;
-            manager.put(new ManagerInput.ToRaft(new RaftInput.Slack(ms)));
         });
     }
 

@@ -76,7 +76,7 @@ public final class RaftWorld extends World {
         realDisks = random.nextInt(4) == 0;
         snapshotEvery = 10 + random.nextInt(60);
         thinkUs = SECOND_US / 4 * (1 + random.nextInt(8));
-        config = new RaftConfig(RaftConfig.Timing.STANDARD, new RaftConfig.Limits(
+        config = new RaftConfig(new RaftConfig.Limits(
                 least.appendBytesMax() + random.nextInt(400),
                 least.appendsInFlightMax() + random.nextInt(6), least.uncommittedBytesMax(),
                 least.chunkBytes() + random.nextInt(100)), true);

@@ -18,13 +18,12 @@ class StatusSummaryTest {
     private final MemorySwarm swarm = new MemorySwarm("id-", "one", "two");
     private final LeaderFixture leader = swarm.leader;
 
-    /// Returns the exit status and the output. An `old` leader does not know the summary.
-    private String status(boolean old, String... words) {
+    /// Returns the exit status and the output.
+    private String status(String... words) {
         swarm.fix("GET /info", "{'Swarm':{'ControlAvailable':true}}");
         ScriptedEnvironment world = new ScriptedEnvironment("world.json");
         world.daemon = Optional.of((method, target, body, headers) -> swarm.ask(method,
-                target.substring("/v1.41".length()).replace(old ? "?summary=1" : "", ""), body,
-                headers));
+                target.substring("/v1.41".length()), body, headers));
         return world.run(words) + " " + world.out + world.err;
     }
 
@@ -37,21 +36,18 @@ class StatusSummaryTest {
     }
 
     private void assertCheck(int expected) {
-        String shown = status(false, "status", "--check");
+        String shown = status("status", "--check");
         assertTrue(shown.startsWith(expected + " 2 nodes"), shown);
     }
 
     @Test
-    void summaryShowsWhatTheWholeListsShow() {
+    void summaryShowsWhyTasksWait() {
         run("db", 4, "'Placement':{'MaxReplicas':3}");
         run("nowhere", 5, "'Placement':{'Constraints':['node.labels.a==b']}");
         leader.setStatus(swarm.id("two"), Node.State.DOWN);
-        String shown = status(false, "status");
+        String shown = status("status");
         assertTrue(shown.contains("and 1 more: waiting for data on two")
                 && shown.contains("is pending: no suitable node"), shown);
-        assertEquals(status(true, "status"), shown);
-        assertEquals(status(true, "status", "--format", "json"),
-                status(false, "status", "--format", "json"));
     }
 
     @Test
@@ -80,7 +76,7 @@ class StatusSummaryTest {
         leader.write(new Change.TaskUpdate(first.withStatus(first.status()
                 .ended(new ScriptedEnvironment("world.json").now(), TaskState.FAILED, "255")
                 .withProblem(Problem.Kind.INTERRUPTED.of("255")))));
-        String shown = status(false, "status");
+        String shown = status("status");
         assertTrue(shown.contains("ended when its host or engine stopped"), shown);
         leader.runAgents();
         assertCheck(0);
@@ -101,14 +97,34 @@ class StatusSummaryTest {
         leader.runAgents();
         List<Task> back = leader.desired(first.serviceId());
 
-        String shown = status(false, "status", "--check");
+        String shown = status("status", "--check");
         assertTrue(shown.startsWith("0 ") && shown.contains("db.1 runs on one")
                 && shown.contains("two (volume v)")
                 && shown.contains("`swarm service move db.1 one`"), shown);
 
         swarm.call("POST /services/db/move?slot=1&node=one", "");
-        assertTrue(status(false, "status").contains("no problems"));
+        assertTrue(status("status").contains("no problems"));
         assertEquals(back, leader.desired(first.serviceId()));
+    }
+
+    @Test
+    void tasksThatStayAgainstAConstraintAreNamedUntilTheyAreMoved() {
+        String template = "'RestartPolicy':{'Condition':'none'},"
+                + "'Placement':{'Constraints':['node.labels.closed!=yes']}";
+        leader.label(swarm.id("two"), "closed", "yes");
+        run("once", 2, template);
+        leader.label(swarm.id("two"), "closed", "no");
+        assertTrue(status("status").contains("no problems"));
+
+        leader.label(swarm.id("one"), "closed", "yes");
+        String shown = status("status", "--check").replaceAll("\\s+", " ");
+        assertTrue(shown.startsWith("0 ") && shown.contains("once.1 (and 1 more) stays on one")
+                && shown.contains("`swarm service move once.1 NODE`"), shown);
+
+        swarm.call("POST /services/once/move?slot=1&node=two", "");
+        swarm.call("POST /services/once/move?slot=2&node=two", "");
+        leader.runAgents();
+        assertTrue(status("status").contains("no problems"));
     }
 
     @Test
@@ -124,7 +140,7 @@ class StatusSummaryTest {
         leader.runAgents();
         run("nowhere", 1, "'Placement':{'Constraints':['node.labels.a==b']}");
 
-        String shown = status(false, "status");
+        String shown = status("status");
         assertTrue(shown.matches("(?s).*no suitable node.*two\\s+.volume.*zero\\s+.volume.*"),
                 shown);
     }

@@ -90,10 +90,26 @@ class StatusTest {
                 .with("LocalNodeState", "active").with("ControlAvailable", true)
                 .with("Error", error), kind.ifAny(error).toArray(Problem[]::new))));
         world.respondWith("GET /nodes" + query, 200, new Json.Arr(nodes));
-        world.respondWith("GET /services?status=true" + query.replace('?', '&'), 200,
-                new Json.Arr(services));
         world.respondWith("GET /tasks?summary=1" + query.replace('?', '&'), 200,
-                new Json.Arr(tasks));
+                new Json.Arr(services.stream().map(this::summary).toList()));
+    }
+
+    /// Returns a service with its tasks, and with the number that run on each node.
+    private Json summary(Json service) {
+        List<Json> own = tasks.stream()
+                .filter(task -> task.asObj().str("ServiceID").equals(service.asObj().str("ID")))
+                .toList();
+        List<String> down = nodes.stream().map(Json::asObj)
+                .filter(node -> node.obj("Status").str("State").equals("down"))
+                .map(node -> node.str("ID")).toList();
+        Json.Obj running = Json.obj();
+        for (Json task : own) {
+            String node = task.asObj().str("NodeID");
+            if (task.asObj().obj("Status").str("State").equals("running") && !down.contains(node)) {
+                running = running.with(node, running.num(node) + 1);
+            }
+        }
+        return service.asObj().with("Tasks", new Json.Arr(own)).with("TasksByNode", running);
     }
 
     private void assertShown(String recording) throws IOException {

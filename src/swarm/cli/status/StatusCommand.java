@@ -4,10 +4,7 @@ import static swarm.cli.command.Flag.flag;
 import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
@@ -143,31 +140,6 @@ public final class StatusCommand {
         boolean stale = Problem.Kind.NO_LEADER.isIn(problems);
         List<Json.Obj> nodes = context.list("/nodes" + (stale ? "?stale=1" : ""));
         List<Json.Obj> items = context.list("/tasks?summary=1" + (stale ? "&stale=1" : ""));
-        if (items.isEmpty() || items.getFirst().find("TasksByNode").isEmpty()) {
-            items = summed(context.list("/services?status=true" + (stale ? "&stale=1" : "")),
-                    items, nodes);
-        }
         return new SwarmState(info, problems, nodes, items, context.environment.now());
-    }
-
-    /// Sums up the tasks for a leader of version 0.5, which lists them all in place of a summary.
-    private static List<Json.Obj> summed(List<Json.Obj> services, List<Json.Obj> tasks,
-            List<Json.Obj> nodes) {
-        TreeSet<String> down = new TreeSet<>();
-        nodes.stream().filter(SwarmState::isDown).forEach(node -> down.add(node.str("ID")));
-        TreeMap<String, List<Json>> all = new TreeMap<>();
-        TreeMap<String, Json.Obj> running = new TreeMap<>();
-        for (Json.Obj task : tasks) {
-            String service = task.str("ServiceID");
-            String node = task.str("NodeID");
-            all.computeIfAbsent(service, _ -> new ArrayList<>()).add(task);
-            if (task.obj("Status").str("State").equals("running") && !down.contains(node)) {
-                Json.Obj counts = running.getOrDefault(service, Json.obj());
-                running.put(service, counts.with(node, counts.num(node) + 1));
-            }
-        }
-        return services.stream().map(service -> service
-                .with("Tasks", new Json.Arr(all.getOrDefault(service.str("ID"), List.of())))
-                .with("TasksByNode", running.getOrDefault(service.str("ID"), Json.obj()))).toList();
     }
 }

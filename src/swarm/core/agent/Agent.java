@@ -27,6 +27,7 @@ import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.NodeRoutes;
 import swarm.core.routes.SavedRoutes;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Suspension;
 
 /// A node's agent as a machine. It keeps the tasks that a manager assigned, advances the
@@ -85,7 +86,7 @@ public final class Agent {
         promised = now;
         routes = new NodeRoutes(config.node());
         session = new ManagerSession(random, now);
-        watch = new EngineMonitor(config, now);
+        watch = new EngineMonitor(config, session::timeouts, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
             machines.add(new TaskMachine(config, savedTask, true, now));
             held.use.put(savedTask.task());
@@ -135,6 +136,11 @@ public final class Agent {
                 machines.problemsIf(alone)).flatMap(List::stream).toList();
     }
 
+    /// Returns the timeouts that follow from the leader's heartbeat period.
+    public NodeTimeouts timeouts() {
+        return session.timeouts();
+    }
+
     /// Returns why the managers refuse this node; empty if they do not.
     public Optional<String> refusal() {
         return session.refusal();
@@ -155,10 +161,10 @@ public final class Agent {
 
     private void take(long now, Instant wallClock, AgentInput in, List<AgentOutput> out) {
         switch (in) {
-            case AgentInput.Tick _ -> { }
+            case AgentInput.Tick _, AgentInput.Saved _ -> { }
             case AgentInput.LinkUp _ -> onLink(now, out);
             case AgentInput.LinkDown _ -> session.linkDown(now);
-            case AgentInput.Slack(long ms) -> session.setSlack(ms);
+            case AgentInput.TimeoutsRestored saved -> session.restore(saved.timeouts());
             case AgentInput.FromManager from -> onMessage(from.message(), now, out);
             case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
                     call -> onAnswer(call, callFinished, now, wallClock, out));
@@ -208,7 +214,15 @@ public final class Agent {
     }
 
     private void onMessage(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
+        NodeTimeouts before = timeouts();
         session.onReceived(now);
+        dispatch(message, now, out);
+        if (!timeouts().equals(before)) {
+            out.add(new AgentOutput.SaveTimeouts(timeouts()));
+        }
+    }
+
+    private void dispatch(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
         switch (message) {
             case AgentMessage.Session granted -> {
                 session.granted(granted, now);

@@ -10,6 +10,7 @@ import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
+import swarm.runtime.NodeTimeouts;
 
 /// The inputs of an agent.
 public sealed interface AgentInput {
@@ -25,8 +26,11 @@ public sealed interface AgentInput {
     /// The link was closed, or none could be opened.
     record LinkDown(String why) implements AgentInput { }
 
-    /// This process is short of processor time: from now on, wait this much longer for managers.
-    record Slack(long ms) implements AgentInput { }
+    /// The last [AgentOutput.SaveTimeouts] of an earlier daemon.
+    record TimeoutsRestored(NodeTimeouts timeouts) implements AgentInput { }
+
+    /// The disk has written a batch of the [SaveQueue].
+    record Saved() implements AgentInput { }
 
     /// A call to the engine ended.
     record CallFinished(long callId, EngineAnswer answer) implements AgentInput { }

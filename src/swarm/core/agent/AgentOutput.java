@@ -7,8 +7,9 @@ import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.RouteOutput;
+import swarm.runtime.NodeTimeouts;
 
-/// The outputs of an agent, to be performed in the given order.
+/// The outputs of an agent, in order. A [SaveQueue] decides which of them wait for the disk.
 public sealed interface AgentOutput {
     /// Send on the newest link. Dropped if there is no link, because the agent sends again.
     record ToManager(AgentMessage.ToManager message) implements AgentOutput { }
@@ -16,9 +17,11 @@ public sealed interface AgentOutput {
     /// Make a call to the engine, concurrently with all others.
     record Call(long callId, EngineCall call) implements AgentOutput { }
 
-    /// Replace the saved state with these bytes. They must be durable before the next output is
-    /// performed.
+    /// Replace the saved state with these bytes.
     record Save(byte[] state) implements AgentOutput { }
+
+    /// Save the swarm's timeouts, which the next daemon needs before it reaches a manager.
+    record SaveTimeouts(NodeTimeouts timeouts) implements AgentOutput { }
 
     /// Dial a manager now, and keep the present link until then. Try the named leader `to` first,
     /// otherwise another manager than last time.

@@ -16,6 +16,7 @@ import swarm.core.model.Resources;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TlsInfo;
+import swarm.runtime.NodeTimeouts;
 
 /// Monitors the node's engine: its description, and whether it answers. Also lists all containers
 /// of this node from time to time, because an event can be missed.
@@ -28,10 +29,6 @@ import swarm.core.model.TlsInfo;
 final class EngineMonitor {
     private static final long DESCRIBE_MS = 20_000;
     private static final long RETRY_MS = 2_000;
-    /// An engine that hangs is lost after LIST_MS + SILENT_MS at most, and its ended containers
-    /// are found PROBE_MS later. That leaves time to replace them within 15 s.
-    private static final long LIST_MS = 5_000;
-    private static final long SILENT_MS = 5_000;
     private static final long PROBE_MS = 1_000;
 
     /// How long a registration waits for the engine. Much shorter than the time after which
@@ -51,6 +48,7 @@ final class EngineMonitor {
     record Loss(String why, long since) { }
 
     private final AgentConfig self;
+    private final Supplier<NodeTimeouts> timeouts;
 
     /// Until when the description waits for an answer of the engine, in monotonic ms; MIN_VALUE
     /// once the answer has come.
@@ -89,7 +87,8 @@ final class EngineMonitor {
     /// True once the daemon has begun to stop in order.
     private boolean stopping;
 
-    EngineMonitor(AgentConfig self, long now) {
+    EngineMonitor(AgentConfig self, Supplier<NodeTimeouts> timeouts, long now) {
+        this.timeouts = timeouts;
         this.self = self;
         this.tlsInfo = self.tlsInfo();
         this.awaitedUntil = now + FIRST_WAIT_MS;
@@ -201,8 +200,8 @@ final class EngineMonitor {
             case EngineCall.Describe _ -> onDescribed(answer, now, out);
             case EngineCall.ListContainers _ -> {
                 listing = false;
-                listAt = Math.min(listAt,
-                        now + (answer instanceof EngineAnswer.Listed ? LIST_MS : RETRY_MS));
+                boolean listed = answer instanceof EngineAnswer.Listed;
+                listAt = Math.min(listAt, now + (listed ? timeouts.get().engineMs() : RETRY_MS));
             }
             case EngineCall _ -> probing = false;
         }
@@ -240,7 +239,7 @@ final class EngineMonitor {
     }
 
     private long silentAt() {
-        return waits() && loss.isEmpty() ? silentSince + SILENT_MS : NEVER;
+        return waits() && loss.isEmpty() ? silentSince + timeouts.get().engineMs() : NEVER;
     }
 
     void lost(String why, long now, List<AgentOutput> out) {

@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
 import swarm.runtime.Backoff;
+import swarm.runtime.NodeTimeouts;
 
 /// The agent's session with the managers. Decides when to dial a manager, to request a session and
 /// to send a heartbeat, and detects missing answers.
@@ -22,7 +23,6 @@ import swarm.runtime.Backoff;
 /// A manager that does not lead neither grants nor ends a session. It names the leader, which is
 /// then dialled at once. If there is no leader, the agent asks this manager again, and others too.
 final class ManagerSession {
-    private static final long FIRST_PERIOD_MS = 1_000;
     /// The shortest wait for an answer.
     private static final long UNANSWERED_MS = 500;
     /// The longest wait on a slow line, in half periods. It leaves time for another link before the
@@ -31,10 +31,6 @@ final class ManagerSession {
 
     /// The wait for a session, in half periods. It is longer, because it includes a commit.
     private static final int REGISTER_MAX = 4;
-
-    /// Number of unanswered heartbeats after which the node counts as down, for the managers and
-    /// for itself. The last one may be late by half a period, as in the managers' `Liveness`.
-    private static final int MISSED = 3;
 
     /// Number of successive answers without a leader after which another manager is dialled.
     private static final int LEADERLESS_BEFORE_REDIAL = 3;
@@ -97,18 +93,13 @@ final class ManagerSession {
 
     /// The interval of heartbeats, when the next one is due, and when the oldest unanswered one was
     /// sent.
-    private long periodMs = FIRST_PERIOD_MS;
+    private long periodMs = NodeTimeouts.SHORTEST.unitMs();
     private long beatAt = NEVER;
     private long unansweredSince = NEVER;
     /// Response time of the last heartbeat, in ms; 0 before the first answer.
     private long answerMs;
     /// When the last message of any kind has arrived.
     private long receivedAt = Long.MIN_VALUE;
-
-    /// The slack of this host, and that of the leader that last answered a heartbeat; unlimited
-    /// before the first answer.
-    private long ownSlackMs;
-    private long leaderSlackMs = NEVER;
 
     /// The standby links are checked with the first heartbeat after this time.
     private long reserveAt;
@@ -157,8 +148,7 @@ final class ManagerSession {
     /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
     /// manager refused the node.
     long aloneAt() {
-        return refusal.isPresent() ? NEVER
-                : heardAt + MISSED * periodMs + periodMs / 2 + 1 + slackMs();
+        return refusal.isPresent() ? NEVER : heardAt + NodeTimeouts.nodeDownMs(periodMs) + 1;
     }
 
     long silentMs(long now) {
@@ -176,15 +166,13 @@ final class ManagerSession {
         receivedAt = now;
     }
 
-    void setSlack(long ms) {
-        ownSlackMs = ms;
+    /// Continues with the timeouts of the last daemon, until a manager answers.
+    void restore(NodeTimeouts saved) {
+        periodMs = saved.unitMs();
     }
 
-    /// Returns what is added to each wait for an answer, and to the time between two dials. On a
-    /// host that is short of processor time a dial takes seconds, and delays every answer further.
-    /// But a node that waits longer than its leader does would be marked down.
-    private long slackMs() {
-        return Math.min(ownSlackMs, leaderSlackMs);
+    NodeTimeouts timeouts() {
+        return new NodeTimeouts(periodMs);
     }
 
     /// Sets the description of this machine. A change is sent with the next tick.
@@ -206,7 +194,6 @@ final class ManagerSession {
         leader = Optional.empty();
         described = Optional.empty();
         redial.succeeded();
-        redial.defer(now + slackMs());
         askAt = askAt == NEVER ? NEVER : Math.min(askAt, now);
         askedAt = NEVER;
         beatAt = id.isEmpty() ? NEVER : now;
@@ -237,7 +224,6 @@ final class ManagerSession {
     /// Handles the answer to a heartbeat. Only this proves that a session works; until then the
     /// waits keep growing.
     void heard(AgentMessage.HeartbeatAck ack, long now) {
-        leaderSlackMs = ack.slackMs();
         leaderless = 0;
         refusals.succeeded();
         hops.succeeded();
@@ -327,14 +313,13 @@ final class ManagerSession {
         if (unansweredSince == NEVER) {
             return NEVER;
         }
-        long waitMs = Math.clamp(2 * answerMs, halfPeriodMs(), UNANSWERED_MAX * halfPeriodMs())
-                + slackMs();
+        long waitMs = Math.clamp(2 * answerMs, halfPeriodMs(), UNANSWERED_MAX * halfPeriodMs());
         long busyUntil = Math.min(receivedAt + waitMs, aloneAt() - periodMs);
         return Math.max(unansweredSince + waitMs, busyUntil);
     }
 
     private long registerMs() {
-        return REGISTER_MAX * halfPeriodMs() + slackMs();
+        return REGISTER_MAX * halfPeriodMs();
     }
 
     private long halfPeriodMs() {
@@ -349,7 +334,7 @@ final class ManagerSession {
             if (!isCutOff(now) && isCutOff(now + periodMs)) {
                 redial.succeeded();
             }
-            redial.failed(now + slackMs());
+            redial.failed(now);
             out.add(new AgentOutput.Redial(why, leader));
             leader = Optional.empty();
         }

@@ -59,9 +59,12 @@ final class StatusReporter {
         if (waiting.isEmpty() || (!sent.isEmpty() && now < resendAt)) {
             return;
         }
-        number++;
-        sent = waiting.entrySet().stream().limit(BATCH).map(status ->
-                new AgentMessage.StatusReport(status.getKey(), status.getValue())).toList();
+        List<AgentMessage.StatusReport> batch = waiting.entrySet().stream().limit(BATCH)
+                .map(status -> new AgentMessage.StatusReport(status.getKey(), status.getValue()))
+                .toList();
+        // A repetition keeps its number, so that a slow acknowledgement still counts.
+        number += batch.equals(sent) ? 0 : 1;
+        sent = batch;
         resendAt = now + RESEND_MS;
         out.add(new AgentOutput.ToManager(
                 new AgentMessage.UpdateTaskStatus(session, number, sent)));

@@ -116,8 +116,40 @@ final class TaskSummary {
                 strayData(task, view).forEach(problems::add);
             }
         }
+        misplaced(service, tasks, view).ifPresent(problems::add);
         problems.addAll(VolumeProblems.of(service, tasks, view));
         return problems;
+    }
+
+    private static Optional<Problem> misplaced(Service service, List<Task> tasks, View view) {
+        List<Task> staying = tasks.stream().filter(task -> staysMisplaced(task, service, view))
+                .sorted(Comparator.comparing(Task::slot)).toList();
+        if (staying.isEmpty()) {
+            return Optional.empty();
+        }
+        Task first = staying.getFirst();
+        String slot = SlotRecord.name(first);
+        String more = staying.size() > 1 ? " (and " + (staying.size() - 1) + " more)" : "";
+        String host = view.nodeOf(first).orElseThrow().description().hostname();
+        String restart = Storage.of(first, service) == Storage.LOCAL
+                ? "it again elsewhere, without its data, run `swarm service move " + slot + " NODE`"
+                : "all tasks again, run `swarm service update --force " + first.serviceName() + "`";
+        return Optional.of(Problem.Kind.MISPLACED.about(host, slot + more + " stays on " + host
+                + " against its constraints, because it has data and the restart condition none.")
+                .withRemedy("Let it finish, or let the node meet them again. To start " + restart
+                        + "."));
+    }
+
+    private static boolean staysMisplaced(Task task, Service service, View view) {
+        boolean runsOnce = task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+        if (!runsOnce || service.isJob() || !SlotWait.serves(view, task)) {
+            return false;
+        }
+        boolean allowed = service.spec().taskTemplate().allows(view.nodeOf(task).orElseThrow());
+        if (allowed || !Storage.of(task, service).hasData()) {
+            return false;
+        }
+        return !SlotState.of(service, Slot.of(task), view).isOutdated();
     }
 
     private static Stream<Problem> strayData(Task task, View view) {

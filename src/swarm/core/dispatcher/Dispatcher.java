@@ -32,6 +32,7 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeLoop;
 import swarm.runtime.Invariant;
+import swarm.runtime.NodeTimeouts;
 
 /// The leader's side of the sessions with all agents. [#onMessage] receives their messages,
 /// [#decide] turns them into changes on the latest view, and [#nextMessages] replies once the
@@ -80,9 +81,6 @@ public final class Dispatcher implements ControlLoop {
     /// The current heartbeat period in ms; see [HeartbeatPeriod].
     private long periodMs = 1_000;
 
-    /// How much longer nodes may be silent, because this leader is short of processor time; in ms.
-    private long slackMs;
-
     /// A message and the agent that gets it.
     public record Outgoing(AgentId to, AgentMessage.ToAgent message) { }
 
@@ -112,7 +110,7 @@ public final class Dispatcher implements ControlLoop {
     /// A worker follows a forced or restored manager only once its old session has expired. Its
     /// silence counts from then.
     private void awaitIfJustForced(Epoch epoch, Moment moment) {
-        long sessionMs = Liveness.silenceMs(periodMs);
+        long sessionMs = NodeTimeouts.nodeDownMs(periodMs);
         long ageMs = Duration.between(epoch.since(), moment.wallClock()).toMillis();
         if (epoch.isForced() && ageMs >= 0 && ageMs < sessionMs) {
             liveness.extendAll(sessionMs - ageMs);
@@ -124,8 +122,15 @@ public final class Dispatcher implements ControlLoop {
         return volumes;
     }
 
-    public void setSlack(long ms) {
-        slackMs = ms;
+    public FlapDamping damping() {
+        return damping;
+    }
+
+    /// Takes the time of the former leader's last message to raft. Its silence counts from then.
+    public void onFormerLeader(Node node, long heardAt) {
+        if (!node.description().stopping()) {
+            liveness.backdate(node.id(), heardAt, periodMs);
+        }
     }
 
     private void awaitIfStopping(NodeId node, Node.Description description, long now) {
@@ -353,7 +358,7 @@ public final class Dispatcher implements ControlLoop {
     /// deadlines stay until the agents know it.
     private void setPeriod(long ms) {
         if (ms > periodMs) {
-            liveness.extendAll(Liveness.silenceMs(ms) - Liveness.silenceMs(periodMs));
+            liveness.extendAll(NodeTimeouts.nodeDownMs(ms) - NodeTimeouts.nodeDownMs(periodMs));
         }
         periodMs = ms;
     }
@@ -366,7 +371,7 @@ public final class Dispatcher implements ControlLoop {
                 awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
                 outgoing.add(new Outgoing(from,
-                        new AgentMessage.HeartbeatAck(session.id(), periodMs, slackMs)));
+                        new AgentMessage.HeartbeatAck(session.id(), periodMs, 0)));
             }
             case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
                 if (description.stopping() != session.description().stopping()) {
@@ -460,7 +465,7 @@ public final class Dispatcher implements ControlLoop {
     }
 
     private void markSilentDown(View latestView, Moment moment, List<Change> changes) {
-        for (NodeId id : liveness.silent(moment.nowMs() - slackMs)) {
+        for (NodeId id : liveness.silent(moment.nowMs())) {
             if (changes.size() >= BATCH_CHANGES) {
                 return;
             }

@@ -1,6 +1,7 @@
 package swarm.core.dispatcher;
 
 import swarm.core.store.View;
+import swarm.runtime.NodeTimeouts;
 
 /// The period of the agents' heartbeats: that of the swarm's settings, or a longer one in a large
 /// swarm. There a drain or an election keeps the leader and the agents busy for seconds, and each
@@ -9,7 +10,6 @@ import swarm.core.store.View;
 /// The period follows from the store, so a new leader expects the one that the agents have. Nodes
 /// that are down count, so an outage does not shorten it.
 final class HeartbeatPeriod {
-    private static final long NS_PER_MS = 1_000_000;
     /// The dispatcher checks no more often; with a shorter period all nodes would seem to be down.
     private static final long MIN_MS = 250;
     /// A swarm with more nodes than this sends this many heartbeats a second.
@@ -21,7 +21,8 @@ final class HeartbeatPeriod {
 
     /// Returns the period for a swarm.
     static long ms(View view) {
-        long setMs = Math.max(MIN_MS, view.settings().dispatcher().heartbeatPeriod() / NS_PER_MS);
+        long setMs = Math.max(MIN_MS, view.cluster().map(cluster -> cluster.spec().heartbeatMs())
+                .orElse(NodeTimeouts.SHORTEST.unitMs()));
         int nodes = view.nodes().size();
         if (nodes <= PER_SECOND) {
             return setMs;

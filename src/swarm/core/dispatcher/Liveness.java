@@ -1,6 +1,7 @@
 package swarm.core.dispatcher;
 
 import static swarm.runtime.Deadline.NEVER;
+import static swarm.runtime.NodeTimeouts.nodeDownMs;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,6 @@ import swarm.runtime.Suspension;
 /// leader get more time as long as others still arrive, because all of them reconnect at once. Time
 /// during which this process itself was suspended does not count as silence.
 final class Liveness {
-    private static final int MISSED = 3;
-
     /// Maximum of that additional time.
     private static final long COMING_MAX_MS = 30_000;
 
@@ -57,14 +56,17 @@ final class Liveness {
         ranAt = now;
     }
 
-    /// Returns how long a node may be silent before it is down.
-    static long silenceMs(long periodMs) {
-        return MISSED * periodMs + periodMs / 2;
-    }
-
     /// Extends all deadlines once by this time.
     void extendAll(long ms) {
         deadlines.replaceAll((_, deadline) -> deadline + ms);
+    }
+
+    /// Counts a node's silence from a time before the election, unless that is long past: all links
+    /// may have been away.
+    void backdate(NodeId node, long heardAt, long periodMs) {
+        if (unheard.contains(node) && heardAt >= ranAt - 2 * periodMs) {
+            await(node, heardAt, periodMs);
+        }
     }
 
     /// Adds a node that has not contacted this leader yet.
@@ -82,7 +84,7 @@ final class Liveness {
         await(node, now, periodMs);
         orphans.remove(node);
         if (unheard.remove(node)) {
-            comingUntil = now + (MISSED - 1) * periodMs;
+            comingUntil = now + 2 * periodMs;
         }
     }
 
@@ -90,7 +92,7 @@ final class Liveness {
     /// a heartbeat of one period ago, which changes nothing for a node that is on time.
     void active(NodeId node, long now, long periodMs) {
         deadlines.computeIfPresent(node,
-                (_, deadline) -> Math.max(deadline, now - periodMs + silenceMs(periodMs)));
+                (_, deadline) -> Math.max(deadline, now - periodMs + nodeDownMs(periodMs)));
     }
 
     /// Extends the deadline that the node was just given, because its daemon restarts.
@@ -99,7 +101,7 @@ final class Liveness {
     }
 
     private void await(NodeId node, long now, long periodMs) {
-        long deadline = now + silenceMs(periodMs);
+        long deadline = now + nodeDownMs(periodMs);
         deadlines.put(node, deadline);
         tickMs = periodMs;
         earliest = Math.min(earliest, deadline);
@@ -145,7 +147,8 @@ final class Liveness {
     long deadline() {
         long next = NEVER;
         if (!deadlines.isEmpty() && ranAt != NEVER) {
-            next = Math.min(ranAt + tickMs, earliest > ranAt ? earliest : NEVER);
+            long dueAt = earliest > ranAt ? earliest : comingUntil;
+            next = Math.min(ranAt + tickMs, dueAt > ranAt ? dueAt : NEVER);
         }
         for (long orphan : orphans.values()) {
             next = Math.min(next, orphan);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.protocol.RpcReply;
 import swarm.runtime.Backoff;
+import swarm.runtime.NodeTimeouts;
 
 /// Decides which manager to ask next, and when, until the leader has answered a request. A manager
 /// that does not lead names the leader, if it knows it; otherwise the managers of the list are
@@ -13,8 +14,8 @@ import swarm.runtime.Backoff;
 public final class LeaderSearch {
     /// The status of a leader that has started the request and must be asked again.
     private static final int NOT_YET = 202;
-    /// A manager waits 5 s for a leader before it replies. An attempt that takes longer than this
-    /// shows a slow host, which needs longer for an election too.
+    /// An attempt that takes longer than this shows a slow host, which needs longer for an election
+    /// too. A node that joins does not know the swarm's timeouts yet.
     private static final long SLOW_MS = 7_000;
     /// The address of this node's own manager, which is asked without a link.
     private static final String OWN = "";
@@ -29,9 +30,6 @@ public final class LeaderSearch {
         /// The leader dials back and signs, with code that may run for the first time. It replies
         /// within a request's time if it has no quorum, so a manager that takes longer is slow.
         static final Pace JOIN = new Pace(100, 100, 15_000, 15_000, 2);
-        /// The first pause is short, because a leader that stops has a successor at once. An
-        /// attempt is longer than the managers need to notice a dead leader.
-        static final Pace CLIENT = new Pace(5, 50, 1_500, 1_500, 0);
     }
 
     /// After the pause, ask the manager at this address and wait `replyMs` for its reply.
@@ -90,8 +88,10 @@ public final class LeaderSearch {
     }
 
     /// Returns the search for a request of a manager's client. Each turn is the own manager's.
-    public static LeaderSearch forClient(long deadline) {
-        return new LeaderSearch(List.of(OWN), Pace.CLIENT, deadline);
+    /// The first pause is short, because a leader that stops has a successor at once.
+    public static LeaderSearch forClient(NodeTimeouts timeouts, long deadline) {
+        Pace pace = new Pace(5, 50, timeouts.replyMs(), timeouts.replyMs(), 0);
+        return new LeaderSearch(List.of(OWN), pace, deadline);
     }
 
     /// Returns the next attempt; empty if the search has ended. A manager gets half of the
@@ -111,7 +111,7 @@ public final class LeaderSearch {
         }
         long replyMs = Math.clamp((deadline - now) / 2, pace.replyMsMin, pace.replyMsMax)
                 << timeouts;
-        silences += pace == Pace.CLIENT && now >= overAt ? 1 : 0;
+        silences += managers.contains(OWN) && now >= overAt ? 1 : 0;
         replyMs = Math.clamp(deadline - now, replyMs, replyMs << silences);
         overAt = hint.isEmpty() ? Long.MAX_VALUE : now + replyMs;
         Attempt attempt = new Attempt(0, hint, replyMs, timeouts);

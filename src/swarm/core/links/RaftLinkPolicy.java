@@ -4,7 +4,9 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import swarm.runtime.Backoff;
+import swarm.runtime.NodeTimeouts;
 
 /// Decides for the link to one member of raft when to dial, when to close, and which messages are
 /// dropped. The link is dialled in advance and replaced when it has failed, so that there is one
@@ -23,17 +25,16 @@ public final class RaftLinkPolicy {
     /// flight, and as many heartbeats.
     private static final long QUEUE_BYTES_MAX = 32L << 20;
     private static final int QUEUE_MAX = 4_096;
-    /// How long a link may be in use without an acknowledgement. Longer than a leader waits for a
-    /// majority, because needless dials overload a busy machine.
-    private static final long SILENT_MS = 1_500;
-    /// The most that this time grows to, and the age of a link after which it begins again.
-    private static final long SILENT_MAX_MS = 12_000;
+    /// How often the wait for an acknowledgement is doubled at most, and the age of a link after
+    /// which it begins again.
+    private static final int DOUBLINGS_MAX = 3;
     private static final long STABLE_MS = 60_000;
     private static final long RETRY_MS = 50;
     private static final long RETRY_MAX_MS = 400;
     /// Delay before the next dial if the other end has refused the link.
     private static final long REFUSED_MS = 2_000;
 
+    private final Supplier<NodeTimeouts> settings;
     private final Backoff retry = new Backoff(RETRY_MS, RETRY_MAX_MS);
     /// The messages that wait, and the number of their bytes.
     private List<byte[]> queue = new ArrayList<>();
@@ -46,14 +47,18 @@ public final class RaftLinkPolicy {
     private long unacknowledgedSince = NEVER;
     /// When the last send ended; NEVER during a send.
     private long sentAt;
-    /// How long the link may now be without an acknowledgement.
-    private long silentMs = SILENT_MS;
+    /// How often the wait for an acknowledgement is doubled now.
+    private int doublings;
     /// Whether the last link was closed for its silence, and no dial has failed since.
     private boolean silenced;
     /// Whether the other end has refused this member's messages on the last link.
     private boolean refused;
     /// Whether the other end has opened a link to this member since the last dial began.
     private boolean called;
+
+    public RaftLinkPolicy(Supplier<NodeTimeouts> settings) {
+        this.settings = settings;
+    }
 
     /// Adds a message if there is room; drops it otherwise.
     public void offer(byte[] message) {
@@ -89,7 +94,7 @@ public final class RaftLinkPolicy {
         retry.succeeded();
         unacknowledgedSince = NEVER;
         refused = false;
-        silentMs = silenced ? Math.min(2 * silentMs, SILENT_MAX_MS) : silentMs;
+        doublings = silenced ? Math.min(doublings + 1, DOUBLINGS_MAX) : doublings;
         silenced = false;
     }
 
@@ -127,24 +132,28 @@ public final class RaftLinkPolicy {
     }
 
     /// Returns whether the link stays open. It does not when acknowledgements have stopped, even
-    /// while a send is blocked. `slackMs` is added to the limit on a host that is short of time.
-    public boolean check(long now, long slackMs) {
+    /// while a send is blocked.
+    public boolean check(long now) {
         if (now - openedAt > STABLE_MS && unacknowledgedSince == NEVER) {
-            silentMs = SILENT_MS;
+            doublings = 0;
         }
-        silenced = unacknowledgedSince <= now - silentMs - slackMs && !idle(now);
+        silenced = unacknowledgedSince <= now - (replyMs() << doublings) && !idle(now);
         return !silenced;
     }
 
     /// Returns the longest time until the next call of `check`. While no acknowledgement is
     /// awaited, none can be overdue sooner than the limit of silence.
     public long checkInMs(long now) {
-        return unacknowledgedSince == NEVER || idle(now) ? SILENT_MS : ACK_MS;
+        return unacknowledgedSince == NEVER || idle(now) ? replyMs() : ACK_MS;
     }
 
     /// The last messages before an idle period need no acknowledgement.
     private boolean idle(long now) {
-        return now - sentAt > SILENT_MS;
+        return now - sentAt > replyMs();
+    }
+
+    private long replyMs() {
+        return settings.get().replyMs();
     }
 
     private List<byte[]> drain() {

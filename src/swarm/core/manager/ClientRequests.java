@@ -45,13 +45,13 @@ final class ClientRequests {
 
     void add(ManagerInput.Write write, long now) {
         writes.park(new PendingWrites.PendingWrite(nextNumber(), write,
-                Math.min(now + Manager.LEADER_MS, write.deadline())));
+                Math.min(now + raft.timeouts().leaderMs(), write.deadline())));
     }
 
     void add(ManagerInput.Read read, long now) {
         long number = nextNumber();
         parkedReads.put(number, new PendingRead(number, read.token(),
-                Math.min(now + Manager.LEADER_MS, read.deadline())));
+                Math.min(now + raft.timeouts().leaderMs(), read.deadline())));
     }
 
     /// Adds a leadership transfer. Returns the number of its request to raft.
@@ -131,7 +131,7 @@ final class ClientRequests {
                     releases.refusal(leader.get(), committed, write.operation(), moment),
                     token -> new ManagerOutput.NotLeader(token, addr));
         }
-        if (anyWaiting() && quorum.quorumLost(moment.nowMs())) {
+        if (anyWaiting() && quorum.failsRequests(moment.nowMs())) {
             answerWaiting(committed, _ -> Optional.empty(),
                     token -> noLeader(token, committed, moment.nowMs()));
         }

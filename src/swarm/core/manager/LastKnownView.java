@@ -1,12 +1,17 @@
 package swarm.core.manager;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.StoredObject;
 import swarm.core.raft.Entry;
 import swarm.core.raft.Position;
 import swarm.core.raft.Raft;
+import swarm.core.store.Change;
+import swarm.core.store.Command;
 import swarm.core.store.Store;
 import swarm.core.store.View;
 
@@ -61,6 +66,23 @@ public final class LastKnownView {
     /// Whether the last result of [#or] was final.
     boolean isComplete() {
         return rest.isEmpty();
+    }
+
+    /// Returns the objects that an entry stores, if one of them has a field of this name. Other
+    /// entries are not decoded, so a long log is searched quickly.
+    static List<StoredObject> objects(Entry entry, String field) {
+        List<StoredObject> objects = new ArrayList<>();
+        if (!new String(entry.data(), StandardCharsets.ISO_8859_1).contains('"' + field + "\":")) {
+            return objects;
+        }
+        for (Change change : MemberNames.command(entry).map(Command::changes).orElse(List.of())) {
+            switch (change) {
+                case Change.Create(StoredObject object) -> objects.add(object);
+                case Change.Update(StoredObject object) -> objects.add(object);
+                case Change.CreateTask _, Change.TaskUpdate _, Change.Delete _ -> { }
+            }
+        }
+        return objects;
     }
 
     /// Returns the view after the given entries, which must follow it directly.

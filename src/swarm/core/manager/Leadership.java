@@ -60,14 +60,12 @@ final class Leadership {
     private final ControlLoops loops;
     /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
     private Optional<FirstView> unread;
-    private final Dispatcher dispatcher = new Dispatcher();
+    final Dispatcher dispatcher = new Dispatcher();
     private final MemberReconciler members = new MemberReconciler();
     /// The view with every proposed entry applied; replaced by each proposal.
     private View latestView;
     /// The results of the proposed entries that are not committed yet, oldest first.
     private final Deque<Proposed> proposed = new ArrayDeque<>();
-    /// Whether the latest view has [UnloggedRoles]. The committed view must then follow the log.
-    private boolean hasUnloggedRoles;
     /// Whether something has changed since the loops were last asked.
     private boolean unasked = true;
     /// The loops' decisions that raft has not accepted yet, in order. Nothing else may be proposed
@@ -125,7 +123,6 @@ final class Leadership {
             return;
         }
         loops.start(moment);
-        dispatcher.setSlack(raft.slackMs());
         while (!held.isEmpty() && !paused(moment)) {
             proposeHeld(moment);
         }
@@ -172,7 +169,7 @@ final class Leadership {
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));
         Optional<ApiResponse> refusal = WriteAnswers.tooLarge(encoded)
-                .or(() -> releases.refusal(latestView, UnloggedRoles.without(transaction)));
+                .or(() -> releases.refusal(latestView, transaction));
         if (refusal.isPresent()) {
             return refusal;
         }
@@ -202,7 +199,7 @@ final class Leadership {
             unasked = false;
         } else {
             held.addAll(EncodedCommand.split(moment.wallClock(),
-                    Transaction.shortened(wanted, latestView, common.release())));
+                    Transaction.shortened(wanted, latestView)));
         }
     }
 
@@ -228,13 +225,11 @@ final class Leadership {
     /// Proposes a command. Raft answers at once, so the request needs no token.
     private ProposalResult propose(EncodedCommand encoded, Moment moment) {
         ProposalResult result = ProposalResult.NOT_NOW;
-        EncodedCommand logged = releases.common(latestView) >= UnloggedRoles.SINCE ? encoded
-                : EncodedCommand.of(UnloggedRoles.without(encoded.command()));
         for (RaftOutput output : raft.step(moment.nowMs(),
-                new RaftInput.Propose(0, logged.bytes()))) {
+                new RaftInput.Propose(0, encoded.bytes()))) {
             switch (output) {
                 case RaftOutput.Accepted accepted -> {
-                    onAccepted(accepted, encoded.command(), logged.command());
+                    onAccepted(accepted, encoded.command());
                     result = ProposalResult.TAKEN;
                 }
                 case RaftOutput.Refused(long _, RaftOutput.Invalid _) ->
@@ -247,13 +242,10 @@ final class Leadership {
     }
 
     /// Applies a command that raft has appended to the log.
-    private void onAccepted(RaftOutput.Accepted accepted, Command command, Command logged) {
-        Store.Applied applied = Store.apply(latestView, accepted.index(), command, logged);
+    private void onAccepted(RaftOutput.Accepted accepted, Command command) {
+        Store.Applied applied = Store.apply(latestView, accepted.index(), command);
         latestView = applied.view();
-        hasUnloggedRoles |= command != logged && !command.equals(logged);
-        if (!hasUnloggedRoles) {
-            proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
-        }
+        proposed.addLast(new Proposed(accepted.index(), accepted.term(), applied));
         loops.onApplied(applied);
         unasked = true;
     }
@@ -284,7 +276,7 @@ final class Leadership {
     /// Returns the change of raft's members to request now, if one is due.
     Optional<Configuration.Change> memberChange(MemberId self, View committed, long now) {
         return members.next(committed, new MemberReconciler.RaftMembers(self, raft.configuration(),
-                raft.peers(), raft.commitIndex(), now));
+                raft.peers(), raft.commitIndex(), now), raft.electionTimeoutMs());
     }
 
     /// Sends the agents what the committed view has for them.

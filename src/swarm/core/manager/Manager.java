@@ -24,6 +24,7 @@ import swarm.core.store.Store;
 import swarm.core.store.View;
 import swarm.json.RecordCodec;
 import swarm.runtime.Invariant;
+import swarm.runtime.NodeTimeouts;
 
 /// A manager as a state machine: `step` takes one input and returns the outputs that follow from
 /// it. It combines raft, which orders the commands, the store, which applies them, the clients'
@@ -36,10 +37,6 @@ import swarm.runtime.Invariant;
 ///
 /// Invariant: `committed` has all entries committed by raft, except those in `applyQueue`.
 public final class Manager {
-    /// How long after its arrival a client's request is tried. This sets its deadline.
-    public static final long REQUEST_MS = 10_000;
-    /// How long a request waits for a leader, if its deadline is not earlier.
-    public static final long LEADER_MS = 5_000;
     /// The interval of checks while raft leads and the leader's work has not begun yet.
     private static final long LEADING_CHECK_MS = 50;
     /// The token of requests to raft that no client waits for. The clients' begin at 1.
@@ -56,6 +53,9 @@ public final class Manager {
     private final QuorumMonitor quorum;
     private final Releases releases;
     private final ClientRequests clients;
+    private final LoggedTimeouts logged;
+    /// The timeouts that raft was given last; empty before the first step.
+    private Optional<RaftInput.SetTimeouts> given = Optional.empty();
     private final ApplyQueue applyQueue = new ApplyQueue();
     /// The tokens of the stale reads that wait for the view of a long log ([LastKnownView]).
     private final List<Long> staleReads = new ArrayList<>();
@@ -76,7 +76,8 @@ public final class Manager {
             long now) {
         this.self = self;
         this.raft = new Raft(RaftConfig.STANDARD, self.member(), recoveredState, random, now);
-        this.quorum = new QuorumMonitor(self, raft, snapshot, now);
+        this.logged = LoggedTimeouts.find(snapshot, recoveredState.tail());
+        this.quorum = new QuorumMonitor(self, raft, snapshot, logged.timeouts(), now);
         this.releases = new Releases(self, raft, RecordCodec::release);
         this.clients = new ClientRequests(raft, quorum, releases, this::output);
         this.random = random;
@@ -91,6 +92,7 @@ public final class Manager {
         Moment moment = new Moment(now, wallClock, random);
         quorum.onStep(now);
         applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
+        updateTimeouts(moment);
         switch (input) {
             case ManagerInput.Tick _ -> onTick(moment);
             case ManagerInput.ToRaft in -> toRaft(moment, in.input());
@@ -118,6 +120,26 @@ public final class Manager {
         clients.afterStep(committed, moment);
         takeSnapshot();
         return outputs;
+    }
+
+    private void updateTimeouts(Moment moment) {
+        NodeTimeouts own = timeouts();
+        RaftInput.SetTimeouts wanted = new RaftInput.SetTimeouts(own,
+                releases.anyHasFixedTimeouts() ? NodeTimeouts.SHORTEST : own);
+        if (!given.equals(Optional.of(wanted))) {
+            given = Optional.of(wanted);
+            toRaft(moment, wanted);
+        }
+    }
+
+    /// Returns the timeouts that follow from the swarm's settings.
+    public NodeTimeouts timeouts() {
+        return logged.orNewer(committed);
+    }
+
+    /// Returns the last term whose leader this manager has known; 0 before the first.
+    public long ledTerm() {
+        return quorum.ledTerm();
     }
 
     /// Returns when the next Tick is due, in monotonic milliseconds.
@@ -237,7 +259,7 @@ public final class Manager {
         if (leading.isEmpty() && settled && committed.index() == raft.commitIndex()) {
             leading = Optional.of(
                     new Leadership(committed, raft, releases, this::output, moment));
-            quorum.clocks.onLeading();
+            quorum.onLeading(leading.get().dispatcher, committed);
             happened(new ManagerEvent.Leading(raft.term(), committed.index()));
         }
     }
@@ -282,8 +304,10 @@ public final class Manager {
     }
 
     private void toRaft(Moment moment, RaftInput input) {
-        if (input instanceof RaftInput.Received received) {
-            quorum.heard(received.from(), moment);
+        switch (input) {
+            case RaftInput.Received received -> quorum.heard(received.from(), moment);
+            case RaftInput.ConnectionRefused refused -> quorum.onStopped(refused.peer());
+            case RaftInput _ -> { }
         }
         raft.step(moment.nowMs(), input).forEach(output -> onRaft(moment, output));
         quorum.afterStep(moment);

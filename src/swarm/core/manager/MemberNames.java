@@ -1,6 +1,5 @@
 package swarm.core.manager;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -9,7 +8,6 @@ import swarm.core.model.Node;
 import swarm.core.model.StoredObject;
 import swarm.core.raft.Entry;
 import swarm.core.raft.MemberId;
-import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -24,19 +22,12 @@ public final class MemberNames {
     }
 
     /// Returns the names in a snapshot and in the entries after it. A manager that has just started
-    /// needs them for its first election, before it has applied any entry. Only the few entries
-    /// with a manager's record are decoded.
+    /// needs them for its first election, before it has applied any entry.
     static MemberNames recovered(View snapshot, List<Entry> entries) {
         MemberNames known = new MemberNames(new TreeMap<>()).with(snapshot);
         for (Entry entry : entries) {
-            if (new String(entry.data(), StandardCharsets.ISO_8859_1).contains("\"RaftId\":")) {
-                for (Change change : command(entry).map(Command::changes).orElse(List.of())) {
-                    known = switch (change) {
-                        case Change.Create(StoredObject object) -> known.with(object);
-                        case Change.Update(StoredObject object) -> known.with(object);
-                        case Change.CreateTask _, Change.TaskUpdate _, Change.Delete _ -> known;
-                    };
-                }
+            for (StoredObject object : LastKnownView.objects(entry, "RaftId")) {
+                known = known.with(object);
             }
         }
         return known;

@@ -38,8 +38,6 @@ import swarm.core.store.View;
 final class MemberReconciler implements ControlLoop {
     /// How often a change that is not possible yet is retried.
     static final long RETRY_MS = 100;
-    /// How long a member's message counts. Equal to the interval of raft's own quorum check.
-    private static final long HEARD_MS = 1_000;
     /// The maximum number of entries that a member may lag behind. Equal to raft's
     /// own limit for new voters.
     private static final long LAG = 100;
@@ -98,8 +96,9 @@ final class MemberReconciler implements ControlLoop {
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
-    /// Returns the change to request from raft now, if one is due.
-    Optional<Configuration.Change> next(View committed, RaftMembers raftMembers) {
+    /// Returns the change to request from raft now, if one is due. A member's message counts for
+    /// `heardMs`.
+    Optional<Configuration.Change> next(View committed, RaftMembers raftMembers, long heardMs) {
         if (raftMembers.now() < nextMs) {
             return Optional.empty();
         }
@@ -107,7 +106,7 @@ final class MemberReconciler implements ControlLoop {
         wanted = wanted(committed, raftMembers);
         released = released(committed, raftMembers.configuration());
         nextMs = wanted.isEmpty() ? NEVER : raftMembers.now() + RETRY_MS;
-        if (!wanted.equals(before) || raftMembers.now() - sinceMs >= HEARD_MS) {
+        if (!wanted.equals(before) || raftMembers.now() - sinceMs >= heardMs) {
             sinceMs = raftMembers.now();
         }
         return wanted.stream().filter(change -> raftMembers.keepsQuorum(change, sinceMs))

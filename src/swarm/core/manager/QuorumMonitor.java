@@ -8,16 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import swarm.core.api.Messages;
 import swarm.core.api.QuorumStatus;
+import swarm.core.dispatcher.Dispatcher;
+import swarm.core.dispatcher.FlapDamping;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Raft;
-import swarm.core.raft.RaftConfig;
 import swarm.core.raft.RaftEvent;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Suspension;
 
 /// Tracks which managers answer, beyond what raft itself needs. With this a manager can tell an
@@ -26,21 +29,11 @@ import swarm.runtime.Suspension;
 /// A follower receives messages only from its leader, so silence counts only for members that
 /// were asked. A leader asks all members all the time. A candidate asks all members and
 /// repeats this until there is a leader. The quorum is lost when no leader is known and a
-/// majority does not answer. This is reported within two seconds of the loss, but not before
-/// the members had time to answer.
+/// majority does not answer. This is reported within two election timeouts of the loss, but not
+/// before the members had time to answer.
 final class QuorumMonitor {
-    /// How long a silent member still counts as reachable. Longer than a candidate's
-    /// interval between two requests.
-    private static final long REACHABLE_MS = 2_000;
-    /// How long after the last contact the quorum does not count as lost: two seconds after the
-    /// loss, minus a heartbeat or two.
-    private static final long WAIT_FOR_LEADER_MS = 1_800;
-    /// How long members have to answer: the handshake of a new link on a busy machine.
-    private static final long ANSWER_MS = 500;
     /// A shorter delay of a step is normal on a busy machine.
     private static final Suspension SUSPENSION = new Suspension(300);
-    /// How long a leader keeps leading when a majority does not answer.
-    private static final long LEADING_MS = RaftConfig.STANDARD.timing().quorumCheckMs();
 
     /// The last contact with a member. `ms` is the monotonic time of its last message. `since` is
     /// the wall clock time since when the member is silent: that of its last message, or of the
@@ -55,6 +48,13 @@ final class QuorumMonitor {
     private final TreeMap<MemberId, LastContact> heard = new TreeMap<>();
     /// The last contact with a leader or, while this manager leads, with a majority.
     private LastContact led;
+    /// The last term whose leader was known, and the last other member that has led.
+    private long ledTerm;
+    private Optional<MemberId> formerLeader = Optional.empty();
+    /// The members that have refused a dial since their last message.
+    private final TreeSet<MemberId> stopped = new TreeSet<>();
+    /// The losses of nodes under this manager's last leadership.
+    private FlapDamping losses = new FlapDamping();
     /// Since when all members have been asked and no leader was known, in monotonic ms; empty
     /// while a leader is known.
     private Optional<Long> asking = Optional.empty();
@@ -71,12 +71,37 @@ final class QuorumMonitor {
     /// Creates a monitor. `now` is the start time of the daemon. The quorum does not count as lost
     /// until the waiting time of a request has passed since then: after a power cut all managers
     /// start at about the same time.
-    QuorumMonitor(Manager.Self self, Raft raft, View start, long now) {
+    QuorumMonitor(Manager.Self self, Raft raft, View start, NodeTimeouts timeouts, long now) {
         this.self = self;
         this.raft = raft;
         this.lastKnown = new LastKnownView(start);
-        this.led = new LastContact(now + Manager.LEADER_MS - WAIT_FOR_LEADER_MS, Instant.EPOCH);
+        long awaitedMs = timeouts.leaderMs() - waitForLeaderMs(timeouts.electionMs());
+        this.led = new LastContact(now + awaitedMs, Instant.EPOCH);
         this.wokeAt = now;
+    }
+
+    /// Returns how long after the last contact the quorum does not count as lost: two election
+    /// timeouts, minus a heartbeat.
+    private static long waitForLeaderMs(long electionMs) {
+        return 2 * electionMs - electionMs / 5;
+    }
+
+    /// Returns how long a silent member still counts as reachable. That is longer than a
+    /// candidate's interval between two requests.
+    private long reachableMs() {
+        return 2 * raft.electionTimeoutMs();
+    }
+
+    /// Passes the dispatcher of a new leadership the last contact with the former leader.
+    void onLeading(Dispatcher dispatcher, View view) {
+        clocks.onLeading();
+        losses = dispatcher.damping();
+        formerLeader.ifPresent(member -> node(view, member).ifPresent(
+                node -> dispatcher.onFormerLeader(node, heardAt(member))));
+    }
+
+    long ledTerm() {
+        return ledTerm;
     }
 
     /// Starts a step. If the step is late, the process was suspended or blocked on its disk. That
@@ -95,6 +120,11 @@ final class QuorumMonitor {
     /// Records a message of this member.
     void heard(MemberId from, Moment moment) {
         heard.put(from, new LastContact(moment.nowMs(), moment.wallClock()));
+        stopped.remove(from);
+    }
+
+    void onStopped(MemberId member) {
+        stopped.add(member);
     }
 
     /// Takes an event of raft.
@@ -102,9 +132,10 @@ final class QuorumMonitor {
         switch (event) {
             case RaftEvent.AskedPreVotes _ when asking.isEmpty() -> ask(moment);
             case RaftEvent.LostLeadership _ -> {
-                long since = moment.nowMs() - LEADING_MS;
+                long silentMs = raft.electionTimeoutMs();
+                long since = moment.nowMs() - silentMs;
                 asking = Optional.of(since);
-                led = new LastContact(since, moment.wallClock().minusMillis(LEADING_MS));
+                led = new LastContact(since, moment.wallClock().minusMillis(silentMs));
             }
             case RaftEvent.AskedPreVotes _, RaftEvent.StoodForElection _, RaftEvent.Voted _,
                     RaftEvent.BecameLeader _, RaftEvent.FollowsLeader _, RaftEvent.Truncated _,
@@ -118,6 +149,8 @@ final class QuorumMonitor {
     void afterStep(Moment moment) {
         raft.leader().ifPresent(leader -> {
             asking = Optional.empty();
+            ledTerm = raft.term();
+            formerLeader = raft.isLeader() ? formerLeader : Optional.of(leader);
             led = raft.isLeader() ? new LastContact(moment.nowMs(), moment.wallClock())
                     : heard.getOrDefault(leader, led);
         });
@@ -127,7 +160,7 @@ final class QuorumMonitor {
         asking = Optional.of(moment.nowMs());
         for (MemberId member : raft.configuration().voters()) {
             LastContact last = heard.getOrDefault(member, LastContact.NEVER);
-            if (last.ms() < moment.nowMs() - REACHABLE_MS) {
+            if (last.ms() < moment.nowMs() - reachableMs()) {
                 heard.put(member, new LastContact(last.ms(), moment.wallClock()));
             }
         }
@@ -140,6 +173,13 @@ final class QuorumMonitor {
                 && voters.size() / 2 >= voters.size() - missing(now).size();
     }
 
+    /// Whether requests need not wait for a leader: the missing managers refuse connections, or
+    /// have been silent for long.
+    boolean failsRequests(long now) {
+        boolean graceOver = knownAt() <= now - raft.timeouts().quorumGraceMs();
+        return quorumLost(now) && (graceOver || stopped.containsAll(missing(now)));
+    }
+
     /// Returns when a step is needed to evaluate [#quorumLost].
     long deadline() {
         return knownAt() > wokeAt ? knownAt() : Long.MAX_VALUE;
@@ -147,13 +187,15 @@ final class QuorumMonitor {
 
     /// Returns when it can be decided whether the quorum is lost; never while a leader is known.
     private long knownAt() {
-        return asking.map(since -> Math.max(since + ANSWER_MS, led.ms() + WAIT_FOR_LEADER_MS)
-                + raft.slackMs()).orElse(Long.MAX_VALUE);
+        long timeoutMs = raft.electionTimeoutMs();
+        long leaderDueAt = led.ms() + waitForLeaderMs(timeoutMs);
+        return asking.map(since -> Math.max(since + timeoutMs / 2, leaderDueAt))
+                .orElse(Long.MAX_VALUE);
     }
 
     /// Returns the voters that do not answer.
     private List<MemberId> missing(long now) {
-        long since = Math.max(asking.orElse(now), now - REACHABLE_MS);
+        long since = Math.max(asking.orElse(now), now - reachableMs());
         return raft.configuration().voters().stream().filter(voter ->
                 !voter.equals(self.member()) && heardAt(voter) < since).toList();
     }
@@ -228,7 +270,8 @@ final class QuorumMonitor {
         String problem = raft.leader().isPresent() ? "" : noLeader(committed, moment.nowMs());
         return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
                 raft.isLeader() ? moment.wallClock() : asOf(view), new TreeMap<>(),
-                raft.isLeader() ? clocks.wrong(view) : new TreeMap<>());
+                raft.isLeader() ? clocks.wrong(view) : new TreeMap<>(),
+                raft.isLeader() ? losses.problems(view, moment.nowMs()) : new TreeMap<>());
     }
 
     /// Returns up to when the view is current: the last contact with a leader, or the last change
@@ -248,7 +291,7 @@ final class QuorumMonitor {
     /// manager only once it votes.
     private boolean reached(MemberId member, long now) {
         boolean namedAsMissing = quorumLost(now) && missing(now).contains(member);
-        return raft.configuration().isVoter(member) && !namedAsMissing
-                && (member.equals(self.member()) || heardAt(member) > now - REACHABLE_MS);
+        return raft.configuration().isVoter(member) && !namedAsMissing && !stopped.contains(member)
+                && (member.equals(self.member()) || heardAt(member) > now - reachableMs());
     }
 }

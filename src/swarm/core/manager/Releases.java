@@ -55,6 +55,11 @@ final class Releases {
         heard.put(linked.member(), linked.release());
     }
 
+    /// Whether a member of version 0.7.0 was linked. Its timeouts are always the shortest.
+    boolean anyHasFixedTimeouts() {
+        return heard.containsValue(6);
+    }
+
     void onLeading() {
         registered.clear();
     }
@@ -92,7 +97,7 @@ final class Releases {
                 || !(operation.decide(committed, moment) instanceof WriteResult.Propose decided)) {
             return Optional.empty();
         }
-        Transaction write = UnloggedRoles.without(Transaction.of(decided.changes()));
+        Transaction write = Transaction.of(decided.changes());
         return needed.applyAsInt(write) <= release(member) ? Optional.empty()
                 : Optional.of(refused(write, member, name(leader)));
     }
@@ -104,15 +109,13 @@ final class Releases {
             return wanted;
         }
         return wanted.stream().flatMap(whole -> readable(latestView, Transaction.class, whole)
-                .filter(rest -> rest.changes().size() == whole.changes().size())
-                .map(rest -> UnloggedRoles.restored(rest, whole)).stream()).toList();
+                .filter(rest -> rest.changes().size() == whole.changes().size()).stream()).toList();
     }
 
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
-        // Heartbeats are many, and nothing of them is stored. Volumes wait until they can be.
-        boolean passes = message instanceof AgentMessage.Heartbeat
-                || message instanceof AgentMessage.UpdateVolumes;
+        // Heartbeats are many, and nothing of them is stored.
+        boolean passes = message instanceof AgentMessage.Heartbeat;
         return passes || latestView.release() == Since.RELEASE ? Optional.of(message)
                 : readable(latestView, AgentMessage.ToManager.class, message);
     }

@@ -17,8 +17,7 @@ import swarm.json.RecordCodec;
 public final class WriteAnswers {
     /// The answer to a write that was proposed, but neither committed nor lost within its time.
     private static final String OUTCOME_UNKNOWN = "the outcome of this request is unknown: it was "
-            + "not confirmed within " + Manager.REQUEST_MS / 1000 + " seconds; look at the current "
-            + "state before you try again";
+            + "not confirmed in time; look at the current state before you try again";
 
     private WriteAnswers() { }
 

@@ -8,9 +8,10 @@ import swarm.json.Since;
 import swarm.json.Unsigned;
 import swarm.json.Unsupported;
 import swarm.json.WriteEmpty;
+import swarm.runtime.NodeTimeouts;
 
 /// The settings of the whole swarm (Docker's swarm `Spec`). Times are in nanoseconds. The two ticks
-/// are present because clients expect them; the times of this raft are fixed.
+/// are present because clients expect them; raft's times follow the heartbeat period.
 public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> labels,
         Orchestration orchestration, Raft raft, Dispatcher dispatcher,
         @JsonName("CAConfig") CaConfig caConfig, TaskDefaults taskDefaults,
@@ -45,6 +46,15 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
 
     /// The default number of dead tasks kept per slot.
     public static final long TASK_HISTORY = 5;
+    private static final long NS_PER_MS = 1_000_000;
+
+    public long heartbeatMs() {
+        return dispatcher.heartbeatPeriod() / NS_PER_MS;
+    }
+
+    public NodeTimeouts timeouts() {
+        return new NodeTimeouts(heartbeatMs());
+    }
 
     /// Returns the history limit in force; a negative number keeps all.
     public long taskHistory() {
@@ -63,12 +73,12 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
                 raft, dispatcher, caConfig, taskDefaults, encryptionConfig);
     }
 
-    /// Returns the settings of a new swarm. Departs: the heartbeat is 1 s, where Docker has 5 s, so
-    /// that a lost node is detected within 3 s.
+    /// Returns the settings of a new swarm. Departs: the heartbeat is 4 s, where Docker has 5 s.
     public static ClusterSpec initial() {
         return new ClusterSpec("default", new TreeMap<>(),
                 new Orchestration(Optional.of(TASK_HISTORY), Optional.empty()),
-                new Raft(10_000, Optional.of(0L), 500, 10, 1), new Dispatcher(1_000_000_000L),
+                new Raft(10_000, Optional.of(0L), 500, 10, 1),
+                new Dispatcher(NodeTimeouts.STANDARD.unitMs() * NS_PER_MS),
                 new CaConfig(2160L * 3_600_000_000_000L, "", "", 0),
                 new TaskDefaults(Optional.empty()), new EncryptionConfig(false));
     }

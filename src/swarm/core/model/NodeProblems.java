@@ -2,6 +2,9 @@ package swarm.core.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import swarm.runtime.NodeTimeouts;
 
 /// Derives the problems of a node from its record, which has facts and what the node has reported.
 public final class NodeProblems {
@@ -27,6 +30,38 @@ public final class NodeProblems {
         return of(node.description(), node.status().state() == Node.State.UNKNOWN).stream()
                 .map(found -> found.subject().isEmpty() ? found.withSubject(hostname) : found)
                 .toList();
+    }
+
+    /// Returns the problem of a node that keeps coming back.
+    public static Problem flapping(Node node, NodeTimeouts timeouts) {
+        String remedy = longerHeartbeat(timeouts, 0).map(run -> " If it is only slow, " + run + ".")
+                .orElse("");
+        return Problem.Kind.FLAPPING.about(node.description().hostname(),
+                "it was down repeatedly in the last minutes")
+                .withRemedy("Check its network and its load." + remedy);
+    }
+
+    /// Returns why a disk is too slow, with the remedy; empty if it is not. `syncMs` is the usual
+    /// length of a sync, and `waitingMs` that of one in progress. The text has neither, because
+    /// each change of it is a write for the managers.
+    public static String slowDisk(long syncMs, long waitingMs, NodeTimeouts timeouts) {
+        if (waitingMs >= NodeTimeouts.LONGEST.unitMs()) {
+            return "the disk of the state directory hangs; run `dmesg` there";
+        }
+        if (syncMs < timeouts.slowSyncMs()) {
+            return "";
+        }
+        return "the disk of the state directory is slow, with syncs of " + timeouts.slowSyncMs()
+                + " ms or more; " + longerHeartbeat(timeouts, syncMs)
+                        .orElse("run `iostat -x 5` there, or use a faster disk");
+    }
+
+    /// Returns the command that sets longer timeouts, which suit such syncs; empty if none does.
+    private static Optional<String> longerHeartbeat(NodeTimeouts present, long syncMs) {
+        return Stream.of(NodeTimeouts.STANDARD, NodeTimeouts.LONGEST)
+                .filter(other -> other.unitMs() > present.unitMs() && other.slowSyncMs() > syncMs)
+                .findFirst().map(other -> "run `swarm update --dispatcher-heartbeat "
+                        + other.unitMs() / 1_000 + "s`");
     }
 
     /// Returns the problems of a node that has a session. It is `unstable` if its heartbeats fail.

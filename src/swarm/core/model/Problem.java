@@ -40,6 +40,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         DAEMON_STOPPED("Start the daemon there."),
         /// The node's heartbeats fail repeatedly.
         UNSTABLE,
+        /// The node is back after repeated losses.
+        FLAPPING,
+        SLOW_DISK,
         ENGINE("Its tasks are replaced once their containers end. Check its container engine, "
                 + "for example with `docker info`."),
         /// The node's engine has lost its firewall rules, and cannot start most containers.
@@ -89,6 +92,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task is back with its data after a short run elsewhere. `%2$s` is its slot.
         DATA_STRAY("Copy what you need, then run `swarm service move %2$s %1$s` to end this "
                 + "notice."),
+        /// A task with data runs on against its constraints, because it must not run twice.
+        MISPLACED,
         /// The task's volume lacks the data that a volume of that name has on another node.
         VOLUME_ELSEWHERE,
         /// The volume `%2$s` has another driver or other options than the spec.
@@ -149,8 +154,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
     public static Problem outdated(String node) {
-        return Kind.OUTDATED.about(node, node + " runs a version before 0.6.0, which is too old; "
-                + "upgrade the swarm to 0.6.0 first, or all hosts together while their containers "
+        return Kind.OUTDATED.about(node, node + " runs a version before 0.7.0, which is too old; "
+                + "upgrade the swarm to 0.7.0 first, or all hosts together while their containers "
                 + "keep running (see `man swarm-upgrade`)");
     }
 
@@ -166,7 +171,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
         return is(Kind.OLD_CONTENT) || is(Kind.DATA_STRAY) || is(Kind.ONLY_MANAGER)
-                || is(Kind.EVEN_MANAGERS);
+                || is(Kind.EVEN_MANAGERS) || is(Kind.MISPLACED) || is(Kind.FLAPPING);
     }
 
     /// Returns a copy with another subject.

@@ -2,9 +2,10 @@ package swarm.core.raft;
 
 import java.util.Optional;
 import java.util.TreeSet;
+import swarm.runtime.NodeTimeouts;
 
-/// Elects a leader. The leader sends a heartbeat every 100 ms. When it dies, the first follower
-/// whose random timeout of 1 to 1.5 s is over becomes a candidate. It asks the voters whether it
+/// Elects a leader. The leader sends heartbeats all the time. When it dies, the first follower
+/// whose random election timeout is over becomes a candidate. It asks the voters whether it
 /// could win (pre-vote, Ongaro §9.6), so that a server that returns from a partition does not
 /// depose a working leader. Then it starts an election in a new term (Raft §5.2).
 ///
@@ -27,7 +28,9 @@ final class Candidate implements Role {
     private Candidate(RaftState state, Phase phase) {
         this.state = state;
         this.phase = phase;
-        this.electionDeadlineMs = state.electionDeadline();
+        // A pre-vote disturbs no server, so it is repeated soon.
+        this.electionDeadlineMs = phase == Phase.VOTE ? state.electionDeadline()
+                : state.randomDeadline(NodeTimeouts.SHORTEST.electionMs());
     }
 
     /// Starts a pre-vote. Changes neither term nor vote.

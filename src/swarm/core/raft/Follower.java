@@ -21,9 +21,12 @@ final class Follower implements Role {
     /// Time of the leader's last message, in ms. Not used without a leader.
     private long heardMs;
 
-    /// Time of the next election, in ms. Moved by the leader's messages and by giving a vote; a
-    /// granted pre-vote moves it by a short time only.
+    /// Time of the next election, in ms. Moved by the leader's messages and by giving a vote or a
+    /// pre-vote.
     private long electionDeadlineMs;
+
+    /// Whether a pre-vote was granted since the leader's last message.
+    private boolean deferred;
 
     /// Set when the leader reports that this server was removed; cleared by the next
     /// message to it as a member.
@@ -86,7 +89,7 @@ final class Follower implements Role {
 
     @Override public boolean hasRecentLeader() {
         return leader.isPresent()
-                && state.now() - heardMs < state.config.timing().electionMinMs();
+                && state.now() - heardMs < state.timeouts.electionMs();
     }
 
     /// Called when no process listens at the leader's address. The leader's lease ends and an
@@ -101,9 +104,20 @@ final class Follower implements Role {
         electionDeadlineMs = state.now() + before * turnMs + turnMs / 3;
     }
 
-    /// Gives another candidate `turnMs` to win.
+    /// Begins the wait for the leader again, with the new timeout.
+    void onTimeoutsChanged() {
+        if (leader.isPresent()) {
+            electionDeadlineMs = state.electionDeadline();
+        }
+    }
+
+    /// Gives another candidate time to save its vote and win. After the first pre-vote that is only
+    /// `turnMs`, because a candidate that receives no replies asks for ever.
     void deferElection(long turnMs) {
-        electionDeadlineMs = Math.max(electionDeadlineMs, state.now() + turnMs);
+        long untilMs = deferred ? state.now() + turnMs : state.electionDeadline();
+        electionDeadlineMs = Math.max(electionDeadlineMs, untilMs);
+        deferred = true;
+        leader = Optional.empty();
     }
 
     void onRemoved() {
@@ -128,6 +142,7 @@ final class Follower implements Role {
         }
         heardMs = state.now();
         removed = false;
+        deferred = false;
         electionDeadlineMs = state.electionDeadline();
         switch (message) {
             case Message.Append append -> onAppend(from, append);

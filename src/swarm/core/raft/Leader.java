@@ -14,6 +14,10 @@ import swarm.runtime.Invariant;
 /// New entries are sent at Replicate, once per round of the shell, so that entries that arrived
 /// together are sent together. Invariant: a leader only appends to its log (Leader Append-Only).
 final class Leader implements Role {
+    /// The interval of heartbeats, except at rest. It suits every election timeout, so followers
+    /// learn of new timeouts before the leader relies on them.
+    private static final long HEARTBEAT_MS = 100;
+
     /// Maximum of reads that wait for heartbeat replies. More means that clients are
     /// faster than the network.
     private static final int READS_MAX = 10_000;
@@ -73,7 +77,7 @@ final class Leader implements Role {
         state.become(leader, "won the election");
         leader.updateFollowers();
         leader.append(Entry.Kind.NOOP, new byte[0]);
-        leader.nextHeartbeatMs = state.now() + state.config.timing().heartbeatMs();
+        leader.nextHeartbeatMs = state.now() + HEARTBEAT_MS;
         leader.heartbeat();
     }
 
@@ -117,9 +121,9 @@ final class Leader implements Role {
         if (now < nextHeartbeatMs) {
             return;
         }
-        RaftConfig.Timing timing = state.config.timing();
-        nextHeartbeatMs = now + (isAtRest() ? timing.restingHeartbeatMs() : timing.heartbeatMs());
-        if (heardByMajorityAt() < now - state.config.timing().quorumCheckMs() - state.slackMs) {
+        long restingMs = state.followerTimeouts.restingHeartbeatMs();
+        nextHeartbeatMs = now + (isAtRest() ? restingMs : HEARTBEAT_MS);
+        if (heardByMajorityAt() < now - state.electionTimeoutMs()) {
             stepDown("no majority answers");
             return;
         }
@@ -136,7 +140,7 @@ final class Leader implements Role {
                 return false;
             }
         }
-        return state.now() - appendedMs > state.config.timing().electionMinMs();
+        return state.now() - appendedMs > state.timeouts.electionMs();
     }
 
     /// Returns the latest time after which a majority has replied, in ms. (Ongaro §6.2)
@@ -153,7 +157,7 @@ final class Leader implements Role {
     }
 
     private void resend(Progress f) {
-        if (f.overdue(state.now(), state.config.timing().resendMs())) {
+        if (f.overdue(state.now(), state.timeouts.resendMs())) {
             if (f.mode() == Progress.Mode.SNAPSHOT) {
                 boolean same = f.snapshot().index() == state.snapshot().index();
                 sendChunk(f, state.snapshot(), same ? f.offset() : 0);
@@ -347,8 +351,7 @@ final class Leader implements Role {
         uncommittedBytes += RaftLog.size(entry);
         appendedMs = state.now();
         // Followers learn from the next heartbeat that the entry is committed.
-        nextHeartbeatMs =
-                Math.min(nextHeartbeatMs, appendedMs + state.config.timing().heartbeatMs());
+        nextHeartbeatMs = Math.min(nextHeartbeatMs, appendedMs + HEARTBEAT_MS);
         return entry.index();
     }
 
@@ -449,7 +452,7 @@ final class Leader implements Role {
         } else if (pendingTransfer.isPresent()) {
             state.refuse(request, new RaftOutput.Busy("the leadership is being handed over"));
         } else {
-            long deadlineMs = state.now() + state.config.timing().electionMinMs();
+            long deadlineMs = state.now() + state.timeouts.electionMs();
             PendingTransfer begun = new PendingTransfer(request, target.get(), deadlineMs);
             pendingTransfer = Optional.of(begun);
             startTransfer(begun);
@@ -488,9 +491,9 @@ final class Leader implements Role {
 
     /// Returns the other voters that replied within half an election timeout.
     private Stream<Progress> recentlyActive() {
-        long since = state.now() - state.config.timing().electionMinMs() / 2;
+        long since = state.now() - state.timeouts.electionMs() / 2;
         return followers.values().stream()
-                .filter(f -> state.configuration().isVoter(f.member) && f.heardMs() >= since);
+                .filter(f -> state.configuration().isVoter(f.member) && f.isActiveSince(since));
     }
 
     private List<MemberId> voters() {

@@ -42,6 +42,9 @@ final class Progress {
     /// Time of the follower's last message in this term, in ms.
     private long heardMs;
 
+    /// Whether a dial to the follower was refused after that message.
+    private boolean stopped;
+
     /// The last heartbeat round that the follower answered, and the last one sent
     /// before the message of PROBE.
     private long round;
@@ -88,6 +91,15 @@ final class Progress {
 
     void heard(long now) {
         heardMs = now;
+        stopped = false;
+    }
+
+    void onStopped() {
+        stopped = true;
+    }
+
+    boolean isActiveSince(long sinceMs) {
+        return !stopped && heardMs >= sinceMs;
     }
 
     void onHeartbeatReply(long heartbeatRound) {

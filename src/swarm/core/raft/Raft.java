@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.runtime.Invariant;
+import swarm.runtime.NodeTimeouts;
 
 /// Consensus among a few servers, seen from one of them. This class has Figure 2's rules
 /// for all servers and is the entry point of the package. (Ongaro and Ousterhout, In
@@ -58,7 +59,7 @@ public final class Raft {
                 state.onSnapshotInstalled(meta, installed);
             case RaftInput.ConnectionClosed(MemberId peer) -> onConnectionClosed(peer);
             case RaftInput.ConnectionRefused(MemberId peer) -> onConnectionRefused(peer);
-            case RaftInput.Slack(long ms) -> state.slackMs = ms;
+            case RaftInput.SetTimeouts set -> setTimeouts(set);
             case RaftInput.Campaign _ -> onCampaign();
             case RaftInput.Request request -> state.role().onRequest(request);
         }
@@ -181,8 +182,12 @@ public final class Raft {
 
     /// No process listens at the leader's address, so an election starts without waiting for
     /// the timeout. Happens at most once per term, so that a leader behind a faulty network
-    /// path is not deposed repeatedly.
+    /// path is not deposed repeatedly. A leader only notes that the follower cannot take over.
     private void onConnectionRefused(MemberId peer) {
+        if (state.role() instanceof Leader leader) {
+            leader.followers().stream().filter(f -> f.member.equals(peer))
+                    .forEach(Progress::onStopped);
+        }
         if (isLostLeader(peer) && state.onLeaderHint()
                 && state.role() instanceof Follower follower) {
             follower.onLeaderProcessGone(TURN_MS);
@@ -200,9 +205,21 @@ public final class Raft {
         }
     }
 
-    /// Returns the time of the last [RaftInput.Slack].
-    public long slackMs() {
-        return state.slackMs;
+    private void setTimeouts(RaftInput.SetTimeouts set) {
+        state.timeouts = set.own();
+        state.followerTimeouts = set.ofFollowers();
+        if (state.role() instanceof Follower follower) {
+            follower.onTimeoutsChanged();
+        }
+    }
+
+    public NodeTimeouts timeouts() {
+        return state.timeouts;
+    }
+
+    /// Returns the present election timeout. After failed elections it exceeds that of `timeouts`.
+    public long electionTimeoutMs() {
+        return state.electionTimeoutMs();
     }
 
     public long term() {

@@ -1,6 +1,7 @@
 package swarm.core.raft;
 
 import java.util.Optional;
+import swarm.runtime.NodeTimeouts;
 
 /// The inputs of a server. Tokens belong to the shell: Raft returns them with the reply and does
 /// not interpret them. The shell provides time and order. It handles all waiting inputs before a
@@ -33,15 +34,14 @@ public sealed interface RaftInput {
     /// A connection to this member was closed unexpectedly.
     record ConnectionClosed(MemberId peer) implements RaftInput {}
 
-    /// The dial that Raft requested (ProbeConnection) was refused: no process listens there.
+    /// A dial to this member was refused: no process listens there.
     record ConnectionRefused(MemberId peer) implements RaftInput {}
 
-    /// This process is short of processor time: from now on, wait this much longer for a leader and
-    /// for a majority. Raft's safety does not depend on any timeout. (Raft §5.6)
-    record Slack(long ms) implements RaftInput {}
+    /// Replaces the timeouts, which at first are the shortest. Raft's safety does not depend on
+    /// them (Raft §5.6). `ofFollowers` are the shortest that another server may have.
+    record SetTimeouts(NodeTimeouts own, NodeTimeouts ofFollowers) implements RaftInput {}
 
-    /// Start an election now, after a pre-vote. Used by the warm-up
-    /// (`core.manager.WarmUp`) and by tests.
+    /// Start an election now, after a pre-vote. Used by tests.
     record Campaign() implements RaftInput {}
 
     /// A request that only a leader can serve. Answered by Accepted,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.runtime.Invariant;
+import swarm.runtime.NodeTimeouts;
 
 /// Figure 2's State box: the state that every server has in any role, and the changes that all
 /// roles share. The roles have the rest (election timers, votes, nextIndex and matchIndex).
@@ -19,8 +20,11 @@ final class RaftState {
     final RandomGenerator random;
     final RaftLog log;
 
-    /// Added to the timeouts, in ms; 0 on a healthy host. Set by [RaftInput.Slack].
-    long slackMs;
+    /// The two parts of the last [RaftInput.SetTimeouts].
+    NodeTimeouts timeouts = NodeTimeouts.SHORTEST;
+    NodeTimeouts followerTimeouts = NodeTimeouts.SHORTEST;
+
+    private final ElectionBackoff backoff = new ElectionBackoff();
 
     /// currentTerm and votedFor. Changed only by the methods of this class.
     private HardState hardState;
@@ -140,12 +144,19 @@ final class RaftState {
                 || newest > commitIndex && log.configurationAt(newest - 1).isVoter(self));
     }
 
-    /// Returns a new random election deadline. It is drawn again each time, so that a split vote is
-    /// not repeated. (Raft §5.2, F16)
+    /// Returns the least wait for a leader or a majority, which grows while elections fail.
+    long electionTimeoutMs() {
+        return backoff.timeoutMs(timeouts.electionMs(), now);
+    }
+
     long electionDeadline() {
-        RaftConfig.Timing timing = config.timing();
-        return now + slackMs
-                + random.nextLong(timing.electionMinMs(), timing.electionMaxMs() + slackMs / 2);
+        return randomDeadline(electionTimeoutMs());
+    }
+
+    /// Returns a time between one timeout and one and a half from now. It is drawn again each time,
+    /// so that a split vote is not repeated. (Raft §5.2, F16)
+    long randomDeadline(long timeoutMs) {
+        return now + random.nextLong(timeoutMs, timeoutMs + timeoutMs / 2);
     }
 
     void out(RaftOutput output) {
@@ -168,6 +179,7 @@ final class RaftState {
     /// keeps its timer, so that a candidate that cannot win does not delay the others. (Raft §5.1)
     void advanceTerm(long term) {
         Invariant.check(term > term(), "terms only grow: from {} to {}", term(), term);
+        backoff.onNewTerm(now);
         long deadline = role instanceof Follower follower
                 ? follower.electionDeadline() : electionDeadline();
         become(new Follower(this, Optional.empty(), deadline), "a later term");
@@ -176,6 +188,7 @@ final class RaftState {
 
     /// Starts a new term with this server's vote for itself. (Raft §5.2)
     void startElection() {
+        backoff.onNewTerm(now);
         hardState = hardState.withVote(term() + 1, Optional.of(self));
     }
 
@@ -236,6 +249,9 @@ final class RaftState {
                 index, log.lastIndex());
         out(new RaftOutput.Committed(log.between(commitIndex + 1, index)));
         commitIndex = index;
+        if (log.termAt(index) == term()) {
+            backoff.onCommit(now);
+        }
     }
 
     /// Removes entries of an earlier leader, but never committed ones. (Raft §5.3)

@@ -16,6 +16,8 @@ final class Neighbours {
 
     /// For each node, the number of its endpoints on networks without encryption; never 0.
     private final TreeMap<NodeId, Integer> nodes = new TreeMap<>();
+    /// The same for encrypted networks.
+    private final TreeMap<NodeId, Integer> encrypted = new TreeMap<>();
 
     /// The users' containers on this node, by network id. No list is empty.
     private final TreeMap<String, List<NetworkEndpoint>> attached = new TreeMap<>();
@@ -33,10 +35,10 @@ final class Neighbours {
         boolean changed = false;
         for (var network : now.networks().since(before.networks())) {
             boolean plain = network.values().noneMatch(table -> table.network().encrypted());
+            TreeMap<NodeId, Integer> counts = plain ? nodes : encrypted;
             for (var task : endpoints(network.now()).since(endpoints(network.before()))) {
-                changed |= plain && task.now().isPresent() && add(nodes, task.now().get().node());
-                changed |= plain && task.before().isPresent()
-                        && remove(nodes, task.before().get().node());
+                changed |= task.now().isPresent() && add(counts, task.now().get().node());
+                changed |= task.before().isPresent() && remove(counts, task.before().get().node());
                 task.now().filter(this::servesHere).ifPresent(_ -> add(serving, task.key()));
                 task.before().filter(this::servesHere).ifPresent(_ -> remove(serving, task.key()));
             }
@@ -74,6 +76,11 @@ final class Neighbours {
     /// Whether a node has a container on one of this node's networks without encryption.
     boolean contains(NodeId node) {
         return nodes.containsKey(node);
+    }
+
+    /// Whether a node has a container on any of this node's networks.
+    boolean sharesNetwork(NodeId node) {
+        return nodes.containsKey(node) || encrypted.containsKey(node);
     }
 
     /// Returns the users' containers on this node, once for each network that they are attached to.

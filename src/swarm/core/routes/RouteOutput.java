@@ -23,7 +23,7 @@ public sealed interface RouteOutput {
         }
     }
 
-    /// Save the owners of this node's ports, before any later output is performed.
+    /// Save the owners of this node's ports, before a container gets one.
     record SaveNumbers(PortNumbers.Saved saved) implements RouteOutput { }
 
     /// Find out which of the peers the tunnel reaches, and answer with `AgentInput.Probed`.

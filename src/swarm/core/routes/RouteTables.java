@@ -80,7 +80,7 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
                 .toList();
     }
 
-    /// Returns the nodes that virtual addresses avoid.
+    /// Returns the nodes that virtual addresses and DNS answers avoid.
     public List<NodeId> lost() {
         return forwarding.map(Forwarding::lost).orElse(List.of());
     }

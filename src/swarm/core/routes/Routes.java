@@ -360,10 +360,11 @@ public final class Routes {
     /// Has the nodes probed that have the tunnel: all of them, or those on this node's networks.
     private void watch(boolean all) {
         watchDue = false;
-        boolean probing = self().isPresent();
-        if (paths.watch(known.peers().values().stream().filter(peer -> probing && peer.tunnel()
-                && !peer.node().equals(node) && (all || neighbours.contains(peer.node())))
-                .toList(), other -> ports.nodes().contains(other) || neighbours.contains(other))) {
+        List<Peer> probed = self().isEmpty() ? List.of() : known.peers().values().stream()
+                .filter(peer -> peer.tunnel() && !peer.node().equals(node))
+                .filter(peer -> all || neighbours.contains(peer.node())).toList();
+        if (paths.watch(probed,
+                other -> ports.nodes().contains(other) || neighbours.sharesNetwork(other))) {
             ports.touchAll();
         }
     }

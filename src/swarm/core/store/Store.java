@@ -28,11 +28,6 @@ public final class Store {
 
     /// Applies the command of the entry at `index`.
     public static Applied apply(View view, long index, Command command) {
-        return apply(view, index, command, command);
-    }
-
-    /// The same on a leader that has `logged` only the part which all managers can read.
-    public static Applied apply(View view, long index, Command command, Command logged) {
         List<StoreEvent> events = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         View at = view;
@@ -44,7 +39,7 @@ public final class Store {
             outcomes.add(outcome);
             events.addAll(attempt.events);
         }
-        int release = at.release() == Since.RELEASE ? Since.RELEASE : RecordCodec.release(logged);
+        int release = at.release() == Since.RELEASE ? Since.RELEASE : RecordCodec.release(command);
         return new Applied(at.after(index, release), command.at(), events, outcomes);
     }
 

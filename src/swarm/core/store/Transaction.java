@@ -33,10 +33,10 @@ public record Transaction(String requestId, List<Change> changes, String answer)
     }
 
     /// Returns transactions with the same effect on a view, in which new tasks do not repeat their
-    /// service's spec. That would be most of the log. `release` is that of the oldest manager.
-    public static List<Transaction> shortened(List<Transaction> all, View view, int release) {
+    /// service's spec. That would be most of the log.
+    public static List<Transaction> shortened(List<Transaction> all, View view) {
         List<Transaction> shorter = new ArrayList<>();
-        boolean allowed = release >= SharedParts.BRIEF_SINCE;
+        boolean allowed = true;
         for (Transaction whole : all) {
             List<Change> changes = new ArrayList<>();
             for (Change change : whole.changes) {

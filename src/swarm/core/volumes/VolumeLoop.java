@@ -24,18 +24,13 @@ import swarm.core.store.View;
 /// Keeps the stored volumes equal to the nodes' reports.
 ///
 /// A report lists all volumes of a node, and only the differences are written. A silent node keeps
-/// its volumes, and a removed one loses them. Reports wait while a manager cannot read volumes.
+/// its volumes, and a removed one loses them.
 public final class VolumeLoop implements ControlLoop {
-    /// The release that first stores volumes.
-    private static final int SINCE = 6;
-
     /// A report, which has been compared with the store up to the name `done`.
     private record Report(TreeMap<String, Volume.Driver> volumes, String done) { }
 
     /// The newest report of each node that is not stored yet. The nodes take turns.
     private final SequencedMap<NodeId, Report> reports = new LinkedHashMap<>();
-    /// Whether all managers could read volumes at the last decision.
-    private boolean writable = true;
 
     /// Finds the volumes of nodes that were removed under an earlier leader.
     @Override public void onStart(View view, Moment moment) {
@@ -60,8 +55,7 @@ public final class VolumeLoop implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        writable = moment.release() >= SINCE;
-        if (!hasWork()) {
+        if (reports.isEmpty()) {
             return List.of();
         }
         Map.Entry<NodeId, Report> next = reports.pollFirstEntry();
@@ -70,11 +64,7 @@ public final class VolumeLoop implements ControlLoop {
     }
 
     @Override public long deadline() {
-        return hasWork() ? 0 : NEVER;
-    }
-
-    private boolean hasWork() {
-        return writable && !reports.isEmpty();
+        return reports.isEmpty() ? NEVER : 0;
     }
 
     /// Compares the next names, and keeps the rest of the report for a later decision.

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import swarm.runtime.Time;
 
 /// The real disk: a directory of the file system.
 ///
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 /// Files are created with mode 0600. Every error names the file, unlike the JDK's own messages for
 /// a failed write or sync. `StateDir` creates the directory and checks its owner.
 ///
-/// Threads: any thread may use it, because it has no state except the path.
+/// Threads: any thread may use it.
 /// Source: fdatasync(2) is `force(false)`; a directory is synced by opening it and `force(true)`.
 public final class FileDisk implements Disk {
     public static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
@@ -31,10 +32,16 @@ public final class FileDisk implements Disk {
     private static final int PART_BYTES = 1 << 18;
 
     private final Path directory;
+    private final SyncTimes syncTimes;
 
     /// Uses `directory`, which must exist.
     public FileDisk(Path directory) {
+        this(directory, new SyncTimes());
+    }
+
+    FileDisk(Path directory, SyncTimes syncTimes) {
         this.directory = directory;
+        this.syncTimes = syncTimes;
     }
 
     @Override public List<String> list() throws IOException {
@@ -64,9 +71,19 @@ public final class FileDisk implements Disk {
 
     @Override public void syncDirectory() throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            force(channel, true);
         } catch (IOException failure) {
             throw named(directory, "sync", failure);
+        }
+    }
+
+    private void force(FileChannel channel, boolean metadata) throws IOException {
+        long begunAt = Time.now();
+        syncTimes.begin(begunAt);
+        try {
+            channel.force(metadata);
+        } finally {
+            syncTimes.end(begunAt, Time.now());
         }
     }
 
@@ -134,7 +151,7 @@ public final class FileDisk implements Disk {
 
         @Override public void sync() throws IOException {
             try {
-                channel.force(false);
+                force(channel, false);
             } catch (IOException failure) {
                 throw named(file, "sync", failure);
             }

@@ -59,6 +59,8 @@ public final class StateDir implements AutoCloseable {
     public static final String EPOCH = "epoch.json";
     /// The addresses of the managers.
     public static final String MANAGERS = "managers.json";
+    /// The unit of the swarm's timeouts, in ms.
+    public static final String HEARTBEAT = "heartbeat";
     /// The tasks that are assigned to the node.
     public static final String AGENT = "agent.json";
     /// The node's routes: for published ports, and for the names and addresses of networks.
@@ -89,18 +91,19 @@ public final class StateDir implements AutoCloseable {
     /// release 2 wrote `led.json`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, ROUTE_CHANGES, "led.json");
+                    ROUTES, ROUTE_CHANGES, HEARTBEAT, "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 
     private final Path root;
     private final FileLock lock;
     private final StateFiles files;
+    private final SyncTimes syncTimes = new SyncTimes();
 
     private StateDir(Path root, FileLock lock) {
         this.root = root;
         this.lock = lock;
-        this.files = new StateFiles(new FileDisk(root));
+        this.files = new StateFiles(new FileDisk(root, syncTimes));
     }
 
     /// Locks the directory for this process, and creates it if it does not exist.
@@ -246,7 +249,11 @@ public final class StateDir implements AutoCloseable {
             directory(path(name));
             new FileDisk(root).syncDirectory();
         }
-        return new FileDisk(path(name));
+        return new FileDisk(path(name), syncTimes);
+    }
+
+    public SyncTimes syncTimes() {
+        return syncTimes;
     }
 
     /// Returns the data key. It is generated once; without it, the log and the snapshots are lost.

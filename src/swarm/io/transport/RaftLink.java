@@ -21,7 +21,7 @@ final class RaftLink implements AutoCloseable {
     private final MemberId peer;
     private final RaftLinks links;
     private final Thread thread;
-    private final RaftLinkPolicy policy = new RaftLinkPolicy();
+    private final RaftLinkPolicy policy;
     /// Set once: the thread must stop.
     private boolean closed;
     /// The link in use; empty once it has ended.
@@ -30,6 +30,7 @@ final class RaftLink implements AutoCloseable {
     RaftLink(MemberId peer, RaftLinks links) {
         this.peer = peer;
         this.links = links;
+        this.policy = new RaftLinkPolicy(links::timeouts);
         this.thread = Thread.ofPlatform().name("raft-" + peer).start(this::run);
     }
 
@@ -110,7 +111,7 @@ final class RaftLink implements AutoCloseable {
     }
 
     private synchronized boolean staysOpen() {
-        return policy.check(Time.now(), Time.slackMs());
+        return policy.check(Time.now());
     }
 
     private synchronized long checkInMs() {
@@ -143,11 +144,7 @@ final class RaftLink implements AutoCloseable {
             closed = true;
             notifyAll();
         }
-        try {
-            thread.join(GOODBYE_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Time.awaitEnd(thread, GOODBYE_MS);
         synchronized (this) {
             current.ifPresent(Link::close);
         }

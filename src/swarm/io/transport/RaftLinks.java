@@ -24,6 +24,7 @@ import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// A manager's links to the other members of raft. Each link is one-way: a member dials every other
@@ -45,9 +46,6 @@ public final class RaftLinks implements AutoCloseable {
 
     /// The content of an acknowledgement.
     private static final byte[] ACK = {1};
-    /// How long after its last message a process counts as the member. A member's leader
-    /// receives messages more often.
-    private static final long SPEAKS_MS = 1_000;
 
     /// The sender of this manager's messages: its member id, cluster and address. `boot` is a
     /// random number that identifies the process.
@@ -119,10 +117,8 @@ public final class RaftLinks implements AutoCloseable {
     private boolean probe(MemberId peer) {
         try (Link link = dial(peer, 0)) {
             link.goodbye();
-        } catch (ConnectException refused) {
-            tell(new RaftInput.ConnectionRefused(peer));
         } catch (IOException ending) {
-            return false;
+            return ending instanceof ConnectException;
         }
         return true;
     }
@@ -143,7 +139,7 @@ public final class RaftLinks implements AutoCloseable {
         MemberId from = new MemberId(raftHello.from());
         Optional<LastSender> other = Optional.ofNullable(lastSenders.get(from)).filter(lastSender ->
                 lastSender.boot() != raftHello.boot()
-                && Time.now() - lastSender.atMs() < SPEAKS_MS);
+                && Time.now() - lastSender.atMs() < timeouts().electionMs());
         if (other.isPresent()) {
             String why = "this manager's state is in use by another machine, at "
                     + other.get().host() + ", and this one has a copy of it: stop the daemon here, "
@@ -227,7 +223,16 @@ public final class RaftLinks implements AutoCloseable {
     private Link dial(MemberId peer, int timeouts) throws IOException {
         String addr = RaftPeers.address(peer, announced, addresses).orElseThrow(() ->
                 new IOException("the address of member " + peer + " is not known"));
-        return dialer.get().after(timeouts).dial(addr, Protocol.RAFT, Dialer.CONNECT_MS);
+        try {
+            return dialer.get().after(timeouts).dial(addr, Protocol.RAFT, Dialer.CONNECT_MS);
+        } catch (ConnectException refused) {
+            tell(new RaftInput.ConnectionRefused(peer));
+            throw refused;
+        }
+    }
+
+    NodeTimeouts timeouts() {
+        return dialer.get().timeouts();
     }
 
     @Override public synchronized void close() {

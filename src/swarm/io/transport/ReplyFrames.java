@@ -10,8 +10,6 @@ import swarm.json.Content;
 /// A manager's reply on a link: one frame, or an [RpcReply.ResultInParts] and the parts of a long
 /// list. No limit of a frame applies to such a list, and neither end has all of it in memory.
 public final class ReplyFrames {
-    /// The longest wait for a part. A leader makes one in milliseconds, unless it has stopped.
-    private static final long PART_MS = 30_000;
 
     private ReplyFrames() { }
 
@@ -42,8 +40,9 @@ public final class ReplyFrames {
     static Content body(Link link, Runnable done) {
         return out -> {
             try {
-                for (byte[] part = link.receive(PART_MS); part.length > 0;
-                        part = link.receive(PART_MS)) {
+                long partMs = 3 * link.timeouts().requestMs();
+                for (byte[] part = link.receive(partMs); part.length > 0;
+                        part = link.receive(partMs)) {
                     out.write(part);
                 }
             } catch (IOException e) {

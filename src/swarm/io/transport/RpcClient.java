@@ -24,21 +24,18 @@ import swarm.runtime.Time;
 /// a request forwarded by a follower needs no handshake. If a kept link has been closed, the
 /// request is sent again on a new one. Every request must therefore be safe to repeat.
 public final class RpcClient implements AutoCloseable {
-    /// Timeout after which a manager counts as unreachable.
-    private static final long REACHABLE_MS = 3_000;
-
     private final LinkPool links;
 
     public RpcClient(Supplier<Dialer> dialer) {
         links = new LinkPool(dialer, Protocol.ASK);
     }
 
-    /// Returns the number of these managers that accept a connection.
-    public long reachable(List<String> managers) {
+    /// Returns the number of these managers that accept a connection in time.
+    public long reachable(List<String> managers, long timeoutMs) {
         List<Callable<Boolean>> all = managers.stream()
                 .<Callable<Boolean>>map(addr -> () -> answers(addr)).toList();
         try (ExecutorService dials = Time.threads("reachable-")) {
-            return dials.invokeAll(all, REACHABLE_MS, TimeUnit.MILLISECONDS).stream()
+            return dials.invokeAll(all, timeoutMs, TimeUnit.MILLISECONDS).stream()
                     .filter(dial -> dial.state() == Future.State.SUCCESS && dial.resultNow())
                     .count();
         } catch (InterruptedException ending) {

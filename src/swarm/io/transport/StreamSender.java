@@ -14,8 +14,6 @@ import swarm.runtime.Time;
 ///
 /// Threads: one for each stream, and one that interrupts it when the manager closes the link.
 public final class StreamSender implements AutoCloseable {
-    private static final long REPLY_MS = 10_000;
-
     private final Supplier<Dialer> dialer;
     private final EventLog log;
     private final ExecutorService threads = Time.threads("stream-");
@@ -45,7 +43,8 @@ public final class StreamSender implements AutoCloseable {
     /// Connects to the manager that has requested the stream. The handler may read and write.
     public void connect(String addr, String stream, StreamBroker.Handler handler) {
         try (Link link = dialer.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
-            if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), REPLY_MS).done()) {
+            long replyMs = link.timeouts().requestMs();
+            if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), replyMs).done()) {
                 link.sendHeartbeats();
                 handler.handle(link);
             }

@@ -14,6 +14,7 @@ import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
 import swarm.json.Since;
+import swarm.runtime.NodeTimeouts;
 
 /// Connects to a node's port: TCP, TLS handshake and greetings. Failures are
 /// explained in one sentence.
@@ -23,9 +24,8 @@ import swarm.json.Since;
 /// that is not a manager yet.
 public final class Dialer {
     /// The usual timeout of a TCP connection. TCP repeats a lost first packet after a second.
+    /// The peer's kernel answers, however slow its daemon is, and callers try again.
     public static final long CONNECT_MS = 1_500;
-    /// Timeout of the peer's first message in the handshake. The remote port has the same one.
-    static final long HANDSHAKE_MS = 5_000;
     /// How often the timeout of a handshake is doubled at most.
     private static final int DOUBLINGS_MAX = 3;
 
@@ -37,7 +37,7 @@ public final class Dialer {
     private final int timeouts;
 
     public Dialer(HandshakeConfig config) {
-        this(config, HANDSHAKE_MS);
+        this(config, config.timeouts().get().handshakeMs());
     }
 
     Dialer(HandshakeConfig config, long shakeMs) {
@@ -65,6 +65,10 @@ public final class Dialer {
     /// TCP repeats it ever more rarely, which would delay the link when a network returns.
     public Dialer after(int timeouts) {
         return new Dialer(config, handshakeMs, route, timeouts);
+    }
+
+    public NodeTimeouts timeouts() {
+        return config.timeouts().get();
     }
 
     /// Opens a link to `host:port`. IPv6 addresses are in brackets. `connectMs` is the timeout of
@@ -113,7 +117,7 @@ public final class Dialer {
             plain.connect(to, Math.clamp(connectMs << Math.min(timeouts, 1), 1, Integer.MAX_VALUE));
             plain.setOptions();
             Link link = Link.handshake(plain, over(tls, plain, to, protocol),
-                    handshakeMs << Math.min(timeouts, DOUBLINGS_MAX));
+                    handshakeMs << Math.min(timeouts, DOUBLINGS_MAX), timeouts());
             checkManager(link);
             if (link.release() < Since.OLDEST_PEER) {
                 throw new RefusedException(Problem.outdated("the node at " + addr).cause());

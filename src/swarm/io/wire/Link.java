@@ -15,6 +15,7 @@ import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.model.NodeId;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// One TLS connection to or from a node's port that carries frames.
@@ -40,13 +41,12 @@ public final class Link implements FrameChannel {
     /// Small frames are sent as one TLS record.
     private static final int BUFFER_BYTES = 16 << 10;
     private static final byte[] GOODBYE = {};
-    /// A stream's server is lost after as long a silence as a node is by default.
-    private static final long SILENCE_MS = 15_000;
     private static final long HEARTBEAT_MS = 1_000;
 
     private final PlainSocket plain;
     private final Protocol protocol;
     private final int release;
+    private final NodeTimeouts timeouts;
     private final Optional<NodeSubject> peer;
     /// The largest frame that the other end reads.
     private final int sentBytesMax;
@@ -59,7 +59,9 @@ public final class Link implements FrameChannel {
     /// Set by the port before the link is used.
     private volatile long endsAt = NEVER;
 
-    private Link(PlainSocket plain, SSLSocket tls, Protocol protocol) throws IOException {
+    private Link(PlainSocket plain, SSLSocket tls, Protocol protocol, NodeTimeouts timeouts)
+            throws IOException {
+        this.timeouts = timeouts;
         this.plain = plain;
         this.protocol = protocol;
         this.release = protocol.release(tls.getApplicationProtocol());
@@ -75,11 +77,17 @@ public final class Link implements FrameChannel {
 
     /// Performs the TLS handshake. The socket already has its parameters. The peer has `firstMs`
     /// for its first message.
-    static Link handshake(PlainSocket plain, SSLSocket tls, long firstMs) throws IOException {
+    static Link handshake(PlainSocket plain, SSLSocket tls, long firstMs, NodeTimeouts timeouts)
+            throws IOException {
         plain.handshake(tls, firstMs);
         Protocol protocol = Protocol.of(tls.getApplicationProtocol()).orElseThrow(
                 () -> new SSLException("no protocol of the swarm was agreed on"));
-        return new Link(plain, tls, protocol);
+        return new Link(plain, tls, protocol, timeouts);
+    }
+
+    /// The swarm's timeouts when the link was opened.
+    public NodeTimeouts timeouts() {
+        return timeouts;
     }
 
     public Protocol protocol() {
@@ -161,7 +169,7 @@ public final class Link implements FrameChannel {
     /// Makes `receive` fail from now on if the other end is silent and sends no heartbeats either.
     public void expectHeartbeats() {
         in.allowHeartbeats();
-        plain.limitSilence(SILENCE_MS);
+        plain.limitSilence(timeouts.streamMs());
     }
 
     private void checkLength(byte[] frame) throws IOException {

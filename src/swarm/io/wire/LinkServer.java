@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
 import swarm.ca.Tls;
 import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
 import swarm.json.Since;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// Accepts connections on the node's port. For each one it performs the TLS handshake, checks the
@@ -22,7 +24,7 @@ public final class LinkServer implements AutoCloseable {
     private final Acceptor acceptor;
     private final HandshakeConfig config;
     private final Callbacks callbacks;
-    private final Limits limits;
+    private final Supplier<Limits> limits;
 
     /// Decides after the handshake who may connect.
     public interface AccessCheck {
@@ -53,12 +55,14 @@ public final class LinkServer implements AutoCloseable {
     /// The timeout of a handshake's first message, the maximum number of unknown peers, and the
     /// time that one of them may stay connected.
     record Limits(long handshakeMs, int strangersMax, long strangerMs) {
-        /// A join waits at most 10 s for the leader, and may have to be repeated once.
-        static final Limits STANDARD = new Limits(Dialer.HANDSHAKE_MS, 64, 30_000);
+        /// A join waits as long as any request, and may have to be repeated once.
+        static Limits of(NodeTimeouts timeouts) {
+            return new Limits(timeouts.handshakeMs(), 64, 3 * timeouts.requestMs());
+        }
     }
 
     private LinkServer(Acceptor acceptor, HandshakeConfig config, Callbacks callbacks,
-            Limits limits) {
+            Supplier<Limits> limits) {
         this.acceptor = acceptor;
         this.config = config;
         this.callbacks = callbacks;
@@ -71,13 +75,14 @@ public final class LinkServer implements AutoCloseable {
     public static LinkServer open(InetSocketAddress listen, HandshakeConfig config,
             AccessCheck accessCheck, LinkHandler handler,
             Consumer<Exception> problem) throws IOException {
-        return open(listen, config, new Callbacks(accessCheck, handler, problem), Limits.STANDARD);
+        return open(listen, config, new Callbacks(accessCheck, handler, problem),
+                () -> Limits.of(config.timeouts().get()));
     }
 
     static LinkServer open(InetSocketAddress listen, HandshakeConfig config, Callbacks callbacks,
-            Limits limits)
+            Supplier<Limits> limits)
             throws IOException {
-        Acceptor acceptor = Acceptor.bind(listen, limits.strangersMax(), PlainSocket::new,
+        Acceptor acceptor = Acceptor.bind(listen, limits.get().strangersMax(), PlainSocket::new,
                 callbacks.onError());
         LinkServer server = new LinkServer(acceptor, config, callbacks, limits);
         acceptor.start(server::serve);
@@ -99,7 +104,7 @@ public final class LinkServer implements AutoCloseable {
         arrival.keep();
         if (link.peer().filter(peer -> link.protocol() != Protocol.ASK
                 || callbacks.accessCheck().knows(peer)).isEmpty()) {
-            link.closeAfter(Time.now() + limits.strangerMs());
+            link.closeAfter(Time.now() + limits.get().strangerMs());
         } else {
             link.raiseFrameLimit();
             arrival.trust();
@@ -110,7 +115,8 @@ public final class LinkServer implements AutoCloseable {
     private Link handshake(PlainSocket plain) throws IOException {
         try {
             plain.setOptions();
-            Link link = Link.handshake(plain, over(plain), limits.handshakeMs());
+            Link link = Link.handshake(plain, over(plain), limits.get().handshakeMs(),
+                    config.timeouts().get());
             Greeting greeting = Greeting.of(link.greeting());
             checkRelease(link, greeting);
             Optional<String> refusal = refusal(link, greeting);

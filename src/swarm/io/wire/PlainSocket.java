@@ -95,7 +95,7 @@ public final class PlainSocket extends Socket {
     /// handshake and the greetings get more time.
     public void handshake(SSLSocket tls, long firstMs) throws IOException {
         turns.acquireUninterruptibly();
-        readUntil = Time.now() + firstMs + Time.slackMs();
+        readUntil = Time.now() + firstMs;
         progressMs = PROGRESS_FACTOR * firstMs;
         handshaking = true;
         try {
@@ -124,8 +124,7 @@ public final class PlainSocket extends Socket {
 
     private void limitRead() throws IOException {
         long at = readUntil;
-        long patience = silenceMs == 0 ? 0 : silenceMs + Time.slackMs();
-        long left = at == NEVER ? patience : at == ARRIVED ? 1 : at - Time.now();
+        long left = at == NEVER ? silenceMs : at == ARRIVED ? 1 : at - Time.now();
         if (at != NEVER && left <= 0) {
             throw new SocketTimeoutException("timed out");
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
 import swarm.core.model.ResolverSettings;
 import swarm.core.routes.NetworkTable;
 
@@ -30,20 +31,20 @@ public final class Names {
     private final Map<String, Integer> turns = new ConcurrentHashMap<>();
 
     public Names(List<NetworkTable> tables) {
-        this(tables, new TreeMap<>());
+        this(tables, List.of(), new TreeMap<>());
     }
 
-    private Names(List<NetworkTable> tables, TreeMap<String, Zone> before) {
+    private Names(List<NetworkTable> tables, List<NodeId> lost, TreeMap<String, Zone> before) {
         for (NetworkTable table : tables) {
             Zone zone = Optional.ofNullable(before.get(table.network().id()))
                     .orElseGet(() -> new Zone(table.network()));
-            zones.put(table.network().id(), zone.with(table));
+            zones.put(table.network().id(), zone.with(table, lost));
         }
     }
 
     /// Returns the names of later tables. Only their differences to the present ones are read.
-    public Names with(List<NetworkTable> tables) {
-        return new Names(tables, zones);
+    public Names with(List<NetworkTable> tables, List<NodeId> lost) {
+        return new Names(tables, lost, zones);
     }
 
     public Collection<Zone> zones() {

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
 import swarm.core.routes.EndpointIndex;
 import swarm.core.routes.NetworkTable;
 import swarm.runtime.Cache;
@@ -20,6 +21,7 @@ import swarm.runtime.Cache;
 /// - A container's name, its short id and its host name resolve to the container; if several have
 ///   the name, to those that run. A user's container that is stopped has no name.
 ///
+/// A service's tasks on lost nodes are left out, unless it has no others.
 /// The network's name may follow, as in `web.front`.
 public final class Zone {
     /// Stands for all stacks together.
@@ -30,6 +32,8 @@ public final class Zone {
     private static final int ANSWERS_MAX = 10_000;
 
     private final NetworkTable table;
+    /// The nodes that have stopped answering probes.
+    private final List<NodeId> lost;
     /// By each name of a container and of its service, in lower case.
     private final EndpointIndex names;
     private final EndpointIndex dotted;
@@ -42,6 +46,7 @@ public final class Zone {
     /// Creates the zone of a network without containers.
     Zone(Network network) {
         table = NetworkTable.of(network, List.of());
+        lost = List.of();
         names = new EndpointIndex(
                 its -> allNames(its).map(name -> name.toLowerCase(Locale.ROOT)).toList());
         dotted = new EndpointIndex(its -> allNames(its).skip(its.attached() ? 0 : 1)
@@ -50,17 +55,18 @@ public final class Zone {
                 its -> its.nameservers().isEmpty() ? List.of() : List.of(NetworkTable.place(its)));
     }
 
-    private Zone(Zone before, NetworkTable now) {
+    private Zone(Zone before, NetworkTable now, List<NodeId> lostNow) {
         var changes = now.endpoints().since(before.table.endpoints());
         table = now;
+        lost = lostNow;
         names = before.names.with(changes);
         dotted = before.dotted.with(changes);
         withServers = before.withServers.with(changes);
     }
 
     /// Returns the zone of a later table. Only the differences are read.
-    Zone with(NetworkTable now) {
-        return now == table ? this : new Zone(this, now);
+    Zone with(NetworkTable now, List<NodeId> lostNow) {
+        return now == table && lostNow.equals(lost) ? this : new Zone(this, now, lostNow);
     }
 
     public NetworkTable table() {
@@ -100,20 +106,19 @@ public final class Zone {
 
     private Optional<List<String>> resolve(String stack, String name) {
         TreeSet<String> addresses = new TreeSet<>(ofContainers(stack, name));
-        boolean known = !addresses.isEmpty();
-        for (NetworkEndpoint task : tasks(stack, name)) {
-            known = true;
-            if (task.running()) {
-                addresses.add(task.virtualIp().isEmpty() ? task.address() : task.virtualIp());
-            }
+        List<NetworkEndpoint> ofService = tasks(stack, name);
+        List<NetworkEndpoint> ofTasks = tasks(stack, afterTasks(name));
+        boolean known = !addresses.isEmpty() || !ofService.isEmpty() || !ofTasks.isEmpty();
+        for (NetworkEndpoint task : serving(ofService)) {
+            addresses.add(task.virtualIp().isEmpty() ? task.address() : task.virtualIp());
         }
-        for (NetworkEndpoint task : tasks(stack, afterTasks(name))) {
-            known = true;
-            if (task.running()) {
-                addresses.add(task.address());
-            }
-        }
+        serving(ofTasks).forEach(task -> addresses.add(task.address()));
         return known ? Optional.of(List.copyOf(addresses)) : Optional.empty();
+    }
+
+    private List<NetworkEndpoint> serving(List<NetworkEndpoint> tasks) {
+        return NetworkTable.reachable(tasks.stream().filter(NetworkEndpoint::running).toList(),
+                lost);
     }
 
     /// Returns the addresses of the containers that have a name themselves.

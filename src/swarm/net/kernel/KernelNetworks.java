@@ -111,7 +111,7 @@ final class KernelNetworks {
         written.keySet().removeIf(device -> pass.interfaces().index(device) == 0);
         if (configured.isEmpty()) {
             // After a restart the rules exist, and containers may ask as soon as a server listens.
-            names.publish(present);
+            names.publish(present, pass.tables().lost());
         }
         for (String device : List.copyOf(configured.keySet())) {
             if (!configured.get(device).equals(bridges.get("br-" + device))) {

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
 import swarm.core.routes.NetworkTable;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
@@ -33,6 +34,7 @@ final class NameService implements AutoCloseable {
     private final TreeMap<String, Served> served = new TreeMap<>();
     /// The tables of networks with a bridge, and the names in them, for the DNS servers.
     private List<NetworkTable> known = List.of();
+    private List<NodeId> lost = List.of();
     private volatile Names names = new Names(List.of());
     /// Whether the rules were written since `known` has changed.
     private boolean written;
@@ -47,11 +49,12 @@ final class NameService implements AutoCloseable {
 
     /// Lets the servers answer from these tables. The rules of a virtual address must exist first:
     /// a connection that begins before them is never translated, and hangs for minutes.
-    void publish(List<NetworkTable> tables) {
-        if (!tables.equals(known)) {
+    void publish(List<NetworkTable> tables, List<NodeId> lostNow) {
+        if (!tables.equals(known) || !lostNow.equals(lost)) {
             upstream.refresh();
             known = tables;
-            names = names.with(tables);
+            lost = lostNow;
+            names = names.with(tables, lost);
             written = false;
         }
     }

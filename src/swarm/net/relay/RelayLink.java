@@ -17,10 +17,9 @@ import swarm.runtime.Time;
 /// One connection of the relay, with a thread that sends. Packets that do not fit into its queue
 /// are dropped, as a router would, so a slow link delays no other.
 final class RelayLink {
-    /// The interval of greetings. A link that is silent for three is avoided, and after ten closed.
+    /// The interval of greetings. A link that is silent for three is avoided.
     private static final long GREETING_MS = 500;
     private static final long SUSPECT_MS = 3 * GREETING_MS;
-    private static final long DEAD_MS = 10 * GREETING_MS;
     private static final int QUEUE_MAX = 512;
 
     private final Link link;
@@ -59,7 +58,7 @@ final class RelayLink {
                 .start(() -> sendAll(greeting));
         try (link) {
             while (true) {
-                byte[] frame = link.receive(DEAD_MS);
+                byte[] frame = link.receive(link.timeouts().handshakeMs());
                 heardAt = Time.now();
                 if (Packet.isGreeting(frame)) {
                     nodes = Packet.nodes(frame);

@@ -22,8 +22,6 @@ import swarm.runtime.Time;
 /// all nodes; for another manager it copies the bytes between two links. Each connection has links
 /// and threads of its own, which carry no message of raft or of an agent.
 public record ContainerForwarder(StreamBroker streams) {
-    /// How long a node with an agent's link may take to connect.
-    private static final long CONNECT_MS = 20_000;
     private static final int BUFFER_BYTES = 64 << 10;
 
     /// Passes a link to the node to `client`, for the manager `asker`. Returns status 200 once the
@@ -34,8 +32,9 @@ public record ContainerForwarder(StreamBroker streams) {
         boolean up = view.node(node).filter(row -> row.status().state() != Node.State.DOWN)
                 .isPresent();
         String manager = name(view, asker);
+        long connectMs = 2 * view.settings().timeouts().requestMs();
         return up && streams.receive(List.of(node), (stream, addr) ->
-                new AgentMessage.ServeContainer(stream, addr, manager), CONNECT_MS, client)
+                new AgentMessage.ServeContainer(stream, addr, manager), connectMs, client)
                 ? ApiResponse.empty(200)
                 : ApiResponse.error(503, refusal + " is not available; see `swarm node ls`");
     }
@@ -50,8 +49,8 @@ public record ContainerForwarder(StreamBroker streams) {
     /// @throws IOException if the client fails
     public static Optional<RpcReply> through(Dialer dialer, String leader, NodeId node,
             StreamBroker.Handler client) throws IOException {
-        return RpcClient.stream(dialer, leader, new RpcRequest.ReachContainer(node), 2 * CONNECT_MS,
-                client);
+        return RpcClient.stream(dialer, leader, new RpcRequest.ReachContainer(node),
+                4 * dialer.timeouts().requestMs(), client);
     }
 
     /// Returns the client for another manager, which has asked on this link.

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
@@ -21,6 +22,7 @@ import swarm.io.wire.Dialer;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.HandshakeConfig;
 import swarm.io.wire.Protocol;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// This node's credentials: its identity, the root certificate that it trusts, and the epoch
@@ -43,6 +45,9 @@ public final class Credentials {
     /// Made from `identity` and `root` on first use; empty after either has changed.
     private Optional<Tls> tls = Optional.empty();
 
+    /// The source of the links' timeouts. Set once, before the first link.
+    private Supplier<NodeTimeouts> timeouts = () -> NodeTimeouts.STANDARD;
+
     public Credentials(Identity identity, Certificate root, EpochTracker epochs, StateFiles files,
             SecureRandom random) {
         this.identity = identity;
@@ -51,6 +56,10 @@ public final class Credentials {
         this.epochs = epochs;
         this.files = files;
         this.random = random;
+    }
+
+    public void useTimeouts(Supplier<NodeTimeouts> source) {
+        timeouts = source;
     }
 
     public Identity identity() {
@@ -128,7 +137,7 @@ public final class Credentials {
 
     /// Returns the configuration for handshakes on incoming links.
     public HandshakeConfig handshakeConfig() {
-        return new HandshakeConfig(this::tls, epochs);
+        return new HandshakeConfig(this::tls, epochs, timeouts);
     }
 
     private synchronized Tls tls() {
@@ -152,6 +161,6 @@ public final class Credentials {
     public Dialer renewalDialer() {
         return new Dialer(
                 new HandshakeConfig(() -> Tls.renewing(identity, root, Time::wall, random),
-                        epochs));
+                        epochs, timeouts));
     }
 }

@@ -78,8 +78,8 @@ public sealed interface RpcDecision {
                 .orElse(AccessRules.PeerStatus.UNKNOWN);
     }
 
-    /// The node that asks, the address that it calls from, and its release.
-    record Caller(NodeId node, String addr, int release) { }
+    /// The node that asks, and the address that it calls from.
+    record Caller(NodeId node, String addr) { }
 
     /// Admits a node that shows a token. A worker is in the swarm once its record is written. A
     /// manager gets only a certificate, and must send `JoinRaft` next.
@@ -95,7 +95,7 @@ public sealed interface RpcDecision {
             return error(400, wrongClock.get());
         }
         long lastMs = view.node(caller.node()).map(Node::joinedMs).orElse(0L);
-        if (lastMs > join.askedMs() && caller.release() >= 5) {
+        if (lastMs > join.askedMs()) {
             return new Reply(new RpcReply.JoinAgain(lastMs + 1));
         }
         Cluster cluster = view.cluster().orElseThrow();

@@ -17,6 +17,7 @@ import swarm.core.model.Placement;
 import swarm.core.model.Resources;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.runtime.NodeTimeouts;
 
 /// How the agent finds the leader, one input at a time: the managers that it dials and asks, and
 /// when.
@@ -76,7 +77,7 @@ class ManagerSessionTest {
                 asked.add(now);
             }
             if (sent(AgentMessage.Heartbeat.class) > 0) {
-                answerHeartbeat(0);
+                answerHeartbeat();
             }
             out.clear();
         }
@@ -127,7 +128,7 @@ class ManagerSessionTest {
                 out.removeIf(AgentOutput.ToManager.class::isInstance);
             }
             if (beat < now - 700) {
-                answerHeartbeat(0);
+                answerHeartbeat();
                 beat = Long.MAX_VALUE;
             }
         }
@@ -135,29 +136,10 @@ class ManagerSessionTest {
     }
 
     @Test
-    void nodeThatIsShortOfProcessorTimeWaitsLongerAndDialsLessOften() {
-        session.setSlack(5_000);
-        pass(6_000);
-        grant();
-        answerHeartbeat(5_000);
-        pass(6_400);
-        assertEquals(List.of(), redialTarget());
-        assertFalse(session.isCutOff(now));
-        pass(10_000);
-        assertEquals(2, redialTarget().size());
-        assertTrue(session.isCutOff(now));
-        session.linkDown(now);
-        pass(700);
-        assertEquals(3, redialTarget().size(), "a closed link is replaced at once");
-    }
-
-    @Test
-    void nodeWaitsNoLongerThanItsLeader() {
-        session.setSlack(5_000);
-        grant();
-        answerHeartbeat(200);
-        pass(1_700);
-        assertEquals(1, redialTarget().size());
+    void restartedNodeWaitsAsLongAsItsSwarmDoes() {
+        session.restore(NodeTimeouts.STANDARD);
+        assertFalse(session.isCutOff(14_000));
+        assertTrue(session.isCutOff(14_001));
     }
 
     /// Both standby links are taken and silent. A dial that began during the cut hangs.
@@ -291,8 +273,8 @@ class ManagerSessionTest {
         assertEquals(List.of(Optional.empty()), redialTarget());
     }
 
-    private void answerHeartbeat(long slackMs) {
-        session.heard(new AgentMessage.HeartbeatAck("s", 1_000, slackMs), now);
+    private void answerHeartbeat() {
+        session.heard(new AgentMessage.HeartbeatAck("s", 1_000, 0), now);
     }
 
     private void grant() {

@@ -1,11 +1,13 @@
 package swarm.core.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
+import sim.TestObjects;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.store.Change;
 
 /// The state of a node after it returns, and how long it has that state.
 class FlapDampingTest extends DispatcherFixture {
@@ -13,7 +15,7 @@ class FlapDampingTest extends DispatcherFixture {
         return node(latestView).status().state();
     }
 
-    /// Sends heartbeats for this time, then none until the node is down.
+    /// Sends heartbeats for this time.
     private void heartbeatFor(String session, long seconds) {
         for (long second = 0; second < seconds; second++) {
             receive(N1, new AgentMessage.Heartbeat(session));
@@ -29,22 +31,19 @@ class FlapDampingTest extends DispatcherFixture {
     }
 
     @Test
-    void leaderThatIsShortOfProcessorTimeWaitsLonger() {
+    void nodeThatKeepsComingBackIsNamedForFiveMinutes() {
+        change(new Change.Create(TestObjects.cluster()));
         register();
-        dispatcher.setSlack(5_000);
-        pass(8_400);
-        assertEquals(Node.State.READY, state());
-        pass(1_000);
-        assertEquals(Node.State.DOWN, state());
-    }
-
-    @Test
-    void nodesLearnHowMuchLongerTheLeaderWaits() {
+        lose();
+        register();
+        assertEquals(0, dispatcher.damping().problems(latestView, now).size());
+        lose();
         String session = register();
-        settle();
-        dispatcher.setSlack(5_000);
-        receive(N1, new AgentMessage.Heartbeat(session));
-        assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 5_000)), settle());
+        heartbeatFor(session, 60);
+        assertTrue(dispatcher.damping().problems(latestView, now).get(N1).remedy()
+                .contains("swarm update --dispatcher-heartbeat 4s"));
+        heartbeatFor(session, 241);
+        assertEquals(0, dispatcher.damping().problems(latestView, now).size());
     }
 
     @Test

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import swarm.runtime.NodeTimeouts;
 
 /// When the link to a member of raft is dialled and closed, and which messages are dropped.
 final class RaftLinkPolicyTest {
-    private final RaftLinkPolicy policy = new RaftLinkPolicy();
+    private NodeTimeouts timeouts = NodeTimeouts.SHORTEST;
+    private final RaftLinkPolicy policy = new RaftLinkPolicy(() -> timeouts);
     private long now = 1_000;
 
     @Test void dialsInAdvanceAndEverMoreSlowlyUntilALinkOpens() {
@@ -70,7 +72,7 @@ final class RaftLinkPolicyTest {
         lifeOfNewLink();
         policy.onOpened(now);
         now += 60_001;
-        assertTrue(policy.check(now, 0));
+        assertTrue(policy.check(now));
         assertEquals(1_500, timeUntilClosed());
     }
 
@@ -86,7 +88,7 @@ final class RaftLinkPolicyTest {
         policy.onOpened(now);
         send();
         now += 5_000;
-        assertTrue(policy.check(now, 0));
+        assertTrue(policy.check(now));
         assertEquals(1_500, timeUntilClosed());
     }
 
@@ -100,11 +102,12 @@ final class RaftLinkPolicyTest {
         assertEquals(1_500, policy.checkInMs(now));
     }
 
-    @Test void blockedSendEndsAfterTheLimitAndTheSlack() {
+    @Test void blockedSendEndsAfterTheLimitOfTheSettings() {
+        timeouts = NodeTimeouts.STANDARD;
         policy.onOpened(now);
         policy.beginSend(now);
-        assertTrue(policy.check(now + 2_499, 1_000));
-        assertFalse(policy.check(now + 2_500, 1_000));
+        assertTrue(policy.check(now + 5_999));
+        assertFalse(policy.check(now + 6_000));
     }
 
     private long delayAfterFailure() {
@@ -120,7 +123,7 @@ final class RaftLinkPolicyTest {
     /// Sends without acknowledgements until the link is closed.
     private long timeUntilClosed() {
         long start = now;
-        for (; policy.check(now, 0) && now < start + 30_000; now += 100) {
+        for (; policy.check(now) && now < start + 30_000; now += 100) {
             send();
         }
         policy.onFailure(false, now);

@@ -251,7 +251,7 @@ public final class LargeSite {
         until(() -> requests - answers < CLIENTS);
         requests++;
         inbox.add(new ManagerInput.Write(requests, "r" + requests, operation,
-                now + Manager.REQUEST_MS));
+                now + TestManagers.REQUEST_MS));
     }
 
     /// Runs until nothing has changed for a second.

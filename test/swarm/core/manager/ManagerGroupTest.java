@@ -124,7 +124,7 @@ final class ManagerGroupTest {
         TestManagers managers = new TestManagers(3, 10_000);
         managers.lost = message -> message instanceof Message.VoteRequest;
         managers.disconnected.add(managers.leader());
-        managers.run(3_000);
+        managers.run(1_500);
         List<TestManager> left = managers.managers.stream()
                 .filter(manager -> !managers.disconnected.contains(manager))
                         .toList();
@@ -132,7 +132,7 @@ final class ManagerGroupTest {
                 managers.write(manager, "r" + manager.node, rename(SingleManager.NODE, "a")))
                 .toList();
         List<Long> read = left.stream().map(managers::read).toList();
-        managers.run(3_000);
+        managers.run(1_500);
         for (int i = 0; i < 2; i++) {
             assertTrue(left.get(i).answer(written.get(i)).isEmpty());
             assertTrue(left.get(i).answer(read.get(i)).isEmpty());

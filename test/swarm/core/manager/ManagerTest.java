@@ -170,7 +170,7 @@ final class ManagerTest {
         again.syncsEachStep = false;
         again.read(1);
         again.write(2, "r1", create("web", 0));
-        again.run(Manager.REQUEST_MS + 1);
+        again.run(TestManagers.REQUEST_MS + 1);
         assertEquals(503, again.answer(1).map(ManagerTest::statusOf).orElse(0));
         assertEquals(503, again.answer(2).map(ManagerTest::statusOf).orElse(0));
     }

@@ -76,7 +76,7 @@ final class MemberReconcilerTest {
     private Optional<Configuration.Change> at(long now, View rows, Configuration configuration,
             Raft.Peer... peers) {
         return members.next(rows, new MemberReconciler.RaftMembers(new MemberId(1), configuration,
-                List.of(peers), COMMIT, now));
+                List.of(peers), COMMIT, now), 1_000);
     }
 
     private static Optional<Configuration.Change> remove(long member) {

@@ -15,6 +15,7 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.store.Change;
+import swarm.runtime.NodeTimeouts;
 
 /// The quorum is lost: the messages of the remaining managers, their timing, and the
 /// managers that they name.
@@ -211,7 +212,7 @@ final class NoQuorumTest {
         TestManager killed = managers.follower();
         stopAllBut(killed);
         TestManager left = managers.restart(killed);
-        managers.run(Manager.LEADER_MS);
+        managers.run(NodeTimeouts.SHORTEST.leaderMs());
         assertNames(message(left), left, managers.managers);
         long token = managers.staleRead(left);
         managers.run(1);

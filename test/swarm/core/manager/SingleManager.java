@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import sim.TestObjects;
 import swarm.core.api.WriteOperation;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Cluster;
@@ -92,12 +93,12 @@ public final class SingleManager {
 
     /// Passes a client's write that has just arrived.
     void write(long token, String requestId, WriteOperation operation) {
-        step(new ManagerInput.Write(token, requestId, operation, now + Manager.REQUEST_MS));
+        step(new ManagerInput.Write(token, requestId, operation, now + TestManagers.REQUEST_MS));
     }
 
     /// Passes a client's read that has just arrived.
     void read(long token) {
-        step(new ManagerInput.Read(token, now + Manager.REQUEST_MS));
+        step(new ManagerInput.Read(token, now + TestManagers.REQUEST_MS));
     }
 
     /// Advances the time by `ms`, and stops at every deadline.
@@ -173,7 +174,7 @@ public final class SingleManager {
     }
 
     static Command firstCommand(long snapshotInterval) {
-        ClusterSpec initial = ClusterSpec.initial();
+        ClusterSpec initial = TestObjects.settings();
         ClusterSpec spec = new ClusterSpec("default", new TreeMap<>(), initial.orchestration(),
                 new ClusterSpec.Raft(snapshotInterval, Optional.of(0L), 500, 10, 1),
                 initial.dispatcher(), initial.caConfig(), initial.taskDefaults(),

@@ -22,10 +22,13 @@ import swarm.core.raft.RaftInput;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
 import swarm.json.Since;
+import swarm.runtime.NodeTimeouts;
 
 /// Several managers in one thread, with a network that takes a millisecond and a clock that jumps
 /// to the next event. The first manager creates the swarm; the others join it.
 final class TestManagers {
+    static final long REQUEST_MS = NodeTimeouts.SHORTEST.requestMs();
+
     /// In simulated time; long enough for ten elections.
     private static final long PATIENCE_MS = 60_000;
     static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
@@ -140,13 +143,13 @@ final class TestManagers {
     long write(TestManager manager, String requestId, WriteOperation operation) {
         lastToken++;
         manager.mailbox.add(new ManagerInput.Write(lastToken, requestId, operation,
-                now + Manager.REQUEST_MS));
+                now + REQUEST_MS));
         return lastToken;
     }
 
     long read(TestManager manager) {
         lastToken++;
-        manager.mailbox.add(new ManagerInput.Read(lastToken, now + Manager.REQUEST_MS));
+        manager.mailbox.add(new ManagerInput.Read(lastToken, now + REQUEST_MS));
         return lastToken;
     }
 

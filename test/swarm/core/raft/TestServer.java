@@ -10,8 +10,8 @@ import java.util.Random;
 /// and its outputs are kept for inspection. Server 1 is under test; the others exist
 /// only as ids in messages.
 final class TestServer {
-    static final RaftConfig CONFIG = new RaftConfig(RaftConfig.Timing.STANDARD,
-            new RaftConfig.Limits(1000, 4, 5000, 10), true);
+    static final RaftConfig CONFIG =
+            new RaftConfig(new RaftConfig.Limits(1000, 4, 5000, 10), true);
 
     /// A server without a configuration: it waits for a leader and never starts an election.
     static final RecoveredState EMPTY =

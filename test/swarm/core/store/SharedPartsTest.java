@@ -42,9 +42,9 @@ class SharedPartsTest {
     }
 
     /// Checks that the shortened changes have the same effect. Returns the tasks that were brief.
-    private List<String> shorten(int release, Change... changes) throws JsonException {
+    private List<String> shorten(Change... changes) throws JsonException {
         List<Transaction> whole = Stream.of(changes).map(Transaction::of).toList();
-        Command brief = new Command(Instant.EPOCH, Transaction.shortened(whole, view, release));
+        Command brief = new Command(Instant.EPOCH, Transaction.shortened(whole, view));
         List<Task> tasks = Store.apply(view, 3, new Command(Instant.EPOCH, whole)).view().tasks();
         View replayed = Store.replay(view, 3, brief.toBytes()).view();
         assertEquals(tasks, replayed.tasks());
@@ -57,10 +57,9 @@ class SharedPartsTest {
     void taskIsLoggedWithoutItsSpecOnlyIfEveryManagerFindsThatInTheService() throws JsonException {
         Change create = new Change.Create(task("old"));
         Service service = view.service(SERVICE).orElseThrow();
-        assertEquals(List.of("old"), shorten(5, create, new Change.Create(task("other"))));
-        assertEquals(List.of(), shorten(4, create));
-        assertEquals(List.of(), shorten(5, Change.Delete.of(service), create));
-        assertEquals(List.of(), shorten(5,
+        assertEquals(List.of("old"), shorten(create, new Change.Create(task("other"))));
+        assertEquals(List.of(), shorten(Change.Delete.of(service), create));
+        assertEquals(List.of(), shorten(
                 new Change.Update(service.withSpec(spec("new"), Optional.empty())), create));
     }
 

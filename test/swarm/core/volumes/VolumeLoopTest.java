@@ -67,14 +67,6 @@ final class VolumeLoopTest {
         assertEquals(List.of(), stored());
     }
 
-    @Test void reportWaitsUntilAllManagersCanReadIt() {
-        leader.release = 5;
-        assertEquals(0, report(node));
-        leader.release = 6;
-        leader.settle();
-        assertEquals(5_000, stored().size());
-    }
-
     @Test void restoredHostGetsOnlyTheHomesWhoseVolumesItHas() {
         leader.label(node, "disk", "ssd");
         Node former = leader.view.node(node).orElseThrow();

@@ -10,6 +10,7 @@ import swarm.core.links.LeaderSearch;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.WriteAnswers;
 import swarm.core.protocol.RpcReply;
+import swarm.runtime.NodeTimeouts;
 
 /// What a manager does next with a client's request.
 class ProxiedRequestTest {
@@ -25,7 +26,7 @@ class ProxiedRequestTest {
     }
 
     @Test void requestGoesToTheLeaderThatTheOwnManagerNames() {
-        LeaderSearch search = LeaderSearch.forClient(10_000);
+        LeaderSearch search = LeaderSearch.forClient(NodeTimeouts.SHORTEST, 10_000);
         for (long pauseMs : new long[] {0, 5, 10, 20, 40, 50, 50}) {
             assertEquals(new LeaderSearch.Attempt(pauseMs, "", 1_500, 0),
                     search.next(0).get());
@@ -42,7 +43,7 @@ class ProxiedRequestTest {
     }
 
     @Test void leaderThatRepliesTooLateGetsMoreTime() {
-        LeaderSearch search = LeaderSearch.forClient(10_000);
+        LeaderSearch search = LeaderSearch.forClient(NodeTimeouts.SHORTEST, 10_000);
         long now = 0;
         for (long replyMs : new long[] {1_500, 3_000, 5_500}) {
             search.next(now);

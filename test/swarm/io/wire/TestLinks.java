@@ -8,19 +8,21 @@ import swarm.core.model.Epoch;
 import swarm.core.protocol.Greeting;
 import swarm.core.roles.SavedEpoch;
 import swarm.json.Since;
+import swarm.runtime.NodeTimeouts;
 
 /// Ports and dialers with other limits than the product's, for tests on real sockets.
 public record TestLinks(long handshakeMs, int strangersMax, long strangerMs) {
     /// The product's number of unknown peers, and more time than any test takes.
     public static final TestLinks PATIENT =
-            new TestLinks(600_000, LinkServer.Limits.STANDARD.strangersMax(), 600_000);
+            new TestLinks(600_000, LinkServer.Limits.of(NodeTimeouts.SHORTEST).strangersMax(),
+                    600_000);
 
     public LinkServer open(InetSocketAddress listen, Tls tls, LinkServer.AccessCheck accessCheck,
             LinkServer.LinkHandler handler,
             Consumer<Exception> problem) throws IOException {
         return LinkServer.open(listen, config(tls),
                 new LinkServer.Callbacks(accessCheck, handler, problem),
-                new LinkServer.Limits(handshakeMs, strangersMax, strangerMs));
+                () -> new LinkServer.Limits(handshakeMs, strangersMax, strangerMs));
     }
 
     public Dialer dialer(Tls tls) {
@@ -29,7 +31,8 @@ public record TestLinks(long handshakeMs, int strangersMax, long strangerMs) {
 
     /// Returns the configuration of a machine that has no epoch yet.
     public static HandshakeConfig config(Tls tls) {
-        return new HandshakeConfig(() -> tls, new EpochTracker(SavedEpoch.NONE, _ -> { }));
+        return new HandshakeConfig(() -> tls, new EpochTracker(SavedEpoch.NONE, _ -> { }),
+                () -> NodeTimeouts.SHORTEST);
     }
 
     /// Returns the greeting of such a machine.

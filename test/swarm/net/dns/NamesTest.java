@@ -166,6 +166,15 @@ final class NamesTest {
         assertEquals(new TreeSet<>(List.of("10.0.1.12")), addresses(CLIENT, "web.2.t2"));
     }
 
+    @Test void tasksOfLostNodesAreLeftOutUnlessTheyAreTheLast() {
+        assertEquals(2, addresses("10.0.2.13", "web").size());
+        names = names.with(List.of(front, back), List.of(new NodeId("n2")));
+        assertEquals(new TreeSet<>(List.of("10.0.2.13")), addresses("10.0.2.13", "web"));
+        assertEquals(new TreeSet<>(List.of(CLIENT)), addresses(CLIENT, "tasks.web"));
+        names = names.with(List.of(front, back), List.of(new NodeId("n1"), new NodeId("n2")));
+        assertEquals(2, addresses("10.0.2.13", "web").size());
+    }
+
     @Test void sharedHostNameLeadsToTheTaskThatRuns() {
         NetworkEndpoint old = Tables.web(1, CLIENT, 1, "");
         NetworkEndpoint starting = Tables.stopping(new NetworkEndpoint(new TaskId("t2"),

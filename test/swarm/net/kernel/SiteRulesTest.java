@@ -73,7 +73,7 @@ class SiteRulesTest {
             written += ofPorts.changes(ports, 1) + ofShared.changes(shared, 1);
             ports = ofPorts;
             shared = ofShared;
-            names = names.with(tables.networks());
+            names = names.with(tables.networks(), List.of());
         }
     }
 

@@ -1,0 +1,64 @@
+package swarm.core.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+
+/// Which outputs of an agent wait for its disk.
+class SaveQueueTest {
+    private static final AgentOutput START = new AgentOutput.Call(1, new EngineCall.Start("c"));
+    private static final AgentOutput ACK =
+            new AgentOutput.ToManager(new AgentMessage.AssignmentsAck("s", 1));
+
+    private final List<List<AgentOutput>> written = new ArrayList<>();
+    private final List<AgentOutput> performed = new ArrayList<>();
+    private final SaveQueue queue = new SaveQueue(written::add, performed::add);
+
+    private static AgentOutput save() {
+        return new AgentOutput.Save(new byte[1]);
+    }
+
+    @Test void heartbeatsAndChecksOfTheEnginePassASave() {
+        List<AgentOutput> passing = List.of(new AgentOutput.Call(2, new EngineCall.Describe()),
+                new AgentOutput.ToManager(new AgentMessage.Heartbeat("s")),
+                new AgentOutput.Redial("why", Optional.empty()));
+        queue.addAll(List.of(save(), ACK, START));
+        queue.addAll(passing);
+        assertEquals(passing, performed);
+    }
+
+    @Test void actionWaitsForAllEarlierSavesOfWhichTheNewestIsWritten() {
+        AgentOutput first = save();
+        AgentOutput last = save();
+        queue.addAll(List.of(first));
+        queue.addAll(List.of(ACK, save(), START));
+        queue.addAll(List.of(last));
+        assertEquals(List.of(), performed);
+        queue.onSaved();
+        assertEquals(List.of(ACK), performed);
+        queue.onSaved();
+        assertEquals(List.of(ACK, START), performed);
+        assertEquals(List.of(List.of(first), List.of(last)), written);
+    }
+
+    @Test void reportThatHasWaitedLongIsSentOnceAndItsAcknowledgementCounts() {
+        StatusReporter reporter = new StatusReporter();
+        reporter.put(new TaskId("t"), TestObjects.task("t", "n").status());
+        List<AgentOutput> outputs = new ArrayList<>(List.of(save()));
+        reporter.tick("s", 0, outputs);
+        reporter.tick("s", 5_000, outputs);
+        queue.addAll(outputs);
+        queue.onSaved();
+        assertEquals(1, performed.size());
+        reporter.stored(1);
+        assertTrue(reporter.idle());
+    }
+}
