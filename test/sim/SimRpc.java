@@ -25,6 +25,7 @@ import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
 import swarm.io.transport.ProxiedRequest;
+import swarm.io.transport.RpcOutcome;
 import swarm.io.wire.Protocol;
 import swarm.node.membership.RpcDecision;
 import swarm.runtime.NodeTimeouts;
@@ -35,7 +36,6 @@ import swarm.runtime.NodeTimeouts;
 /// Only the links and the threads are simulated.
 public final class SimRpc {
     public static final String VERSION = "1.41";
-    private static final Optional<RpcReply> UNREACHABLE = Optional.of(new RpcReply.NotLeader(""));
     /// During a period of faults, one connection in this many ends before its reply, after the
     /// request was performed.
     private static final int LOSES_REPLY = 20;
@@ -75,17 +75,17 @@ public final class SimRpc {
 
     /// Returns the receiver of a forwarded request's reply. The wait for it ends without a reply
     /// once another leader is known.
-    private static Consumer<Optional<RpcReply>> untilNextLeader(SimHost at,
-            Consumer<Optional<RpcReply>> done) {
+    private static Consumer<RpcOutcome> untilNextLeader(SimHost at, Consumer<RpcOutcome> done) {
         boolean[] ended = {false};
-        Consumer<Optional<RpcReply>> once = reply -> {
+        Consumer<RpcOutcome> once = reply -> {
             if (!ended[0]) {
                 ended[0] = true;
                 done.accept(reply);
             }
         };
         long term = ledTerm(at);
-        poll(at, () -> ended[0] || ledTerm(at) != term, () -> once.accept(Optional.empty()));
+        poll(at, () -> ended[0] || ledTerm(at) != term,
+                () -> once.accept(new RpcOutcome.Unanswered()));
         return once;
     }
 
@@ -101,10 +101,13 @@ public final class SimRpc {
                 handle(host, proxied.id(), route, deadlineMs,
                         reply -> next.accept(Optional.of(proxied.fromOwn(reply))));
             } else {
-                Consumer<Optional<RpcReply>> fromOther = untilNextLeader(host,
+                Consumer<RpcOutcome> fromOther = untilNextLeader(host,
                         reply -> next.accept(Optional.of(proxied.fromOther(reply))));
                 new Call(host, Protocol.ASK, new RpcRequest.Forward(proxied.id(), request))
-                        .send(attempt, () -> fromOther.accept(UNREACHABLE), fromOther);
+                        .send(attempt, () -> fromOther.accept(new RpcOutcome.NotSent()),
+                                reply -> fromOther.accept(reply.isEmpty()
+                                        ? new RpcOutcome.Unanswered()
+                                        : new RpcOutcome.Replied(reply.get())));
             }
         }, result -> done.accept(proxied.response(result)));
     }

@@ -18,6 +18,7 @@ import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.transport.ProxiedRequest;
 import swarm.io.transport.RpcClient;
+import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Protocol;
 import swarm.node.exec.ContainerForwarder;
@@ -54,10 +55,9 @@ public final class LeaderRouter implements AutoCloseable {
     }
 
     /// Like [RpcClient#ask], but without a reply as soon as another leader is known.
-    private Optional<RpcReply> forward(String leader, RpcRequest request, long replyMs) {
+    private RpcOutcome forward(String leader, RpcRequest request, long replyMs) {
         long term = ledTerm();
-        FutureTask<Optional<RpcReply>> call =
-                new FutureTask<>(() -> rpc.ask(leader, request, replyMs));
+        FutureTask<RpcOutcome> call = new FutureTask<>(() -> rpc.ask(leader, request, replyMs));
         Thread thread = Thread.ofVirtual().name("forward").start(call);
         while (!Time.awaitEnd(thread, POLL_MS)) {
             if (ledTerm() != term || Thread.currentThread().isInterrupted()) {
@@ -130,9 +130,9 @@ public final class LeaderRouter implements AutoCloseable {
         ManagerOutput.Reply ask(LocalManager manager, long deadline) throws IOException;
     }
 
-    /// Asks the manager at an address; empty if the request was sent and no reply came in time.
+    /// Asks the manager at an address.
     private interface RemoteCall {
-        Optional<RpcReply> ask(String addr, long replyMs) throws IOException;
+        RpcOutcome ask(String addr, long replyMs) throws IOException;
     }
 
     /// Returns the response to a client's request.

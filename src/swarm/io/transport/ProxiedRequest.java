@@ -44,13 +44,13 @@ public final class ProxiedRequest {
         };
     }
 
-    /// Converts the reply of another manager; empty if the request was sent and no reply came in
-    /// time. Unless that manager leads, the own one is asked again. If this node is no longer a
-    /// manager, the leader refuses to tell it the outcome of an earlier attempt.
-    public RpcReply fromOther(Optional<RpcReply> reply) {
-        doubtful |= write && reply.isEmpty();
-        if (reply.isPresent() && reply.get() instanceof RpcReply.Result(ApiResponse response)) {
-            return response.status() == FORBIDDEN ? refusal(response) : reply.get();
+    /// Converts the outcome of an attempt at another manager. Unless that manager leads, the own
+    /// one is asked again. If this node is no longer a manager, the leader refuses to tell it the
+    /// outcome of an earlier attempt.
+    public RpcReply fromOther(RpcOutcome outcome) {
+        doubtful |= write && outcome instanceof RpcOutcome.Unanswered;
+        if (outcome instanceof RpcOutcome.Replied(RpcReply.Result result)) {
+            return result.response().status() == FORBIDDEN ? refusal(result.response()) : result;
         }
         return new RpcReply.NotLeader("");
     }

@@ -52,27 +52,25 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
-    /// Sends a request to the manager at an address, and waits for its reply. Returns `NotLeader`
-    /// if the manager cannot be reached. Returns empty if it does not reply within `replyMs`; it
-    /// may still perform the request. A long body is received while the caller reads it, which is
-    /// possible once.
-    public Optional<RpcReply> ask(String addr, RpcRequest request, long replyMs) {
+    /// Sends a request to the manager at an address, and waits `replyMs` for its reply. A long body
+    /// is received while the caller reads it, which is possible once.
+    public RpcOutcome ask(String addr, RpcRequest request, long replyMs) {
         boolean asked = false;
         try {
             Optional<Link> idle = links.take(addr);
             if (idle.isPresent()) {
                 asked = true;
                 try {
-                    return Optional.of(ask(addr, idle.get(), request, replyMs));
+                    return new RpcOutcome.Replied(ask(addr, idle.get(), request, replyMs));
                 } catch (EOFException | SocketException ended) {
                     idle.get().close();
                 }
             }
             Link link = links.dial(addr);
             asked = true;
-            return Optional.of(ask(addr, link, request, replyMs));
+            return new RpcOutcome.Replied(ask(addr, link, request, replyMs));
         } catch (IOException lost) {
-            return asked ? Optional.empty() : Optional.of(new RpcReply.NotLeader(""));
+            return asked ? new RpcOutcome.Unanswered() : new RpcOutcome.NotSent();
         }
     }
 
@@ -115,10 +113,10 @@ public final class RpcClient implements AutoCloseable {
     }
 
     /// Sends a request on a link of its own, and passes the link to `client` if the manager accepts
-    /// the request. Returns the reply once the client has finished; empty if there was none.
+    /// the request. Returns once the client has finished.
     ///
     /// @throws IOException if the client fails
-    public static Optional<RpcReply> stream(Dialer dialer, String addr, RpcRequest request,
+    public static RpcOutcome stream(Dialer dialer, String addr, RpcRequest request,
             long replyMs, StreamBroker.Handler client) throws IOException {
         boolean begun = false;
         try (Link link = dialer.dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
@@ -128,12 +126,12 @@ public final class RpcClient implements AutoCloseable {
                 link.expectHeartbeats();
                 client.handle(link);
             }
-            return Optional.of(reply);
+            return new RpcOutcome.Replied(reply);
         } catch (IOException e) {
             if (begun) {
                 throw e;
             }
-            return Optional.empty();
+            return new RpcOutcome.Unanswered();
         }
     }
 

@@ -2,17 +2,16 @@ package swarm.node.exec;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
 import swarm.io.transport.LinkStream;
 import swarm.io.transport.RpcClient;
+import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
@@ -43,11 +42,11 @@ public record ContainerForwarder(StreamBroker streams) {
         return view.node(node).map(row -> row.description().hostname()).orElse(node.text());
     }
 
-    /// Asks the leader for a link to the node, and passes it to `client`. Returns the leader's
-    /// reply, 200 once the client has finished; empty if there was none.
+    /// Asks the leader for a link to the node, and passes it to `client`. The leader's reply has
+    /// status 200 once the client has finished.
     ///
     /// @throws IOException if the client fails
-    public static Optional<RpcReply> through(Dialer dialer, String leader, NodeId node,
+    public static RpcOutcome through(Dialer dialer, String leader, NodeId node,
             StreamBroker.Handler client) throws IOException {
         return RpcClient.stream(dialer, leader, new RpcRequest.ReachContainer(node),
                 4 * dialer.timeouts().requestMs(), client);

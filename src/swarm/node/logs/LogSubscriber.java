@@ -2,11 +2,10 @@ package swarm.node.logs;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Optional;
 import swarm.core.api.Route;
-import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.io.transport.RpcClient;
+import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
@@ -26,9 +25,9 @@ public interface LogSubscriber {
     /// Departs from reads and writes: once output has begun, no other manager continues it. If the
     /// leader changes, the stream is cut short, which the client sees.
     ///
-    /// @return the leader's reply, 200 if everything was passed on; empty if there was none
+    /// @return the outcome, whose reply has status 200 if everything was passed on
     /// @throws IOException if the stream is cut short
-    default Optional<RpcReply> relay(Dialer dialer, String leader, Route.LogTarget target,
+    default RpcOutcome relay(Dialer dialer, String leader, Route.LogTarget target,
             long replyMs) throws IOException {
         RpcRequest request = new RpcRequest.SubscribeLogs(target);
         return RpcClient.stream(dialer, leader, request, replyMs, link -> {

@@ -21,6 +21,10 @@ class ProxiedRequestTest {
 
     private final ProxiedRequest write = new ProxiedRequest("id", true);
 
+    private static RpcOutcome replied(RpcReply reply) {
+        return new RpcOutcome.Replied(reply);
+    }
+
     private String message(RpcReply reply) {
         return write.response(Optional.of(reply)).message();
     }
@@ -33,11 +37,11 @@ class ProxiedRequestTest {
             search.onReply(write.fromOwn(OTHER_LEADS));
             assertEquals(new LeaderSearch.Attempt(0, "10.0.0.2:2377", 1_500, 0),
                     search.next(0).get());
-            search.onReply(write.fromOther(Optional.of(new RpcReply.NotLeader("10.0.0.3:2377"))));
+            search.onReply(write.fromOther(replied(new RpcReply.NotLeader("10.0.0.3:2377"))));
         }
         assertEquals(Optional.empty(), search.next(10_000));
         ApiResponse done = ApiResponse.empty(200);
-        search.onReply(write.fromOther(Optional.of(new RpcReply.Result(done))));
+        search.onReply(write.fromOther(replied(new RpcReply.Result(done))));
         assertEquals(Optional.empty(), search.next(0));
         assertEquals(done, write.response(search.result()));
     }
@@ -49,21 +53,22 @@ class ProxiedRequestTest {
             search.next(now);
             search.onReply(write.fromOwn(OTHER_LEADS));
             assertEquals(replyMs, search.next(now).orElseThrow().replyMs());
-            search.onReply(write.fromOther(Optional.empty()));
+            search.onReply(write.fromOther(new RpcOutcome.Unanswered()));
             now += replyMs;
         }
         assertEquals(Optional.empty(), search.next(now));
     }
 
     @Test void allAttemptsHaveOneId() {
-        write.fromOther(Optional.empty());
+        write.fromOther(new RpcOutcome.Unanswered());
         assertEquals("id", write.id());
     }
 
     @Test void writeIsRefusedOnlyIfNoManagerCanStillPerformIt() {
+        write.fromOther(new RpcOutcome.NotSent());
         assertEquals(Messages.NO_LEADER, message(write.fromOwn(NO_LEADER)));
         assertEquals(Messages.NO_LEADER, write.response(Optional.empty()).message());
-        write.fromOther(Optional.empty());
+        write.fromOther(new RpcOutcome.Unanswered());
         assertEquals(WriteAnswers.outcomeUnknown(Messages.NO_LEADER).message(),
                 message(write.fromOwn(NO_LEADER)));
         assertEquals(WriteAnswers.outcomeUnknown("").message(),
@@ -72,15 +77,15 @@ class ProxiedRequestTest {
 
     @Test void writeOfADemotedManagerMayHaveBeenPerformed() {
         RpcReply refused = new RpcReply.Result(ApiResponse.error(403, "not a manager"));
-        assertEquals("not a manager", message(write.fromOther(Optional.of(refused))));
-        write.fromOther(Optional.empty());
+        assertEquals("not a manager", message(write.fromOther(replied(refused))));
+        write.fromOther(new RpcOutcome.Unanswered());
         assertEquals(WriteAnswers.outcomeUnknown("not a manager").message(),
-                message(write.fromOther(Optional.of(refused))));
+                message(write.fromOther(replied(refused))));
     }
 
     @Test void readThatGotNoReplyHasChangedNothing() {
         ProxiedRequest read = new ProxiedRequest("id", false);
-        read.fromOther(Optional.empty());
+        read.fromOther(new RpcOutcome.Unanswered());
         assertEquals(Messages.NO_LEADER, read.response(Optional.empty()).message());
     }
 }
