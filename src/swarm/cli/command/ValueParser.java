@@ -14,8 +14,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.NoSuchElementException;
+import swarm.core.model.Units;
 import swarm.json.Json;
 
 /// Converts the values of flags to the JSON of the request. Rejects only what cannot be encoded;
@@ -60,8 +60,6 @@ public final class ValueParser {
     private static final String UNQUOTED_COMMA = ",(?=([^\"]*\"[^\"]*\")*[^\"]*$)";
     private static final String LIMITS = "(core|cpu|data|fsize|locks|memlock|msgqueue|nice|nofile"
             + "|nproc|rss|rtprio|rttime|sigpending|stack)=(-1|\\d{1,18})(:(-1|\\d{1,18}))?";
-    private static final Pattern DURATION =
-            Pattern.compile("(\\d{1,12}(?:\\.\\d{0,12})?|\\.\\d{1,12})(ns|us|µs|ms|s|m|h)");
 
     private ValueParser() {
     }
@@ -201,54 +199,23 @@ public final class ValueParser {
 
     /// Parses a duration in Go's format, such as `1h30m`.
     public static long nanos(String text) throws CommandException {
-        Matcher part = DURATION.matcher(text);
-        double sum = 0;
-        int end = 0;
-        while (part.find() && part.start() == end) {
-            sum += Double.parseDouble(part.group(1)) * switch (part.group(2)) {
-                case "ns" -> 1;
-                case "us", "µs" -> 1e3;
-                case "ms" -> 1e6;
-                case "s" -> 1e9;
-                case "m" -> 60e9;
-                default -> 3_600e9;
-            };
-            end = part.end();
-        }
-        if (end < text.length() && !text.equals("0") || text.isEmpty()) {
-            throw CommandException.of("invalid duration \"" + text + "\" (example: 1m30s)");
-        }
-        return Math.round(sum);
+        return Units.nanos(text).orElseThrow(
+                () -> CommandException.of("invalid duration \"" + text + "\" (example: 1m30s)"));
     }
 
     /// Parses a number of CPUs. Returns billionths.
     private static Json cpus(String text) throws CommandException {
         try {
-            return Json.Num.of(decimal(text).movePointRight(9).longValueExact());
-        } catch (ArithmeticException | NumberFormatException wrong) {
+            return Json.Num.of(
+                    Units.decimal(text).orElseThrow().movePointRight(9).longValueExact());
+        } catch (ArithmeticException | NoSuchElementException wrong) {
             throw CommandException.of("invalid number of CPUs \"" + text + "\" (example: 0.5)");
         }
     }
 
-    /// Parses a size such as `10m`, `1.5GiB` or `4096`. All units are powers of 1024.
     private static long bytes(String text) throws CommandException {
-        String lower = text.toLowerCase(Locale.ROOT).replaceFirst("(?<=[kmgtp])i?b$|b$", "");
-        int unit = Math.max(0, "kmgtp".indexOf(lower.isEmpty() ? ' '
-                : lower.charAt(lower.length() - 1)) + 1);
-        try {
-            return decimal(lower.substring(0, lower.length() - (unit > 0 ? 1 : 0)).strip())
-                    .multiply(BigDecimal.valueOf(1L << 10 * unit)).toBigInteger().longValueExact();
-        } catch (ArithmeticException | NumberFormatException wrong) {
-            throw CommandException.of("invalid size \"" + text + "\" (example: 64m)");
-        }
-    }
-
-    /// Parses a decimal number. A large exponent is refused, because expanding it takes minutes.
-    private static BigDecimal decimal(String text) {
-        if (text.matches(".*[eE].{4,}")) {
-            throw new NumberFormatException();
-        }
-        return new BigDecimal(text);
+        return Units.bytes(text).orElseThrow(
+                () -> CommandException.of("invalid size \"" + text + "\" (example: 64m)"));
     }
 
     /// Splits `name=value` at the first `=`.

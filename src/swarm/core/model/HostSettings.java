@@ -1,9 +1,7 @@
 package swarm.core.model;
 
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
@@ -30,10 +28,6 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
     /// A qualified name of the Container Device Interface: VENDOR/CLASS=NAME.
     private static final Pattern CDI_NAME =
             Pattern.compile(CDI_WORD + "/" + CDI_WORD + "=\\p{Alnum}([\\w.:-]*\\p{Alnum})?");
-    /// The form of `docker run --shm-size`. Each unit is 1024 times the one before.
-    private static final Pattern SIZE =
-            Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?) ?(?:([kmgt])i?)?b?");
-    private static final String UNITS = "kmgt";
     private static final String LOOPBACK = "127.0.0.0/8";
 
     /// A device of the host in a container. (Docker's `DeviceMapping`)
@@ -104,15 +98,7 @@ public record HostSettings(List<Device> devices, boolean privileged, long shmByt
     }
 
     private static Optional<Long> size(String text) {
-        Matcher parts = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (!parts.matches()) {
-            return Optional.empty();
-        }
-        int power = Optional.ofNullable(parts.group(2)).map(UNITS::indexOf).orElse(-1) + 1;
-        return Optional.of(new BigDecimal(parts.group(1))
-                        .multiply(BigDecimal.valueOf(1L << 10 * power)).toBigInteger())
-                .filter(bytes -> bytes.signum() > 0 && bytes.bitLength() < Long.SIZE)
-                .map(Number::longValue);
+        return Units.bytes(text).filter(bytes -> bytes > 0);
     }
 
     private static Optional<Subnet> subnet(String text) {
