@@ -1,37 +1,28 @@
 package swarm.cli.export;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
-import swarm.cli.command.Flag;
-import swarm.cli.command.Rule;
-import swarm.cli.command.SettingFlags;
-import swarm.cli.command.ValueType;
+import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 
-/// The settings of a swarm in an export. `Chosen` has each member of the spec's sections that is
-/// not the default, as `SECTION.MEMBER`, so that either swarm keeps its own defaults. `Init` has
-/// the flags of `init` for what an import cannot set: autolock has a key for the operator to keep.
+/// The settings of a swarm in an export, which has three members for them:
+/// - `Chosen`: each [Setting] that is not the default, so that either swarm keeps its own defaults.
+/// - `Init`: the flags of `init` for what an import cannot set. Autolock is among them, because the
+///   operator must keep its key.
+/// - `PortForwarding`: `proxy` or empty. It is not in the spec, but a parameter of its update.
 final class MovedSettings {
-    private static final String DOCKER_KNOWS = "(Labels|Raft|TaskDefaults)\\..*"
-            + "|.*\\.(TaskHistoryRetentionLimit|HeartbeatPeriod|NodeCertExpiry)";
-    /// Each swarm has a root and an unlock key of its own.
-    private static final String STAYS = "EncryptionConfig\\..*|CAConfig\\.(?!NodeCertExpiry).*";
     private static final List<String> USUAL_FLAGS = List.of("--default-addr-pool 10.0.0.0/8",
             "--default-addr-pool-mask-length 24", "--data-path-port 4789");
-    private static final long DOCKER_HEARTBEAT_NS = 5_000_000_000L;
-    /// Not in the spec, but a parameter of its update.
+    private static final Setting DOCKER_HEARTBEAT =
+            new Setting("Dispatcher", "HeartbeatPeriod", Json.Num.of(5_000_000_000L));
     private static final String FORWARDING = "PortForwarding";
 
     private MovedSettings() {
@@ -41,18 +32,7 @@ final class MovedSettings {
     static Json.Obj read(CommandContext context, Optional<View> state, Consumer<String> warn)
             throws CommandException {
         Json.Obj swarm = context.get("/swarm");
-        Json.Obj usual = members(RecordCodec.toJson(ClusterSpec.initial(), JsonView.API).asObj());
-        if (state.isEmpty()) {
-            usual = usual.with("Dispatcher.HeartbeatPeriod", DOCKER_HEARTBEAT_NS);
-        }
-        Json.Obj chosen = Json.obj();
-        for (Map.Entry<String, Json> member : members(swarm.obj("Spec")).members().entrySet()) {
-            Json value = member.getValue();
-            if (!member.getKey().matches(STAYS) && !usual.find(member.getKey()).map(value::equals)
-                    .orElse(value.isEmpty() && !(value instanceof Json.Str))) {
-                chosen = chosen.with(member.getKey(), value);
-            }
-        }
+        Json.Obj chosen = chosen(swarm.obj("Spec"), state.isEmpty());
         List<String> flags = initFlags(swarm);
         if (!flags.isEmpty()) {
             warn.accept("an import cannot set " + String.join(" ", flags)
@@ -62,9 +42,24 @@ final class MovedSettings {
             warn.accept("the ExternalCAs are left out; the new swarm signs with its own root");
         }
         lostInDocker(chosen).forEach(warn);
-        return Json.obj().with("Chosen", chosen).with("Init", Json.arr(flags)).with(FORWARDING,
-                state.flatMap(View::cluster).filter(its -> !its.kernelForwarding()).isPresent()
-                        ? "proxy" : "");
+        boolean inKernel = state.flatMap(View::cluster).map(Cluster::kernelForwarding).orElse(true);
+        return Json.obj().with("Chosen", chosen).with("Init", Json.arr(flags))
+                .with(FORWARDING, inKernel ? "" : "proxy");
+    }
+
+    private static Json.Obj chosen(Json.Obj spec, boolean isDocker) {
+        Json.Obj ours = RecordCodec.toJson(ClusterSpec.initial(), JsonView.API).asObj();
+        Json.Obj defaults = isDocker ? DOCKER_HEARTBEAT.applyTo(ours) : ours;
+        Json.Obj chosen = Json.obj();
+        for (Setting setting : Setting.ofSpec(spec)) {
+            Json value = setting.value();
+            boolean isUnset = value.isEmpty() && !(value instanceof Json.Str);
+            boolean isDefault = setting.valueIn(defaults).map(value::equals).orElse(isUnset);
+            if (!isDefault && !setting.isAboutKeys()) {
+                chosen = chosen.with(setting.name(), value);
+            }
+        }
+        return chosen;
     }
 
     /// Gives the target the settings of the file. What its operator has chosen stays, and
@@ -74,19 +69,15 @@ final class MovedSettings {
         Json.Obj present = target.settings();
         file.arr("Init").stream().filter(flag -> !present.arr("Init").contains(flag)).forEach(
                 flag -> target.warn().accept("unlike the old swarm, this has no " + flag.asStr()));
-        Json.Obj chosen = file.obj("Chosen");
-        List<String> missing = new ArrayList<>();
-        Json.Obj now = members(context.get("/swarm").obj("Spec"));
-        chosen.members().forEach((name, value) -> {
-            boolean differs = !now.find(name).equals(Optional.of(value))
-                    && (!target.isDocker() || name.matches(DOCKER_KNOWS));
-            if (differs && (repeated || present.obj("Chosen").find(name).isPresent())) {
-                target.warn().accept("the swarm keeps its " + typed(name) + "; the file has "
-                        + typed(name, value));
-            } else if (differs) {
-                missing.add(name);
+        List<Setting> missing = new ArrayList<>();
+        for (Setting wanted : differences(context, target, file)) {
+            if (repeated || present.obj("Chosen").find(wanted.name()).isPresent()) {
+                target.warn().accept("the swarm keeps its " + wanted.typedName()
+                        + "; the file has " + wanted.typedValue());
+            } else {
+                missing.add(wanted);
             }
-        });
+        }
         boolean lacksProxy = !file.str(FORWARDING).isEmpty() && present.str(FORWARDING).isEmpty();
         boolean getsProxy = lacksProxy && !repeated && !target.isDocker();
         if (lacksProxy && !getsProxy) {
@@ -95,48 +86,32 @@ final class MovedSettings {
         }
         if (getsProxy || !missing.isEmpty()) {
             context.update("/swarm", "", getsProxy ? "portForwarding=proxy&" : "",
-                    spec -> with(spec, missing, chosen));
+                    spec -> with(spec, missing));
         }
-        target.lose("the swarm", target.isDocker() ? lostInDocker(chosen) : List.of());
+        target.lose("the swarm", target.isDocker() ? lostInDocker(file.obj("Chosen")) : List.of());
+    }
+
+    /// Returns the settings of the file that the target knows, but has with another value.
+    private static List<Setting> differences(CommandContext context, ImportTarget target,
+            Json.Obj file) throws CommandException {
+        Json.Obj spec = context.get("/swarm").obj("Spec");
+        return Setting.ofExport(file.obj("Chosen")).stream()
+                .filter(wanted -> !target.isDocker() || wanted.isKnownToDocker())
+                .filter(wanted -> !wanted.valueIn(spec).equals(Optional.of(wanted.value())))
+                .toList();
     }
 
     private static List<String> lostInDocker(Json.Obj chosen) {
-        return chosen.members().keySet().stream().filter(name -> !name.matches(DOCKER_KNOWS))
-                .map(name -> "Docker does not have the setting " + typed(name)).toList();
+        return Setting.ofExport(chosen).stream().filter(setting -> !setting.isKnownToDocker())
+                .map(setting -> "Docker does not have the setting " + setting.typedName()).toList();
     }
 
-    private static Optional<Flag> flag(String name) {
-        Rule sets = new Rule(Rule.Operator.SET, "Spec." + name);
-        return SettingFlags.SETTINGS.stream()
-                .filter(flag -> flag.rule().equals(sets)).findFirst();
-    }
-
-    /// Returns a setting as an operator types it: its flag, or else its name in the API.
-    private static String typed(String name) {
-        return flag(name).map(flag -> "--" + flag.name()).orElse(name);
-    }
-
-    private static String typed(String name, Json value) {
-        return flag(name).filter(flag -> flag.type() == ValueType.DURATION).isEmpty() ? value.text()
-                : Duration.ofNanos(value.asNum()).toString().substring("PT".length())
-                        .toLowerCase(Locale.ROOT);
-    }
-
-    private static Json.Obj with(Json.Obj spec, List<String> names, Json.Obj values) {
+    private static Json.Obj with(Json.Obj spec, List<Setting> settings) {
         Json.Obj changed = spec;
-        for (String name : names) {
-            String[] path = name.split("\\.", 2);
-            changed = changed.with(path[0],
-                    changed.obj(path[0]).with(path[1], values.find(name).orElseThrow()));
+        for (Setting setting : settings) {
+            changed = setting.applyTo(changed);
         }
         return changed;
-    }
-
-    private static Json.Obj members(Json.Obj spec) {
-        TreeMap<String, Json> all = new TreeMap<>();
-        spec.members().forEach((section, inner) -> inner.asObj().members()
-                .forEach((name, value) -> all.put(section + "." + name, value)));
-        return new Json.Obj(all);
     }
 
     private static List<String> initFlags(Json.Obj swarm) {
