@@ -64,7 +64,7 @@ final class SiteTable {
                     DockerSwarm docker = DockerSwarm.of(0);
                     ApiClient ourApi = new ApiClient(lab);
                     ApiClient theirApi = new ApiClient(docker.host(0))) {
-                lab.startProgram(daemon).init();
+                lab.startProgram(daemon).swarm("init", "--advertise-addr", "127.0.0.1").ok();
                 version = Site.at(theirApi).read("/version").str("Version");
                 ours.add(new Side(ourApi, new HostUsage(List.of(lab.pid(), engine.pid()))));
                 theirs.add(new Side(theirApi, new HostUsage(List.of(docker.pid(0)))));
