@@ -64,7 +64,7 @@ all: swarm.jar            ## build ./swarm.jar (the default); the same sources g
 help:                     ## list the targets
 	@sed -n 's/^\([a-z0-9-]*\):[^#]*## \(.*\)/  make \1\t\2/p' Makefile | expand -t 20
 
-lab: swarm.jar            ## start a swarm on this machine, show a task killed and replaced
+lab: swarm.jar            ## start a swarm on this machine, kill its leader and show it recover
 	@JAVA=$(JAVA) sh examples/lab.sh up
 
 lab-help:                 ## list the lab's commands (kill, cut, heal ...); lessons are in examples/lessons

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.TestNetwork;
+import e2e.examples.Document;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +38,11 @@ record DebianHost(TestNetwork net, int number, Path dir) {
         return found.group(1);
     }
 
-    /// Starts a new host, installs it as the README says, and gives it the image `busybox`.
+    /// Starts a new host, installs it as swarm(1) says, and gives it the image `busybox`.
     void installFromClone() throws IOException {
         startWithClone("test");
-        for (String line : readme("In a clone on each host").lines().toList()) {
+        String commands = find("man/swarm.1", "# In a clone on each host:\n(.*?)\n\\.EE");
+        for (String line : Document.plain(commands).lines().toList()) {
             sh("cd swarm; " + line);
         }
         sh(IMAGE);
