@@ -56,10 +56,15 @@ public final class RemoteManagers {
                 .orElse(new ManagerAddress(0, addr))).toList());
     }
 
-    /// Replaces the list. An empty list is ignored, because no manager would be left to ask.
+    /// Replaces the list. An empty list is ignored, because no manager would be left to ask. A mere
+    /// change of order is not saved: the store and the session differ in that.
     public synchronized void replace(List<ManagerAddress> now) {
-        if (!now.isEmpty() && !now.equals(managers)) {
-            managers = List.copyOf(now);
+        if (now.isEmpty()) {
+            return;
+        }
+        boolean same = now.containsAll(managers) && managers.containsAll(now);
+        managers = List.copyOf(now);
+        if (!same) {
             file.run(() -> files.replace(StateDir.MANAGERS, bytes(managers)));
         }
     }
