@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.RouteOutput;
 
 /// Orders an agent's outputs, so that its thread never waits for the disk. An output that acts on
-/// a task or reports on it waits until all earlier saves are durable. Heartbeats, dials, routes and
-/// the checks of the engine pass at once: a node with a slow disk is not a lost node.
+/// a task, or confirms an order, waits until all earlier saves are durable. All others pass at
+/// once: a node with a slow disk is not a lost node, and still reports a task that has crashed.
 ///
 /// The disk writes one batch of saves at a time. The next batch has only the newest save of each
 /// file, so an output waits for at most two batches.
@@ -80,15 +81,30 @@ public final class SaveQueue {
 
     private static boolean needsEarlierSaves(AgentOutput output) {
         return switch (output) {
-            case AgentOutput.Call(_, EngineCall.Describe _),
-                    AgentOutput.Call(_, EngineCall.ListContainers _) -> false;
-            case AgentOutput.Call _, AgentOutput.ToManager(AgentMessage.AssignmentsAck _),
+            case AgentOutput.Call call -> !onlyReads(call.call());
+            case AgentOutput.ToManager(AgentMessage.UpdateTaskStatus report) ->
+                report.reports().stream().anyMatch(SaveQueue::promisesNoRestart);
+            case AgentOutput.ToManager(AgentMessage.AssignmentsAck _),
                     AgentOutput.Event(AgentEvent.ReadyToStop _) -> true;
-            case AgentOutput _ -> isReport(output);
+            case AgentOutput _ -> false;
         };
+    }
+
+    /// The next daemon keeps that promise only if the task's end, or the order to stop, is saved.
+    private static boolean promisesNoRestart(AgentMessage.StatusReport report) {
+        TaskState state = report.status().state();
+        return state.terminal() && state != TaskState.FAILED;
     }
 
     private static boolean isReport(AgentOutput output) {
         return output instanceof AgentOutput.ToManager(AgentMessage.UpdateTaskStatus _);
+    }
+
+    private static boolean onlyReads(EngineCall call) {
+        return switch (call) {
+            case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.ListVolumes _,
+                    EngineCall.FindEnded _, EngineCall.Inspect _ -> true;
+            case EngineCall _ -> false;
+        };
     }
 }

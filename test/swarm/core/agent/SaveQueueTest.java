@@ -3,6 +3,7 @@ package swarm.core.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 
 /// Which outputs of an agent wait for its disk.
@@ -26,9 +29,24 @@ class SaveQueueTest {
         return new AgentOutput.Save(new byte[1]);
     }
 
-    @Test void heartbeatsAndChecksOfTheEnginePassASave() {
+    private static AgentOutput report(TaskState state) {
+        return new AgentOutput.ToManager(new AgentMessage.UpdateTaskStatus("s", 1,
+                List.of(new AgentMessage.StatusReport(new TaskId("t"),
+                        TaskStatus.of(Instant.EPOCH, state, "")))));
+    }
+
+    @Test void reportOfAStopWaitsAndIsSentOnce() {
+        queue.addAll(List.of(save(), report(TaskState.SHUTDOWN), report(TaskState.SHUTDOWN)));
+        assertEquals(List.of(), performed);
+        queue.onSaved();
+        assertEquals(List.of(report(TaskState.SHUTDOWN)), performed);
+    }
+
+    @Test void heartbeatsAndNewsOfACrashPassASave() {
         List<AgentOutput> passing = List.of(new AgentOutput.Call(2, new EngineCall.Describe()),
                 new AgentOutput.ToManager(new AgentMessage.Heartbeat("s")),
+                new AgentOutput.Call(3, new EngineCall.Inspect("c", false)),
+                report(TaskState.FAILED),
                 new AgentOutput.Redial("why", Optional.empty()));
         queue.addAll(List.of(save(), ACK, START));
         queue.addAll(passing);
@@ -49,15 +67,12 @@ class SaveQueueTest {
         assertEquals(List.of(List.of(first), List.of(last)), written);
     }
 
-    @Test void reportThatHasWaitedLongIsSentOnceAndItsAcknowledgementCounts() {
+    @Test void lateAcknowledgementOfARepeatedReportCounts() {
         StatusReporter reporter = new StatusReporter();
         reporter.put(new TaskId("t"), TestObjects.task("t", "n").status());
-        List<AgentOutput> outputs = new ArrayList<>(List.of(save()));
-        reporter.tick("s", 0, outputs);
-        reporter.tick("s", 5_000, outputs);
-        queue.addAll(outputs);
-        queue.onSaved();
-        assertEquals(1, performed.size());
+        reporter.tick("s", 0, performed);
+        reporter.tick("s", 5_000, performed);
+        assertEquals(2, performed.size());
         reporter.stored(1);
         assertTrue(reporter.idle());
     }
