@@ -174,6 +174,7 @@ final class ManagerLoop implements AutoCloseable {
 
     private void run() {
         try {
+            wal.fillWith(new FillerThread());
             boolean untended = true;
             while (mailbox.open()) {
                 List<ManagerInput> inputs = mailbox.take(nextWakeUp(Time.now(), untended));

@@ -10,6 +10,8 @@ import e2e.Lab;
 import e2e.TestCluster;
 import e2e.TestEngine;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,23 @@ class DiskSlow {
                 delay.destroyForcibly();
             }
             Lab.await("both tasks run", () -> cluster.runningTasks(0).size() == 2);
+        }
+    }
+
+    /// A start begins a new segment of the log, and the next one needs 17 syncs.
+    @Test
+    void managerWritesWhileItsNextSegmentIsBeingFilled() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start().init()) {
+            Path log = lab.state().resolve("raft");
+            Lab.await("a segment is prepared",
+                    () -> Files.exists(log.resolve("log-0000000000000003")));
+            lab.stop();
+            lab.start(List.of("strace", "-D", "-f", "--seccomp-bpf", "-P", log + "/log-next.tmp",
+                    "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=15s", "-o",
+                    "/dev/null"));
+            lab.swarm("node", "update", "--label-add", "a=b", "self").ok();
+            assertTrue(Files.exists(log.resolve("log-next.tmp")));
+            lab.kill();
         }
     }
 

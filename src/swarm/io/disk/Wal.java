@@ -41,6 +41,8 @@ public final class Wal implements AutoCloseable {
     /// Seals new segments. Replaced by `renew`.
     private Seal seal;
     private final PreparedSegment next;
+    /// Has `next` to itself while it is busy. Only its size and its shortage may be read then.
+    private SegmentFiller filler = new SegmentFiller.Inline();
     /// Records that are not placed in a segment yet.
     private final Deque<LogRecord> pending = new ArrayDeque<>();
     /// The state of the log after all records that were placed in a segment.
@@ -219,6 +221,7 @@ public final class Wal implements AutoCloseable {
     }
 
     private void begin(LogRecord.Head head) throws IOException {
+        filler.stop();
         while (!next.ready()) {
             if (!next.step(next.fileBytes())) {
                 throw writeFailure(next.shortage().orElseThrow());
@@ -229,8 +232,8 @@ public final class Wal implements AutoCloseable {
         current = Optional.of(new SegmentWriter(next.take(), key, head));
     }
 
-    /// Performs one small step of maintenance: deletes an old segment, or fills a part of the next
-    /// one. Call it after a round's messages are sent. Returns whether more steps are needed.
+    /// Performs one small step of maintenance: deletes an old segment, or has the next one filled.
+    /// Call it after a round's messages are sent. Returns whether more calls are needed.
     /// A deletion is not synced: if a crash undoes it, the next start does not need the file.
     public boolean maintain() throws IOException {
         requireUsable();
@@ -240,7 +243,14 @@ public final class Wal implements AutoCloseable {
             placed.dropOldest();
             return true;
         }
-        return !next.ready() && next.step(PreparedSegment.SLICE_BYTES) && !next.ready();
+        boolean needsFilling = !filler.isBusy() && !next.ready();
+        return needsFilling
+                && filler.fill(() -> next.step(PreparedSegment.SLICE_BYTES) && !next.ready());
+    }
+
+    /// Replaces the filler. Call it before `maintain`.
+    public void fillWith(SegmentFiller other) {
+        filler = other;
     }
 
     /// Takes one step towards a log that only the first key of `newer` opens: begins a segment, or
@@ -275,6 +285,7 @@ public final class Wal implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
+        filler.stop();
         if (current.isPresent()) {
             current.get().close();
         }
