@@ -4,8 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.slots.NewTask;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.View;
 
 /// The slots of one service, divided into those that count as replicas (live) and the others.
 final class ReplicaSlots extends DirtySlots {
@@ -70,5 +76,25 @@ final class ReplicaSlots extends DirtySlots {
             }
         }
         return found;
+    }
+
+    /// Returns `count` slots that are not live, first those that have a home with the service's
+    /// data. So a service with a gap in its slots gets the same ones again.
+    List<Slot> freeWithDataFirst(long count, Service owner, View view) {
+        return Stream.concat(withData(owner, view), free(count).stream()).distinct().limit(count)
+                .toList();
+    }
+
+    /// Returns none for a service with more records than one step may read.
+    private Stream<Slot> withData(Service owner, View view) {
+        List<SlotRecord> records =
+                view.slotRecordTable().withIdPrefix(SlotRecord.keyPrefix(owner.spec().name()));
+        if (records.size() > ControlLoop.CHECKS_MAX) {
+            return Stream.empty();
+        }
+        return records.stream().filter(record -> record.home().isPresent())
+                .flatMap(record -> record.slotIn(owner).filter(slot -> !isLive(slot)
+                        && record.isMountedBy(NewTask.sample(slot, owner, view))).stream())
+                .sorted();
     }
 }
