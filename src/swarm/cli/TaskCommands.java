@@ -85,7 +85,8 @@ final class TaskCommands {
     private static Json.Obj row(Json.Obj task, boolean full, Instant now) {
         Json.Obj status = task.obj("Status");
         String error = status.str("Err");
-        if (!full && error.length() > ERROR_MAX) {
+        boolean hasCommand = error.contains("`swarm ");
+        if (!full && !hasCommand && error.length() > ERROR_MAX) {
             error = error.substring(0, ERROR_MAX - 1) + "…";
         }
         return Json.obj()

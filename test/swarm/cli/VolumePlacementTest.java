@@ -54,6 +54,20 @@ final class VolumePlacementTest {
         }
     }
 
+    @Test void slotsWithAGapComeBackAfterAScaleToZero() {
+        VolumeSite site = new VolumeSite(true);
+        site.create("db", "--replicas 3 --replicas-max-per-node 1 -l swarm.data=none "
+                + "--mount src=r{{.Task.Slot}},dst=/d");
+        site.type("node update --availability drain b");
+        site.type("service scale -d db=2");
+        site.removeVolume("b", "r2");
+        site.type("node update --availability active b");
+        site.type("service update -d --label-rm swarm.data db");
+        site.type("service scale -d db=0");
+        site.type("service scale -d db=2");
+        assertRuns(site, "db", "ac");
+    }
+
     @Test void oldFileFindsTheOldVolume() {
         VolumeSite site = withDatabase(true);
         site.type("service update -d --mount-add src=new,dst=/d db1");

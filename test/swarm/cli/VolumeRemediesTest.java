@@ -21,18 +21,73 @@ import swarm.core.store.Change;
 
 /// `swarm status` names each task that is apart from its data, and each remedy ends its problem.
 final class VolumeRemediesTest {
-    private static final String IN_STACK = "-l com.docker.stack.namespace=shop ";
-
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
     void taskWithANewVolumeGoesToTheOldOneOrStays(String remedy, String host) {
         for (String mount : List.of(WRITE, READ)) {
             VolumeSite site = withDatabase(false);
+            if (mount.equals(WRITE)) {
+                site.type("service rm db1");
+            }
             site.createOn("a", "app", mount);
             assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, but "
                     + "the volume of that name on c has other data."));
             site.follow(remedy);
             assertEquals(host, site.hosts("app"));
         }
+    }
+
+    @ParameterizedTest @CsvSource({"a", "c"})
+    void pinnedWriterWithTwoCopiesWaitsForTheChoice(String host) {
+        VolumeSite site = new VolumeSite(true);
+        List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
+        site.create("db", WRITE);
+        String choice = "waiting for a choice: volume rows is on a, c; choose with "
+                + "`swarm service move db.1 a` or `swarm service move db.1 c`";
+        assertTrue(site.type("service ps db").contains(choice));
+        assertEquals(List.of("db.1: " + choice + ". "), site.problems());
+        site.type("service move db.1 " + host);
+        assertEquals(host, site.hosts("db"));
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void pinnedReaderOfVolumesOnTwoNodesWaitsForAConstraint() {
+        VolumeSite site = withDatabase(true);
+        site.createVolume("b", "files", Map.of());
+        site.create("web", READ + " --mount src=files,dst=/f,ro");
+        site.follow("or `");
+        assertEquals("c", site.hosts("web"));
+    }
+
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void pinnedWriterWaitsUntilAnotherContainerStopsOrTheOperatorDecides(boolean stops) {
+        VolumeSite site = new VolumeSite(true);
+        site.compose("c", "rows", true);
+        site.create("db", WRITE);
+        assertEquals("", site.hosts("db"));
+        if (stops) {
+            site.compose("c", "rows", false);
+        } else {
+            site.follow("stop that one");
+        }
+        assertEquals("c", site.hosts("db"));
+    }
+
+    @Test void pinnedReplicaSharesACopyOnlyAfterAMove() {
+        VolumeSite site = new VolumeSite(true);
+        site.create("db", "--replicas 4 " + WRITE);
+        site.follow("add a node");
+        assertEquals("abca", site.hosts("db"));
+    }
+
+    @Test void joinedWritersAreNamedOnce() {
+        VolumeSite site = withDatabase(true);
+        site.create("app", WRITE);
+        assertTrue(site.type("service create -d --no-resolve-image --name worker " + WRITE + " w")
+                .startsWith("worker will write to volume rows on c, together with app, db1;"));
+        assertTrue(site.problems().getFirst()
+                .startsWith("worker writes to volume rows on c, together with app, db1."));
+        site.type("status --check");
+        site.follow("To stay");
     }
 
     @Test void oldNameIsRemovedBeforeTheNewOneGetsItsVolume() {
@@ -49,8 +104,9 @@ final class VolumeRemediesTest {
             site.create("app", mount);
             site.type("service move db1.1 b");
             assertEquals("c", site.hosts("app"));
-            site.follow("To go there");
+            site.type(site.problems().getFirst().split("`(swarm )?")[1]);
             assertEquals("b", site.hosts("app"));
+            site.type("status --check");
         }
     }
 
@@ -164,27 +220,23 @@ final class VolumeRemediesTest {
     }
 
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
-    void serviceThatCameBeforeAConstrainedWriterIsNamed(String remedy, String host) {
-        for (String mount : List.of(READ, IN_STACK + WRITE)) {
-            VolumeSite site = new VolumeSite(true);
-            site.create("dump", mount);
-            site.create("db1", IN_STACK + WRITE + " --constraint node.hostname==c");
-            site.follow(remedy);
-            assertEquals(host, site.hosts("dump"));
-        }
+    void readerThatCameBeforeAConstrainedWriterIsNamed(String remedy, String host) {
+        VolumeSite site = new VolumeSite(true);
+        site.create("dump", READ);
+        site.create("db1", WRITE + " --constraint node.hostname==c");
+        site.follow(remedy);
+        assertEquals(host, site.hosts("dump"));
     }
 
     /// Version 0.6 has left such copies, and marked none of them.
     @Test void renamedServiceKeepsItsOwnOfTwoCopies() {
         VolumeSite site = new VolumeSite(false);
         List.of("a", "c").forEach(host -> site.createVolume(host, "rows", Map.of()));
-        site.createOn("a", "dump", IN_STACK + WRITE);
-        site.createOn("c", "db1", IN_STACK + WRITE);
-        assertEquals(2, site.problems().size());
+        site.createOn("a", "dump", WRITE);
+        site.createOn("c", "db1", WRITE);
         site.type("service rm db1");
-        site.create("db2", IN_STACK + WRITE);
+        site.create("db2", WRITE);
         assertEquals("c", site.hosts("db2"));
-        site.type("service move dump.1 c");
         assertEquals(List.of(), site.problems());
     }
 

@@ -101,6 +101,18 @@ final class VolumeSite {
         engines.get(swarm.id(host)).put(name, Volume.Driver.of("local", new TreeMap<>(options)));
     }
 
+    /// Lets all engines list a volume of a storage plugin.
+    void createPluginVolume(String name) {
+        engines.values().forEach(all -> all.put(name, Volume.Driver.of("ceph", new TreeMap<>())));
+    }
+
+    /// Starts or stops a container that is not a task, and writes to a volume.
+    void compose(String host, String name, boolean runs) {
+        engines.get(swarm.id(host)).put(name,
+                Volume.Driver.of("local", new TreeMap<>()).withBusy(runs));
+        pass(2);
+    }
+
     void removeVolume(String host, String name) {
         engines.get(swarm.id(host)).remove(name);
     }
@@ -120,7 +132,7 @@ final class VolumeSite {
                     .flatMap(Mount.VolumeOptions::driverConfig).map(Mount.DriverConfig::options)
                     .orElse(new TreeMap<>());
             String name = mount.source().replace("{{.Task.Slot}}", "" + task.slot());
-            if (!name.isEmpty()) {
+            if (!name.isEmpty() && !name.startsWith("/")) {
                 engines.get(task.nodeId().orElseThrow())
                         .putIfAbsent(name, Volume.Driver.of("local", options));
             }

@@ -34,7 +34,7 @@ final class VolumeReporter {
     /// Why the last list could not be reported; empty if it could.
     private String problem = "";
 
-    /// Notes that a volume was created or removed, or that events may have been missed.
+    /// Notes a change of a volume or of a user's container, or that events may have been missed.
     void onChanged() {
         changed = true;
     }

@@ -125,7 +125,7 @@ final class SlotApi {
             Copy copy = new Copy(use.name(), node, slot.view());
             if (stays) {
                 copy.accept().ifPresent(changes::add);
-            } else if (use.writes()) {
+            } else if (use.writes() && slot.storage(next) == Storage.LOCAL) {
                 copy.mark(false).ifPresent(changes::add);
             }
         }
@@ -148,7 +148,7 @@ final class SlotApi {
                     + Storage.LABEL);
         }
         if (!wasLastOn(node, slot)) {
-            return Optional.of("the service only reads its volumes; move the slot that writes "
+            return Optional.of("the service only follows its volumes; move the slot that writes "
                     + "them, or use a constraint");
         }
         return Optional.empty();

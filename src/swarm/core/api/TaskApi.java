@@ -16,6 +16,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
@@ -143,7 +144,7 @@ final class TaskApi {
         boolean current = task.desiredState().before(TaskState.SHUTDOWN)
                 && !task.state().terminal() && task.status().err().isEmpty();
         return view.service(task.serviceId())
-                .filter(service -> current && Storage.of(task, service) == Storage.LOCAL)
+                .filter(service -> current && SlotStorage.of(task, service, view) == Storage.LOCAL)
                 .flatMap(_ -> view.slotRecord(SlotRecord.key(task)))
                 .flatMap(record -> record.noteFor(task))
                 .map(note -> !view.nodeTable().named(note.subject()).isEmpty() ? note

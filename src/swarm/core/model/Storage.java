@@ -43,13 +43,13 @@ public enum Storage {
         return task.slot() > 0 ? of(task.spec(), service.spec().labels()) : NONE;
     }
 
-    /// Returns whether the task's slot stays at its home until the operator moves it: by the label
-    /// or, without one, because the swarm pins named local volumes.
+    /// Returns whether a task waits for the node with its data, even if it only reads it: by the
+    /// label or, without one, because it has a named local volume in a swarm that pins them.
     public static boolean isPinned(Task task, Service service, ClusterSpec swarm) {
-        return Optional.ofNullable(service.spec().labels().get(LABEL)).map(PINNED::equals)
-                .orElseGet(() -> swarm.pinsVolumes() && task.spec().mounts().stream()
-                        .anyMatch(mount -> mount.storage() == LOCAL
-                                && mount.type().equals(Optional.of(Mount.Type.VOLUME))));
+        Map<String, String> labels = service.spec().labels();
+        boolean bySwarm = swarm.pinsVolumes() && !labels.containsKey(LABEL)
+                && task.spec().mounts().stream().anyMatch(Mount::isNamedLocalVolume);
+        return task.slot() > 0 && (bySwarm || PINNED.equals(labels.get(LABEL)));
     }
 
     /// Returns whether a service leaves it to the swarm to keep its tasks with their volumes.
@@ -60,14 +60,6 @@ public enum Storage {
     /// Returns the volumes that draw a task to a node. A global service's task has its node.
     public static List<VolumeUse> followedVolumes(Task task, Service service) {
         return concerns(task) && followsVolumes(service.spec()) ? VolumeUse.of(task) : List.of();
-    }
-
-    /// Returns whether a task waits for a node with its volumes, even if it only reads them.
-    public static boolean isPinnedToVolumes(Task task, Service service, ClusterSpec swarm) {
-        Map<String, String> labels = service.spec().labels();
-        boolean pins =
-                labels.containsKey(LABEL) ? labels.get(LABEL).equals(PINNED) : swarm.pinsVolumes();
-        return pins && !followedVolumes(task, service).isEmpty();
     }
 
     /// Returns whether the task has mounts or was created with the label. The slots of a

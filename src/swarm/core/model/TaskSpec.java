@@ -1,10 +1,8 @@
 package swarm.core.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.zip.CRC32;
 import swarm.json.Internal;
 import swarm.json.Since;
 import swarm.json.Unsigned;
@@ -47,14 +45,6 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
         return container().command().equals(other.container().command())
                 && container().args().equals(other.container().args())
                 && imageName().equals(other.imageName());
-    }
-
-    /// Returns a checksum of what [#runsSameAs] compares.
-    public long program() {
-        CRC32 checksum = new CRC32();
-        checksum.update((imageName() + container().command() + container().args())
-                .getBytes(StandardCharsets.UTF_8));
-        return checksum.getValue();
     }
 
     /// Returns the image without its tag and digest.

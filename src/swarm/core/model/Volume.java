@@ -14,15 +14,15 @@ import swarm.json.Since;
 /// `driver` is what the node has reported. It is empty while the engine has yet to create the
 /// volume for a task. A `stale` copy lacks data that another copy has: it was created while the
 /// other existed, or a slot has moved from it to the other. The operator has `accepted` that a
-/// copy differs from the others. `formerProgram` is the [TaskSpec#program] of the last removed
-/// service whose home had this copy; 0 for none.
+/// copy differs from the others. Only version 0.7 uses `formerProgram`.
 @Since(6)
 public record Volume(NodeId node, String name, Version version, Instant createdAt,
         Optional<Driver> driver, boolean stale, boolean accepted, long formerProgram)
         implements StoredObject {
-    /// How a volume was created. The options may have a password, so only their `checksum` is
-    /// kept. All nodes reach the same content of a `shared` volume.
-    public record Driver(String name, long checksum, boolean shared) {
+    /// A node's report of a volume. The options may have a password, so only their `checksum` is
+    /// kept. All nodes reach the same content of a `shared` volume. `busy` means that a running
+    /// container which is not a task can write to it.
+    public record Driver(String name, long checksum, boolean shared, @Since(7) boolean busy) {
         /// The driver of a volume that was created without naming one.
         public static final String LOCAL = "local";
 
@@ -36,7 +36,21 @@ public record Volume(NodeId node, String name, Version version, Instant createdA
             options.forEach((key, value) ->
                     checksum.update((key + "=" + value + "\n").getBytes(StandardCharsets.UTF_8)));
             return new Driver(name.isEmpty() ? LOCAL : name.replace(":latest", ""),
-                    checksum.getValue(), !isLocal(name) || isNetwork(options));
+                    checksum.getValue(), !isLocal(name) || isNetwork(options), false);
+        }
+
+        public Driver withBusy(boolean busy) {
+            return new Driver(name, checksum, shared, busy);
+        }
+
+        public boolean isPlugin() {
+            return !isLocal(name);
+        }
+
+        /// Returns whether the content is certain to be the node's own. With options it may be a
+        /// directory that all nodes have mounted.
+        public boolean isPlain() {
+            return !isPlugin() && checksum == 0;
         }
 
         static boolean isLocal(String name) {
@@ -81,10 +95,6 @@ public record Volume(NodeId node, String name, Version version, Instant createdA
 
     public Volume asAccepted() {
         return new Volume(node, name, version, createdAt, driver, false, true, formerProgram);
-    }
-
-    public Volume withFormerProgram(long program) {
-        return new Volume(node, name, version, createdAt, driver, stale, accepted, program);
     }
 
     /// Returns the same volume as that of a host's new node.

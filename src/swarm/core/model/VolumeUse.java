@@ -24,6 +24,11 @@ public record VolumeUse(String name, boolean writes) {
         return uses;
     }
 
+    /// Returns whether a task comes for what others write: as a reader, or as a job.
+    public boolean follows(Task task) {
+        return !writes || task.jobIteration().isPresent();
+    }
+
     private static boolean isNamedAfterNode(Mount mount) {
         return isTemplate(mount) && mount.source().contains(".Node");
     }

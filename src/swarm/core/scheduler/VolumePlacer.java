@@ -8,17 +8,17 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.VolumeUse;
+import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeChoice;
 
-/// Places a task on the best node of its [VolumeChoice] that the filters admit.
+/// Places a task on a node of its [VolumeChoice] that the filters admit. A pinned task that gets
+/// none has a [VolumeWait].
 final class VolumePlacer {
     private final Placer placer;
     private final SortedMap<NodeId, NodeInfo> nodes;
@@ -31,9 +31,9 @@ final class VolumePlacer {
     /// Returns the choice for a pending task. One with the volumes of its slot's home is only
     /// placed here because it has to leave that home.
     static VolumeChoice choice(Task task, Service service, View view) {
+        boolean hasHome = SlotStorage.of(task, service, view) == Storage.LOCAL;
         Optional<NodeId> left = view.slotRecord(SlotRecord.key(task))
-                .filter(own -> Storage.of(task, service) == Storage.LOCAL && own.isMountedBy(task))
-                .flatMap(SlotRecord::home);
+                .filter(own -> hasHome && own.isMountedBy(task)).flatMap(SlotRecord::home);
         return VolumeChoice.of(task, service, node -> !left.equals(Optional.of(node.id()))
                 && task.spec().allows(node) && task.spec().supports(node), view);
     }
@@ -45,35 +45,51 @@ final class VolumePlacer {
             return placer.place(task, filters, batch);
         }
         VolumeChoice choice = choice(task, service.get(), batch.view);
-        if (choice.pinned() && !choice.best().isEmpty()) {
-            return placePinned(task, choice.best(), filters, batch);
+        VolumeWait wait = new VolumeWait(choice, batch.view);
+        boolean mayShare = !choice.taken().isEmpty()
+                && !VolumeChoice.isLeftToSwarm(task, batch.view);
+        if (!choice.pinned() || mayShare) {
+            return prefer(task, choice.best(), filters, batch);
         }
-        Optional<NodeInfo> preferred = preferred(task, choice, filters, batch);
-        return preferred.isPresent() ? placer.assign(task, preferred.get(), batch)
-                : placer.place(task, filters, batch);
+        if (choice.offers().isEmpty()) {
+            return placeOnNewVolumes(wait, filters, batch);
+        }
+        if (choice.best().isEmpty() || choice.isAmbiguous()) {
+            Node first = choice.offers().getFirst().getFirst().node();
+            return refuse(first.id(), wait.forChoice(), choice);
+        }
+        return placeOnCopies(wait, filters, batch);
     }
 
-    /// Returns the best node that has the volume, or else one where no other copy of the program
-    /// has it. A node on which the task keeps failing is not preferred.
-    private Optional<NodeInfo> preferred(Task task, VolumeChoice choice, List<Filter> filters,
+    /// A node on which the task keeps failing is not preferred.
+    private Optional<Refusal> prefer(Task task, List<Node> best, List<Filter> filters,
             Batch batch) {
         Predicate<NodeInfo> fits = node -> Filter.allAdmit(filters, node, task)
                 && !node.fails(task, batch.moment.nowMs());
-        for (List<Node> equal : choice.ranked()) {
-            Optional<NodeInfo> found = placer.pick(task, among(equal).and(fits), batch);
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        if (choice.taken().isEmpty()) {
-            return Optional.empty();
-        }
-        return placer.pick(task, fits.and(node -> !choice.taken().contains(node.node().id())),
-                batch);
+        Optional<NodeInfo> found =
+                best.isEmpty() ? Optional.empty() : placer.pick(task, among(best).and(fits), batch);
+        return found.isPresent() ? placer.assign(task, found.get(), batch)
+                : placer.place(task, filters, batch);
     }
 
-    private Optional<Refusal> placePinned(Task task, List<Node> best, List<Filter> filters,
+    private Optional<Refusal> placeOnNewVolumes(VolumeWait wait, List<Filter> filters,
             Batch batch) {
+        VolumeChoice choice = wait.choice();
+        Task task = choice.task();
+        Optional<NodeInfo> taken = choice.taken().stream().map(nodes::get)
+                .filter(node -> Filter.allAdmit(filters, node, task)).findFirst();
+        if (taken.isEmpty()) {
+            return placer.place(task, filters, batch);
+        }
+        Optional<NodeInfo> found = placer.pick(task, node -> Filter.allAdmit(filters, node, task)
+                && !choice.taken().contains(node.node().id()), batch);
+        return found.isPresent() ? placer.assign(task, found.get(), batch)
+                : refuse(taken.get().node().id(), wait.forFreeNode(taken.get().node()), choice);
+    }
+
+    private Optional<Refusal> placeOnCopies(VolumeWait wait, List<Filter> filters, Batch batch) {
+        Task task = wait.choice().task();
+        List<Node> best = wait.choice().best();
         Optional<NodeInfo> found = placer.pick(task,
                 among(best).and(node -> Filter.obstacleAtHome(filters, node, task).isEmpty()),
                 batch);
@@ -81,26 +97,17 @@ final class VolumePlacer {
             return placer.assign(task, found.get(), batch);
         }
         Node node = best.getFirst();
-        String obstacle =
-                Filter.obstacleAtHome(filters, nodes.get(node.id()), task).orElseThrow();
-        List<Need> needs = new ArrayList<>(List.of(Need.NODES, Need.SETTINGS));
-        needs.addAll(Need.volumes(task));
-        best.forEach(each -> needs.add(Need.node(each.id())));
-        return Optional.of(Refusal.awaits(node.id(), problem(task, node, obstacle, batch), needs));
+        String obstacle = Filter.obstacleAtHome(filters, nodes.get(node.id()), task).orElseThrow();
+        return refuse(node.id(), wait.forNode(node, obstacle), wait.choice());
     }
 
-    private static Problem problem(Task task, Node node, String obstacle, Batch batch) {
-        String host = node.description().hostname();
-        String data = SlotRecord.describe(host,
-                VolumeUse.of(task).stream().map(VolumeUse::name).toList());
-        Problem problem = Problem.Kind.DATA_AWAITED.about(host, Phrases.dataAwaited(data) + ": "
-                + obstacle + "; the slot is pinned", SlotRecord.name(task));
-        if (Storage.of(task, batch.view.service(task.serviceId()).orElseThrow()) == Storage.LOCAL) {
-            return problem;
-        }
-        return problem.withRemedy("Make " + host + " available. To run anywhere, without the data, "
-                + "run `swarm service update --label-add " + Storage.LABEL + "="
-                + Storage.ofMounts(task.spec()).word() + " " + task.serviceName() + "`.");
+    private static Optional<Refusal> refuse(NodeId node, Problem problem, VolumeChoice choice) {
+        List<Need> needs =
+                new ArrayList<>(List.of(Need.NODES, Need.SETTINGS, Need.room(choice.task())));
+        needs.addAll(Need.volumes(choice.task()));
+        choice.nodes().forEach(each -> needs.add(Need.node(each.id())));
+        choice.taken().forEach(each -> needs.add(Need.node(each)));
+        return Optional.of(Refusal.awaits(node, problem, needs));
     }
 
     private static Predicate<NodeInfo> among(List<Node> some) {

@@ -1,6 +1,5 @@
 package swarm.core.volumes;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -8,6 +7,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
@@ -16,29 +16,23 @@ import swarm.core.store.View;
 
 /// The volume of one name on one node, as of one view: whether it exists, and who uses it.
 public record Copy(String name, Node node, View view) {
-    /// Returns the copies that exist. Empty for a volume that an engine reports as shared, which
-    /// the spec of an external volume does not show.
+    /// Returns the copies that exist; only the shared ones, if a node reports the volume as shared.
     static List<Copy> all(String name, View view) {
-        List<Copy> copies = new ArrayList<>();
-        for (Node node : view.nodesWithVolume(name)) {
-            Copy copy = new Copy(name, node, view);
-            if (copy.driver().filter(Volume.Driver::shared).isPresent()) {
-                return List.of();
-            }
-            if (copy.exists()) {
-                copies.add(copy);
-            }
-        }
-        return copies;
+        return VolumeChoice.narrow(view.nodesWithVolume(name).stream()
+                .map(node -> new Copy(name, node, view)).filter(Copy::exists).toList(),
+                Copy::isShared);
+    }
+
+    /// Returns the copies that are not stale, or all if the others were removed.
+    static List<Copy> current(String name, View view) {
+        return VolumeChoice.narrow(all(name, view), copy -> !copy.isStale());
     }
 
     /// Returns whether the node has the volume, or will create it for a task. On a node that does
     /// not list its volumes, a home stands for the volume.
-    boolean exists() {
-        if (driver().isPresent() || tasks().stream().anyMatch(Task::wanted)) {
-            return true;
-        }
-        return !node.listsVolumes() && !homes().isEmpty();
+    private boolean exists() {
+        return driver().isPresent() || tasks().anyMatch(Task::wanted)
+                || !node.listsVolumes() && homes().findAny().isPresent();
     }
 
     Optional<Volume.Driver> driver() {
@@ -49,8 +43,17 @@ public record Copy(String name, Node node, View view) {
         return view.volume(node.id(), name);
     }
 
+    boolean isShared() {
+        return driver().filter(Volume.Driver::shared).isPresent();
+    }
+
+    /// A plugin may have its volume on nodes that have not reported it.
+    boolean isOfPlugin() {
+        return driver().filter(Volume.Driver::isPlugin).isPresent();
+    }
+
     boolean isStale() {
-        return stored().filter(Volume::stale).isPresent();
+        return stored().filter(Volume::stale).isPresent() && !isShared();
     }
 
     /// Returns the change that stores whether this copy is stale; empty if that is stored already,
@@ -63,25 +66,13 @@ public record Copy(String name, Node node, View view) {
             Volume expected = Volume.expected(node.id(), name);
             return Optional.of(new Change.Create(expected.withStale(stale)));
         }
-        if (isStale() == stale) {
-            return Optional.empty();
-        }
-        return Optional.of(new Change.Update(stored().get().withStale(stale)));
+        return stored().filter(volume -> volume.stale() != stale)
+                .map(volume -> new Change.Update(volume.withStale(stale)));
     }
 
     /// Returns the change that stores that the operator wants this copy as it is.
     public Optional<Change> accept() {
         return stored().map(Volume::asAccepted).map(Change.Update::new);
-    }
-
-    boolean isAccepted() {
-        return stored().filter(Volume::accepted).isPresent();
-    }
-
-    /// Returns the present services that have a home with this copy, without jobs.
-    Stream<Service> residents() {
-        return homes().stream().flatMap(home -> view.serviceNamed(home.serviceName()).stream())
-                .filter(service -> service.jobStatus().isEmpty());
     }
 
     /// Returns the change to store when a pending task gets this copy. A new copy is stale if the
@@ -91,66 +82,105 @@ public record Copy(String name, Node node, View view) {
         if (!isNew && !isStale()) {
             return Optional.empty();
         }
-        boolean stale = use.writes() ? alternatives().anyMatch(other -> other.isOpenTo(task))
-                : !all(name, view).isEmpty();
+        boolean stale = use.follows(task) ? !all(name, view).isEmpty()
+                : alternatives(task, use).findAny().isPresent();
         return stale == isStale() ? Optional.empty() : mark(stale);
     }
 
-    /// Returns the records of the slots whose home has this copy, also of removed services.
-    List<SlotRecord> homes() {
-        return view.slotRecordsWithVolume(name, node.id());
+    /// Returns the copies on other nodes that are not stale, and that a task could have instead.
+    Stream<Copy> alternatives(Task task, VolumeUse use) {
+        boolean shares = use.follows(task) || view.service(task.serviceId())
+                .filter(service -> Storage.isPinned(task, service, view.settings())).isPresent();
+        Stream<Copy> others = all(name, view).stream()
+                .filter(other -> !other.node.id().equals(node.id()) && !other.isStale())
+                .filter(other -> task.spec().allows(other.node) && !other.isOfOtherReplica(task));
+        return shares ? others : others.filter(each -> each.writersBeside(task).count() == 0);
     }
 
-    /// Returns the copies on other nodes that are not stale.
-    Stream<Copy> alternatives() {
-        return all(name, view).stream()
-                .filter(other -> !other.node.id().equals(node.id()) && !other.isStale());
+    /// Returns whether a service's task writes to this copy, or a service has its home here.
+    boolean isInUse() {
+        return writers().anyMatch(task -> task.jobIteration().isEmpty()) || homes().anyMatch(home ->
+                view.serviceNamed(home.serviceName()).filter(found -> !found.isJob()).isPresent());
     }
 
-    /// Returns whether a task's constraints allow this node, and no other replica has the copy.
-    boolean isOpenTo(Task task) {
-        return !isOfOtherReplica(task) && task.spec().allows(node);
+    /// Returns whether any slot is known to have written to this copy.
+    boolean wasWritten() {
+        return homes().findAny().isPresent() || writers().findAny().isPresent();
+    }
+
+    /// Returns whether this was the home of a task's slot or, for a writer, of one with its number.
+    boolean wasHomeOf(Task task) {
+        return !isShared() && homes().anyMatch(home -> home.slot() == task.slot()
+                && (isWrittenBy(task) || home.serviceName().equals(task.serviceName())));
+    }
+
+    boolean isWrittenBy(Task task) {
+        return VolumeUse.of(task).contains(new VolumeUse(name, true));
+    }
+
+    /// Returns the other services that write here, if the swarm lets a task write beside them.
+    public List<Service> joinedBy(Task task) {
+        List<Service> others = writersBeside(task).map(Task::serviceId).distinct()
+                .filter(id -> !id.equals(task.serviceId())).flatMap(id -> view.service(id).stream())
+                .filter(other -> !other.isJob()).toList();
+        boolean joins = !others.isEmpty() && isWrittenBy(task);
+        return joins && VolumeChoice.isLeftToSwarm(task, view) ? others : List.of();
+    }
+
+    /// Returns whether a task without pinning may be drawn here. The replicas of a reader spread,
+    /// and so do jobs that write.
+    boolean isFreeFor(Task task, VolumeUse use) {
+        if (!use.writes()) {
+            return isShared() || !isMountedByOtherReplica(task);
+        }
+        return !isBusyFor(task) && writersBeside(task)
+                .noneMatch(other -> !use.follows(task) || other.jobIteration().isPresent());
+    }
+
+    /// Returns whether a container that is not a task writes here. A job may come to back it up.
+    boolean isBusyFor(Task task) {
+        return task.jobIteration().isEmpty() && !isShared()
+                && driver().filter(Volume.Driver::busy).isPresent();
+    }
+
+    /// Returns whether another replica, or a service with the same image and command, writes here.
+    boolean hasWriterLike(Task task) {
+        return writersBeside(task).anyMatch(other ->
+                other.serviceId().equals(task.serviceId()) || other.spec().runsSameAs(task.spec()));
+    }
+
+    /// Returns the writers in other slots. Shared storage is made for several, and has none.
+    Stream<Task> writersBeside(Task task) {
+        return writers().filter(other -> !isShared() && !Slot.of(other).equals(Slot.of(task)));
+    }
+
+    /// Returns the tasks that write to this copy, or whose slots will return to it.
+    private Stream<Task> writers() {
+        Stream<Task> returning = homes().flatMap(home -> view.tasksWithData(home.key()).stream());
+        return Stream.concat(tasks(), returning).filter(this::isWanted).filter(this::isWrittenBy);
     }
 
     private boolean isOfOtherReplica(Task task) {
-        return isMountedByOtherReplica(task) || homes().stream().anyMatch(home ->
-                home.serviceName().equals(task.serviceName())
-                && !home.key().equals(SlotRecord.key(task)));
+        return isMountedByOtherReplica(task) || homes().anyMatch(home ->
+                home.serviceName().equals(task.serviceName()) && home.slot() != task.slot());
     }
 
-    boolean isMountedByOtherReplica(Task task) {
-        return tasks().stream().anyMatch(other -> other.serviceId().equals(task.serviceId())
-                && isInOtherWantedSlot(other, task));
-    }
-
-    /// Returns a task of the same program whose slot writes to this copy, or will return to it.
-    Optional<Task> ownerLike(Task task) {
-        VolumeUse writing = new VolumeUse(name, true);
-        Stream<Task> writers =
-                tasks().stream().filter(other -> VolumeUse.of(other).contains(writing));
-        Stream<Task> returning = homes().stream().flatMap(home ->
-                view.tasksWithData(home.key()).stream().filter(this::isMountedBy));
-        return Stream.concat(writers, returning)
-                .filter(other -> isSameProgram(other, task) && isInOtherWantedSlot(other, task))
-                .findFirst();
-    }
-
-    private boolean isMountedBy(Task task) {
-        return VolumeUse.of(task).stream().anyMatch(use -> use.name().equals(name));
-    }
-
-    private static boolean isSameProgram(Task one, Task other) {
-        return one.serviceId().equals(other.serviceId()) || one.spec().runsSameAs(other.spec());
+    private boolean isMountedByOtherReplica(Task task) {
+        return tasks().anyMatch(other -> other.serviceId().equals(task.serviceId())
+                && isWanted(other) && !Slot.of(other).equals(Slot.of(task)));
     }
 
     /// A job's completed task stays wanted, and so does that of a service which was just removed.
-    private boolean isInOtherWantedSlot(Task other, Task task) {
-        boolean jobIsDone = other.jobIteration().isPresent() && other.state().terminal();
-        return other.wanted() && !jobIsDone && !Slot.of(other).equals(Slot.of(task))
-                && view.service(other.serviceId()).isPresent();
+    private boolean isWanted(Task task) {
+        boolean jobIsDone = task.jobIteration().isPresent() && task.state().terminal();
+        return task.wanted() && !jobIsDone && view.service(task.serviceId()).isPresent();
     }
 
-    private List<Task> tasks() {
-        return view.tasksWithVolume(name, node.id());
+    private Stream<SlotRecord> homes() {
+        return view.slotRecordsWithVolume(name, node.id()).stream();
+    }
+
+    private Stream<Task> tasks() {
+        return view.tasksWithVolume(name, node.id()).stream();
     }
 }

@@ -28,7 +28,6 @@ import swarm.core.store.View;
 /// - The copy that a slot has left is stale, and the one in its new home is not.
 /// - A slot that gets a home takes over the homes that were given up there. If their slots were
 ///   wanted again, they would otherwise return to a volume that is in use, or has been moved.
-/// - The volumes of a removed service keep its program, by which a successor finds them.
 /// - The home of a removed service ends when its volumes are removed.
 public final class HomeLoop implements ControlLoop {
     /// A change that this loop has yet to follow.
@@ -36,8 +35,6 @@ public final class HomeLoop implements ControlLoop {
         record Moved(String volume, NodeId from, NodeId to) implements Event { }
 
         record GotHome(SlotRecord slot) implements Event { }
-
-        record Vacated(NodeId node, String volume, long program) implements Event { }
 
         record Removed(Volume volume) implements Event { }
     }
@@ -48,25 +45,8 @@ public final class HomeLoop implements ControlLoop {
         switch (event) {
             case StoreEvent.Created(SlotRecord slot) -> events.add(new Event.GotHome(slot));
             case StoreEvent.Updated(SlotRecord before, SlotRecord after) -> onSlot(before, after);
-            case StoreEvent.Deleted(Service service) -> onRemoved(service, view);
             case StoreEvent.Deleted(Volume volume) -> events.add(new Event.Removed(volume));
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
-        }
-    }
-
-    /// A service with more slots than one step may read is found by its homes alone.
-    private void onRemoved(Service service, View view) {
-        List<SlotRecord> slots =
-                view.slotRecordTable().withIdPrefix(SlotRecord.keyPrefix(service.spec().name()));
-        if (service.jobStatus().isPresent() || slots.size() > CHECKS_MAX) {
-            return;
-        }
-        long program = service.spec().taskTemplate().program();
-        for (SlotRecord slot : slots) {
-            if (slot.service().equals(service.id())) {
-                slot.volumes()
-                        .forEach(name -> events.add(new Event.Vacated(slot.node(), name, program)));
-            }
         }
     }
 
@@ -87,7 +67,6 @@ public final class HomeLoop implements ControlLoop {
             List<Change> changes = switch (events.removeFirst()) {
                 case Event.Moved moved -> mark(moved, view);
                 case Event.GotHome(SlotRecord slot) -> delete(takenOver(slot, view));
-                case Event.Vacated vacated -> keepProgram(vacated, view);
                 case Event.Removed(Volume volume) -> delete(emptied(volume, view));
             };
             if (!changes.isEmpty()) {
@@ -108,14 +87,6 @@ public final class HomeLoop implements ControlLoop {
                     .flatMap(copy -> copy.mark(id.equals(move.from))).ifPresent(changes::add);
         }
         return changes;
-    }
-
-    private static List<Change> keepProgram(Event.Vacated vacated, View view) {
-        Optional<Volume> volume = view.volume(vacated.node, vacated.volume);
-        if (volume.isEmpty() || volume.get().formerProgram() == vacated.program) {
-            return List.of();
-        }
-        return List.of(new Change.Update(volume.get().withFormerProgram(vacated.program)));
     }
 
     /// A job takes over nothing: it visits the volume of a service that is to come back.

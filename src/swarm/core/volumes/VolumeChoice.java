@@ -4,112 +4,102 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
-import swarm.core.model.SlotRecord;
+import swarm.core.model.ServiceMode;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
 import swarm.core.store.View;
 
-/// The nodes for a task that does not return to a home of its own. Among the nodes that the
-/// placement allows, the first line that fits counts:
+/// The nodes for a task that does not return to a home of its own. Each of its volumes offers the
+/// copies that are not stale. A volume without one is new, and may be created anywhere.
 ///
-/// 1. The home of a slot with the same volume, also of a removed service.
-/// 2. A node that has the volume, or has been given a task with it.
-/// 3. Any node.
-///
-/// `ranked` has the nodes of the first two lines, best first; those in one list are equally good.
-/// A `pinned` task waits for the best ones. For other tasks they are only a preference.
-///
-/// Two copies of one program must not write to one volume. So the nodes where the volume is
-/// `taken` by such a program are not ranked, and replicas still spread. Only pinned replicas that
-/// read share a node, rather than read an empty volume.
+/// - Without pinning, the task prefers a node with its offers. A writer is offered only the copies
+///   that have no other writer.
+/// - A `pinned` task needs a node with all its offers. It must keep off the nodes that are `taken`
+///   by a writer of the same program, or by a container that is not a task.
 ///
 /// Departs: Docker places a task without regard to volumes.
-public record VolumeChoice(List<List<Node>> ranked, SortedSet<NodeId> taken, boolean pinned) {
-    /// How likely a copy is to have a task's data, least likely first.
-    enum Rank {
-        STALE,
-        PRESENT,
-        /// A slot has begun on an empty copy there, which `swarm status` reports.
-        STALE_HOME,
-        /// The home of a removed service, or of a job.
-        FORMER_HOME,
-        HOME,
-        /// A removed service with the same program has had its home there, as before a rename.
-        PREDECESSOR
-    }
-
-    /// The sums of a node's ranks. Volumes that the task writes count before those that it reads.
-    /// `ownNumber` counts the homes of slots with the task's number: after a rename, each replica
-    /// then finds its own data.
-    private record Score(int written, int read, int ownNumber) {
-        static final Comparator<Score> BEST_FIRST = Comparator.comparingInt(Score::written)
-                .thenComparingInt(Score::read).thenComparingInt(Score::ownNumber).reversed();
-
-        Score plus(Score other) {
-            return new Score(written + other.written, read + other.read,
-                    ownNumber + other.ownNumber);
-        }
-    }
-
+public record VolumeChoice(Task task, Service service, List<List<Copy>> offers,
+        SortedSet<NodeId> taken, boolean pinned) {
     /// Chooses for a pending task of a service. `allowed` are the nodes of its placement.
     public static VolumeChoice of(Task task, Service service, Predicate<Node> allowed, View view) {
-        boolean pinned = Storage.isPinnedToVolumes(task, service, view.settings());
-        TreeMap<NodeId, Score> scores = new TreeMap<>();
+        boolean pinned = Storage.isPinned(task, service, view.settings());
+        List<List<Copy>> offers = new ArrayList<>();
         TreeSet<NodeId> taken = new TreeSet<>();
-        for (VolumeUse use : Storage.followedVolumes(task, service)) {
-            for (Copy copy : Copy.all(use.name(), view)) {
-                boolean spreads = !use.writes() && !pinned && copy.isMountedByOtherReplica(task);
-                if (use.writes() && copy.ownerLike(task).isPresent()) {
-                    taken.add(copy.node().id());
-                } else if (!spreads && allowed.test(copy.node())) {
-                    scores.merge(copy.node().id(), score(copy, use, task), Score::plus);
-                }
+        for (VolumeUse use : byImportance(task, service)) {
+            List<Copy> offer = new ArrayList<>(Copy.current(use.name(), view));
+            offer.removeIf(copy -> !allowed.test(copy.node()) || copy.isOfPlugin());
+            if (pinned && use.writes()) {
+                Copy.all(use.name(), view).stream()
+                        .filter(copy -> copy.hasWriterLike(task) || copy.isBusyFor(task))
+                        .forEach(copy -> taken.add(copy.node().id()));
+                offer.removeIf(copy -> copy.hasWriterLike(task));
+            } else if (!pinned) {
+                offer.removeIf(copy -> !copy.isFreeFor(task, use));
+            }
+            if (use.follows(task) && offer.stream().noneMatch(Copy::isShared)) {
+                offer = narrow(narrow(offer, Copy::wasWritten), Copy::isInUse);
+            }
+            if (!offer.isEmpty()) {
+                offers.add(offer);
             }
         }
-        scores.keySet().removeAll(taken);
-        TreeMap<Score, List<Node>> byScore = new TreeMap<>(Score.BEST_FIRST);
-        scores.forEach((node, score) -> byScore.computeIfAbsent(score, _ -> new ArrayList<>())
-                .add(view.node(node).orElseThrow()));
-        return new VolumeChoice(List.copyOf(byScore.values()), taken, pinned);
+        return new VolumeChoice(task, service, offers, taken, pinned);
     }
 
-    /// Returns the best nodes; empty if the task may go to any.
+    /// A service comes for the volumes that it writes, and a job for those that it reads.
+    private static List<VolumeUse> byImportance(Task task, Service service) {
+        return Storage.followedVolumes(task, service).stream()
+                .sorted(Comparator.comparing(use -> use.writes() == service.isJob())).toList();
+    }
+
+    /// Returns the nodes with all offers. Without pinning, an offer yields to the earlier ones.
+    public List<Node> nodes() {
+        List<Node> nodes = offers.isEmpty() ? List.of() : nodesOf(offers.getFirst());
+        for (List<Copy> offer : offers) {
+            TreeSet<NodeId> ids = new TreeSet<>(nodesOf(offer).stream().map(Node::id).toList());
+            Predicate<Node> hasCopy = node -> ids.contains(node.id());
+            nodes = pinned ? nodes.stream().filter(hasCopy).toList() : narrow(nodes, hasCopy);
+        }
+        return nodes;
+    }
+
+    /// Returns the [#nodes] that are not taken. A former home comes before the others, so that
+    /// each replica of a renamed service finds its own data.
     public List<Node> best() {
-        return ranked.isEmpty() ? List.of() : ranked.getFirst();
+        TreeSet<NodeId> homes = new TreeSet<>();
+        offers.stream().flatMap(List::stream).filter(copy -> copy.wasHomeOf(task))
+                .forEach(copy -> homes.add(copy.node().id()));
+        return narrow(nodes().stream().filter(node -> !taken.contains(node.id())).toList(),
+                node -> homes.contains(node.id()));
     }
 
-    private static Score score(Copy copy, VolumeUse use, Task task) {
-        int rank = (isOfPredecessor(copy, task) ? Rank.PREDECESSOR : rank(copy)).ordinal();
-        if (use.writes()) {
-            boolean ownNumber = copy.homes().stream().anyMatch(home -> home.slot() == task.slot());
-            return new Score(rank, 0, ownNumber ? 1 : 0);
-        }
-        boolean ownHome =
-                copy.homes().stream().anyMatch(home -> home.key().equals(SlotRecord.key(task)));
-        return new Score(0, rank, ownHome ? 1 : 0);
+    /// Returns whether a pinned writer with one replica could have different data on its nodes.
+    public boolean isAmbiguous() {
+        boolean writesLocally = offers.stream().map(List::getFirst)
+                .anyMatch(copy -> !copy.isShared() && copy.isWrittenBy(task));
+        boolean isSingle = !(service.spec().modeOrReplicated() instanceof ServiceMode.Replicated m)
+                || m.replicas().orElse(1L) == 1;
+        return pinned && isSingle && writesLocally && nodes().size() > 1;
     }
 
-    private static boolean isOfPredecessor(Copy copy, Task task) {
-        long former = copy.stored().map(Volume::formerProgram).orElse(0L);
-        return former != 0 && !copy.isStale() && former == task.spec().program();
+    /// Returns whether a task's placement allows several nodes. If not, the user has chosen.
+    public static boolean isLeftToSwarm(Task task, View view) {
+        return view.nodes().stream().filter(task.spec()::allows).limit(2).count() > 1;
     }
 
-    static Rank rank(Copy copy) {
-        boolean inhabited = copy.residents().findAny().isPresent();
-        if (copy.isStale()) {
-            return inhabited ? Rank.STALE_HOME : Rank.STALE;
-        }
-        if (inhabited) {
-            return Rank.HOME;
-        }
-        return copy.homes().isEmpty() ? Rank.PRESENT : Rank.FORMER_HOME;
+    private static List<Node> nodesOf(List<Copy> offer) {
+        return offer.stream().map(Copy::node).toList();
+    }
+
+    /// Returns the items that meet a condition, or all if none does.
+    static <T> List<T> narrow(List<T> items, Predicate<T> better) {
+        List<T> some = items.stream().filter(better).toList();
+        return some.isEmpty() ? items : some;
     }
 }

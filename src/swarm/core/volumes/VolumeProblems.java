@@ -9,7 +9,6 @@ import swarm.core.model.Mount;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
@@ -18,12 +17,17 @@ import swarm.core.model.TemplateExpansion;
 import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
 import swarm.core.slots.SlotState;
+import swarm.core.slots.SlotStorage;
 import swarm.core.store.Table;
 import swarm.core.store.View;
 
 /// Finds what the choice of a node could not prevent, for `swarm status`: a task whose data may
-/// be in another copy of its volume, and a volume that was created otherwise than the spec says.
+/// be in another copy of its volume, services that pinning has brought to one copy, and a volume
+/// that was created otherwise than the spec says. Only what is known counts as a failure.
 public final class VolumeProblems {
+    private static final Comparator<Service> BY_AGE =
+            Comparator.comparing(Service::createdAt).thenComparing(Service::key);
+
     private final Service service;
     private final View view;
     /// By kind, volume and node: replicas on one copy are reported once.
@@ -64,7 +68,8 @@ public final class VolumeProblems {
 
     private void checkDriver(Mount mount, Node node) {
         Optional<Volume.Driver> wanted = wantedDriver(mount);
-        Optional<Volume.Driver> actual = new Copy(mount.source(), node, view).driver();
+        Optional<Volume.Driver> actual = new Copy(mount.source(), node, view).driver()
+                .map(driver -> driver.withBusy(false));
         if (wanted.isEmpty() || actual.isEmpty() || wanted.equals(actual)) {
             return;
         }
@@ -91,67 +96,68 @@ public final class VolumeProblems {
                 .map(driver -> Volume.Driver.of(driver.name(), driver.options()));
     }
 
-    private void checkCopy(Task task, VolumeUse use, Copy copy) {
-        if (copy.driver().isEmpty() || !checked.add(Volume.key(copy.node().id(), copy.name()))) {
+    private void checkCopy(Task task, VolumeUse use, Copy own) {
+        boolean isLocal = own.driver().isPresent() && !own.isShared();
+        boolean isAccepted = !own.isStale() && own.stored().filter(Volume::accepted).isPresent();
+        if (!isLocal || isAccepted || !checked.add(Volume.key(own.node().id(), own.name()))) {
             return;
         }
         Task next = task.withSpec(service.spec().taskTemplate());
-        Optional<Copy> other = copy.alternatives()
-                .filter(alternative -> mayNeed(alternative, task, use, copy))
-                .filter(alternative -> alternative.isOpenTo(next))
-                .max(Comparator.comparing(VolumeChoice::rank));
-        if (other.isEmpty()) {
-            return;
-        }
-        String slot = SlotRecord.name(task);
-        String here = copy.node().description().hostname();
-        String cause = slot + " uses volume " + use.name() + " on " + here + ", but the volume "
-                + "of that name on " + hostname(other.get()) + " has other data.";
-        add(use.name(), Problem.Kind.VOLUME_ELSEWHERE.about(here, cause).withRemedy("To go there, "
-                + wayTo(other.get(), task, use) + ". To stay, run `swarm service move " + slot + " "
-                + here + "`."));
+        own.alternatives(next, use).filter(other -> mayHaveData(other, own, use.follows(task)))
+                .max(Comparator.comparing(Copy::isInUse).thenComparing(Copy::wasWritten))
+                .ifPresentOrElse(other -> add(own.name(), elsewhere(task, use, own, other)),
+                        () -> checkWriters(next, own));
     }
 
-    /// Returns whether another copy may have the data of a task on its `own` one.
-    private boolean mayNeed(Copy other, Task task, VolumeUse use, Copy own) {
-        boolean otherIsBetter = VolumeChoice.rank(other).compareTo(VolumeChoice.rank(own)) > 0;
-        if (own.isStale()) {
-            return use.writes() || otherIsBetter;
+    private static boolean mayHaveData(Copy other, Copy own, boolean follows) {
+        if (!follows) {
+            return own.isStale();
         }
-        if (own.isAccepted()) {
-            return false;
-        }
-        if (!use.writes()) {
-            return otherIsBetter && other.residents().findAny().isPresent();
-        }
-        return !other.isAccepted() && hasPartnerOnlyIn(other, own)
-                && other.ownerLike(task).isEmpty();
+        return own.isStale() && other.wasWritten() || other.isInUse() && !own.isInUse();
     }
 
-    /// Services of one stack that name one volume are meant to share it.
-    private boolean hasPartnerOnlyIn(Copy other, Copy own) {
-        String stack = stack(service);
-        List<ServiceId> beside = own.residents().map(Service::id).toList();
-        return !stack.isEmpty() && other.residents()
-                .anyMatch(writer -> stack(writer).equals(stack) && !beside.contains(writer.id()));
+    private Problem elsewhere(Task task, VolumeUse use, Copy own, Copy other) {
+        boolean isKnown = other.wasWritten() && own.driver().orElseThrow().isPlain();
+        Problem.Kind kind = isKnown ? Problem.Kind.VOLUME_ELSEWHERE : Problem.Kind.VOLUME_NOTICE;
+        return kind.about(hostname(own), SlotRecord.name(task) + " uses volume " + use.name()
+                + " on " + hostname(own) + ", but the volume of that name on " + hostname(other)
+                + (isKnown ? " has" : " may have") + " other data.").withRemedy("To go there, "
+                + wayTo(other, task, use) + ". To stay, run " + move(task, own) + ".");
     }
 
-    private static String stack(Service service) {
-        return service.spec().labels().getOrDefault(Table.STACK_LABEL, "");
+    /// Only the newest of the services reports, so that a copy is named once.
+    private void checkWriters(Task task, Copy own) {
+        boolean isDrawn = !service.isJob() && Storage.isPinned(task, service, view.settings());
+        List<Service> others = isDrawn ? own.joinedBy(task) : List.of();
+        boolean isNewest = others.stream().allMatch(other -> BY_AGE.compare(other, service) < 0);
+        if (!others.isEmpty() && isNewest) {
+            List<String> names = others.stream().map(each -> each.spec().name()).sorted().toList();
+            add(own.name(), Problem.Kind.VOLUME_NOTICE.about(hostname(own), task.serviceName()
+                    + " writes to volume " + own.name() + " on " + hostname(own) + ", together "
+                    + "with " + String.join(", ", names) + ".").withRemedy("If each needs its own "
+                    + "data, give the volumes different names. To stay, run " + move(task, own)
+                    + "."));
+        }
     }
 
     private String wayTo(Copy copy, Task task, VolumeUse use) {
-        if (Storage.of(task, service) != Storage.LOCAL) {
+        if (SlotStorage.of(task, service, view) != Storage.LOCAL) {
             return "let " + hostname(copy) + " take tasks, and run `swarm service update --force "
                     + task.serviceName() + "`";
         }
-        String move = "`swarm service move " + SlotRecord.name(task) + " " + hostname(copy) + "`";
-        Optional<Task> owner = copy.ownerLike(task);
-        if (use.writes() && owner.isPresent()) {
+        Optional<Task> twin = copy.writersBeside(task)
+                .filter(other -> use.writes() && other.spec().runsSameAs(task.spec())).findFirst();
+        if (twin.isPresent()) {
             return "first end the same program there with `swarm service rm "
-                    + owner.get().serviceName() + "`, then run " + move;
+                    + twin.get().serviceName() + "`, then run " + move(task, copy);
         }
-        return "run " + move;
+        boolean isBusy = use.writes() && copy.isBusyFor(task);
+        return (isBusy ? "stop the container that writes there, then run " : "run ")
+                + move(task, copy);
+    }
+
+    private static String move(Task task, Copy to) {
+        return "`swarm service move " + SlotRecord.name(task) + " " + hostname(to) + "`";
     }
 
     private static String hostname(Copy copy) {

@@ -63,7 +63,7 @@ class AgentMessageTest {
                 new AgentMessage.AssignmentsAck("s", 0),
                 new AgentMessage.RoutesApplied("s", 4),
                 new AgentMessage.UpdateVolumes("s",
-                        new TreeMap<>(Map.of("rows", new Volume.Driver("local", 7, true)))),
+                        new TreeMap<>(Map.of("rows", new Volume.Driver("local", 7, true, false)))),
                 new AgentMessage.NoImage("stream"));
         for (AgentMessage.ToManager message : all) {
             assertEquals(message, AgentMessage.ToManager.fromBytes(message.toBytes(Since.RELEASE)));

@@ -3,12 +3,14 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.model.Volume;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 
-/// Lists the named volumes of a Docker engine (GET /volumes).
+/// Lists the named volumes of a Docker engine (GET /volumes), and which of them a running container
+/// that is not a task can write to (GET /containers/json).
 final class DockerVolumes {
     /// The name that an engine gives an anonymous volume.
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
@@ -34,6 +36,20 @@ final class DockerVolumes {
                 volumes.put(volume.str("Name"), driver(volume));
             }
         }
+        return volumes.isEmpty() ? new EngineAnswer.Volumes(volumes)
+                : withBusy(volumes, api.call(timeouts, "GET", "/containers/json"));
+    }
+
+    private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes,
+            EngineResponse running) throws IOException {
+        if (running.status() != 200) {
+            return running.asRefusal();
+        }
+        running.json().asArr().stream().map(Json::asObj)
+                .filter(container -> container.obj("Labels").find(Container.TASK).isEmpty())
+                .flatMap(container -> container.arr("Mounts").stream()).map(Json::asObj)
+                .filter(mount -> mount.bool("RW")).forEach(mount -> volumes
+                        .computeIfPresent(mount.str("Name"), (_, known) -> known.withBusy(true)));
         return new EngineAnswer.Volumes(volumes);
     }
 

@@ -1,0 +1,87 @@
+package swarm.core.scheduler;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import swarm.core.model.Node;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.VolumeUse;
+import swarm.core.slots.SlotStorage;
+import swarm.core.store.View;
+import swarm.core.volumes.Copy;
+import swarm.core.volumes.VolumeChoice;
+
+/// Describes why a pinned task waits for its volumes. A wait that needs the operator has its
+/// commands in the cause, which is all that Docker's clients show.
+record VolumeWait(VolumeChoice choice, View view) {
+    /// The most hosts that a message names for one volume.
+    private static final int HOSTS_MAX = 5;
+
+    /// The node with the task's volumes cannot take it.
+    Problem forNode(Node node, String obstacle) {
+        Task task = choice.task();
+        String data = SlotRecord.describe(host(node),
+                VolumeUse.of(task).stream().map(VolumeUse::name).toList());
+        Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), Phrases.dataAwaited(data)
+                + ": " + obstacle + "; the slot is pinned", SlotRecord.name(task));
+        if (canBeMoved()) {
+            return problem;
+        }
+        return problem.withRemedy("Make " + host(node) + " available. To run anywhere, without "
+                + "the data, run `swarm service update --label-add " + Storage.LABEL + "="
+                + Storage.NONE.word() + " " + task.serviceName() + "`.");
+    }
+
+    /// Several nodes have the task's volumes, or no free node has them all.
+    Problem forChoice() {
+        String places = choice.offers().stream().map(VolumeWait::describe)
+                .collect(Collectors.joining(", and "));
+        List<Node> fitting = choice.nodes();
+        if (fitting.size() == 1) {
+            return question(places + ", where another container writes; stop that one, or share "
+                    + "the node with ", fitting);
+        }
+        return question(places + "; choose with ", fitting.isEmpty() ? choice.offers().stream()
+                .flatMap(List::stream).map(Copy::node).toList() : fitting);
+    }
+
+    /// Each node that could take the task has a writer of the same program.
+    Problem forFreeNode(Node taken) {
+        return question("the same program writes to its volume on each node that has room; add a "
+                + "node, or share a volume with ", List.of(taken));
+    }
+
+    private Problem question(String cause, List<Node> nodes) {
+        String commands = nodes.stream().map(VolumeWait::host).distinct().sorted().limit(HOSTS_MAX)
+                .map(this::command).collect(Collectors.joining(" or "));
+        return Problem.Kind.DATA_AWAITED
+                .about(host(nodes.getFirst()), "waiting for a choice: " + cause + commands)
+                .withRemedy("");
+    }
+
+    private String command(String host) {
+        if (canBeMoved()) {
+            return "`swarm service move " + SlotRecord.name(choice.task()) + " " + host + "`";
+        }
+        return "`swarm service update --constraint-add node.hostname==" + host + " "
+                + choice.task().serviceName() + "`";
+    }
+
+    private boolean canBeMoved() {
+        return SlotStorage.of(choice.task(), choice.service(), view) == Storage.LOCAL;
+    }
+
+    private static String describe(List<Copy> offer) {
+        String hosts = offer.stream().map(copy -> host(copy.node())).sorted().limit(HOSTS_MAX)
+                .collect(Collectors.joining(", "));
+        return "volume " + offer.getFirst().name() + " is on " + hosts
+                + (offer.size() > HOSTS_MAX ? " and more" : "");
+    }
+
+    private static String host(Node node) {
+        return node.description().hostname();
+    }
+}
