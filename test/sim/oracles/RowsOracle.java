@@ -81,6 +81,17 @@ public final class RowsOracle {
                 .toList();
     }
 
+    public SimHost hostWithRows(String volume) {
+        return hosts.stream().filter(host -> hasRows(host, volume)).findFirst().orElseThrow();
+    }
+
+    /// Returns the hosts to which Docker's spread may send the first task of a service.
+    public List<SimHost> emptiestHosts() {
+        int fewest = hosts.stream().mapToInt(host -> host.engine.running("").size()).min()
+                .orElseThrow();
+        return hosts.stream().filter(host -> host.engine.running("").size() == fewest).toList();
+    }
+
     boolean hasRows(SimHost host, String volume) {
         return !lastWritten.containsKey(volume)
                 || lastWritten.get(volume).equals(newest.get(directory(host, volume)));

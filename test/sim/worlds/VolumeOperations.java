@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import sim.SimHost;
 import sim.SimManager;
@@ -12,22 +13,27 @@ import sim.oracles.Violation;
 import swarm.json.Json;
 
 /// What the user of a [VolumeWorld] does. Each operation ends with all hosts up and active, and
-/// with the database and the web server deployed.
+/// with the database, the web server and the shards deployed.
 final class VolumeOperations {
-    private static final String VOLUME = "pg15";
+    static final String VOLUME = "pg15";
+    /// A second volume that the database has in some seeds.
+    private static final String WAL = "wal";
     private static final String WEB = "web";
+    /// The number of services that write to one volume name for a while.
+    private static final int LOGGERS = 6;
     private static final long GIB = 1L << 30;
     /// Longer than the wait for local data and the probation together.
     private static final long AWAY_MS = 200_000;
 
     enum Kind {
         BACKUP, RENAME, RENAME_WITHOUT_PRUNE, CHANGE_VOLUME, READ_ONLY, CHANGE_MODE, REDEPLOY,
-        REMOVE_VOLUMES, REBALANCE, MOVE, FAILED_MOVE, DRAIN, HOST_AWAY, RESTORE, UPDATE;
+        REMOVE_VOLUMES, REBALANCE, MOVE, FAILED_MOVE, DRAIN, HOST_AWAY, RESTORE, UPDATE,
+        RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS;
 
         /// Whether the manual allows that a program then runs without its rows.
         boolean mayPart(boolean pinned) {
-            return this == RENAME_WITHOUT_PRUNE || this == MOVE
-                    || !pinned && (this == DRAIN || this == HOST_AWAY);
+            boolean needsChoice = this == RENAME_WITHOUT_PRUNE || this == STRAY_COPY;
+            return this == MOVE || (pinned ? needsChoice : this == DRAIN || this == HOST_AWAY);
         }
     }
 
@@ -38,18 +44,29 @@ final class VolumeOperations {
     private final int readers;
     /// The present name of the database's service.
     private String db = "db0";
+    /// The present name of a database with several replicas.
+    private String shards = "shards0";
+    private final int replicas;
+    private final boolean hasWal;
 
     VolumeOperations(VolumeWorld world, RandomGenerator random) {
         this.world = world;
         this.operator = world.operator;
         this.random = random;
         this.readers = world.pinned ? 1 + random.nextInt(3) : 1;
+        this.replicas = 2 + random.nextInt(2);
+        this.hasWal = random.nextBoolean();
     }
 
-    /// Deploys the services in any order, and sometimes fills their volume first.
     void deploy() {
+        deployDatabase();
+        create(shards(replicas));
+    }
+
+    /// Deploys both services in any order, and sometimes fills their volume first.
+    private void deployDatabase() {
         if (random.nextInt(3) == 0) {
-            fill(world.any(world.cluster.hosts()));
+            fill(world.any(world.cluster.hosts()), VOLUME);
         }
         createBoth();
     }
@@ -59,17 +76,17 @@ final class VolumeOperations {
         (random.nextBoolean() ? specs : specs.reversed()).forEach(this::create);
     }
 
-    private void fill(SimHost host) {
-        host.engine.volumes().create(VOLUME, "", new TreeMap<>());
+    private void fill(SimHost host, String volume) {
+        host.engine.volumes().create(volume, "", new TreeMap<>());
         host.wakeAgent();
-        world.oracle.write(host, VOLUME);
+        world.oracle.write(host, volume);
         world.settle();
     }
 
     void perform(Kind kind) {
         switch (kind) {
             case BACKUP -> backUp();
-            case RENAME, RENAME_WITHOUT_PRUNE -> rename(kind == Kind.RENAME);
+            case RENAME, RENAME_WITHOUT_PRUNE -> rename(kind == Kind.RENAME || !world.pinned);
             case CHANGE_VOLUME -> changeVolume();
             case READ_ONLY -> mountReadOnly();
             case CHANGE_MODE -> changeMode();
@@ -85,28 +102,73 @@ final class VolumeOperations {
             case DRAIN -> drain(databaseHost());
             case HOST_AWAY -> keepAway(databaseHost());
             case RESTORE -> restore();
-            case UPDATE -> force(world.any(List.of(db, WEB)));
+            case UPDATE -> force(world.any(List.of(db, WEB, shards)));
+            case RENAME_SHARDS -> {
+                remove(shards);
+                shards = "shards" + random.nextInt(2);
+                create(shards(replicas));
+            }
+            case SCALE_SHARDS -> {
+                update(shards(random.nextInt(replicas)));
+                world.settle();
+                update(shards(replicas));
+            }
+            case STRAY_COPY -> renameBesideStrayCopy();
+            case COMMON_LOGS -> shareLogs();
         }
+    }
+
+    /// Someone looks for the volume with `docker run` on the wrong host, which creates it there.
+    private void renameBesideStrayCopy() {
+        SimHost host = otherHost();
+        host.engine.volumes().create(VOLUME, "", new TreeMap<>());
+        host.wakeAgent();
+        world.settle();
+        rename(true);
+        world.check("STRAY_COPY", world.pinned);
+        removeVolume(host, VOLUME);
+    }
+
+    /// Without pinning each service goes to a host with the fewest containers, as in Docker. With
+    /// it they share one directory, and the operator is told once.
+    private void shareLogs() {
+        String volume = "logs" + world.cluster.ms();
+        List<String> names = IntStream.range(0, LOGGERS).mapToObj(i -> "logger" + i).toList();
+        for (String name : names) {
+            List<SimHost> emptiest = world.oracle.emptiestHosts();
+            Json.Obj spec = Users.withContainer(Users.spec(name, Users.replicas(1), "run", "any"),
+                    "Image", new Json.Str(name));
+            create(mounting(spec, false, List.of(volume)));
+            world.settle();
+            Violation.unless(world.pinned || emptiest.contains(hostOf(name)),
+                    name + " is not on a host with the fewest containers");
+        }
+        boolean joined = names.stream().map(this::hostOf).distinct().count() == 1;
+        Violation.unless(joined == world.pinned && world.noticesOf(volume) == (joined ? 1 : 0),
+                "the writers of " + volume + " are " + world.oracle.openings());
+        names.forEach(this::remove);
     }
 
     void checkAllRun() {
         List<String> running =
                 world.oracle.openings().stream().map(RowsOracle.Opening::service).toList();
-        Violation.unless(running.contains(db) && Collections.frequency(running, WEB) == readers,
+        Violation.unless(running.contains(db) && Collections.frequency(running, WEB) == readers
+                && Collections.frequency(running, shards) == replicas,
                 "a replica is missing: " + running);
     }
 
     private void backUp() {
         Json.Obj job = Json.obj().with("ReplicatedJob", Json.obj());
-        String name = "dump" + world.cluster.ms();
-        create(mounting(Users.spec(name, job, "exit 0 20000", "none"), VOLUME,
-                random.nextBoolean()));
+        String name = "dump";
+        create(mounting(Users.spec(name, job, "exit 0 20000", "none"), random.nextBoolean(),
+                List.of(VOLUME)));
         world.check("BACKUP", false);
         world.settle();
         remove(name);
     }
 
-    /// Names come back, as when a stack file is reverted.
+    /// Names come back, as when a stack file is reverted. Only pinning guards against an old name
+    /// that still runs.
     private void rename(boolean prune) {
         if (prune) {
             remove(db);
@@ -152,13 +214,17 @@ final class VolumeOperations {
         List.of(db, WEB).forEach(this::remove);
         world.settle();
         for (SimHost host : world.cluster.hosts()) {
-            host.engine.volumes().remove(VOLUME);
-            host.wakeAgent();
-            world.oracle.onRemoved(host, VOLUME);
+            List.of(VOLUME, WAL).forEach(volume -> removeVolume(host, volume));
         }
         world.settle();
         db = "db" + world.cluster.ms();
-        deploy();
+        deployDatabase();
+    }
+
+    private void removeVolume(SimHost host, String volume) {
+        host.engine.volumes().remove(volume);
+        host.wakeAgent();
+        world.oracle.onRemoved(host, volume);
     }
 
     /// Follows the guide: stop the database, copy its volume, move it, and start it.
@@ -166,7 +232,7 @@ final class VolumeOperations {
         SimHost to = otherHost();
         update(database(VOLUME, false).with("Mode", Users.replicas(0)));
         world.settle();
-        fill(to);
+        volumesWith(VOLUME).forEach(volume -> fill(to, volume));
         operator.ask("POST", movePath(to), Json.obj());
         update(database(VOLUME, false));
     }
@@ -229,8 +295,12 @@ final class VolumeOperations {
     }
 
     private SimHost databaseHost() {
-        return world.oracle.openings().stream().filter(RowsOracle.Opening::writes).findFirst()
-                .orElseThrow().host();
+        return hostOf(db);
+    }
+
+    private SimHost hostOf(String service) {
+        return world.oracle.openings().stream().filter(each -> each.service().equals(service))
+                .findFirst().orElseThrow(() -> new Violation(service + " does not run")).host();
     }
 
     private SimHost otherHost() {
@@ -241,17 +311,28 @@ final class VolumeOperations {
     private Json.Obj database(String volume, boolean readOnly) {
         Json.Obj spec = Users.withContainer(Users.spec(db, Users.replicas(1), "stubborn", "any"),
                 "Image", new Json.Str(RowsOracle.DATABASE + ":" + db));
-        return mounting(reserving(spec, 1), volume, readOnly);
+        return mounting(reserving(spec, 1), readOnly, volumesWith(volume));
+    }
+
+    private List<String> volumesWith(String volume) {
+        return hasWal && volume.equals(VOLUME) ? List.of(volume, WAL) : List.of(volume);
+    }
+
+    private Json.Obj shards(int count) {
+        Json.Obj spec = Users.withContainer(Users.spec(shards, Users.replicas(count), "run", "any"),
+                "Image", new Json.Str(RowsOracle.DATABASE + "-shard"));
+        return mounting(spec, false, List.of("shard{{.Task.Slot}}"));
     }
 
     private Json.Obj web() {
-        return mounting(Users.spec(WEB, Users.replicas(readers), "run", "any"), VOLUME, true);
+        return mounting(Users.spec(WEB, Users.replicas(readers), "run", "any"), true,
+                List.of(VOLUME));
     }
 
-    private static Json.Obj mounting(Json.Obj spec, String volume, boolean readOnly) {
-        Json mount = Json.obj().with("Type", "volume").with("Source", volume)
-                .with("Target", "/data").with("ReadOnly", readOnly);
-        return Users.withContainer(spec, "Mounts", new Json.Arr(List.of(mount)));
+    private static Json.Obj mounting(Json.Obj spec, boolean readOnly, List<String> volumes) {
+        return Users.withContainer(spec, "Mounts", new Json.Arr(volumes.stream().<Json>map(volume ->
+                Json.obj().with("Type", "volume").with("Source", volume).with("ReadOnly", readOnly)
+                        .with("Target", "/data" + volumes.indexOf(volume))).toList()));
     }
 
     /// A host has 8 GiB.

@@ -10,9 +10,10 @@ import sim.oracles.RowsOracle.Opening;
 import sim.oracles.Violation;
 import swarm.json.Json;
 
-/// A database, a web server that reads its volume and a backup job, under the [VolumeOperations]
-/// of a seed. After each one, every program must have its rows, or `swarm status` must name it
-/// ([RowsOracle]). The operator then types the printed remedies, which must end the problems.
+/// A database, a web server that reads its volume, a backup job and a database with several
+/// replicas, under the [VolumeOperations] of a seed. After each one, every program must have its
+/// rows, or `swarm status` must name it ([RowsOracle]). The operator then types the printed
+/// remedies, which must end the problems.
 ///
 /// Two of three seeds pin volumes. Even seeds have one manager, which is restored from backups.
 public final class VolumeWorld {
@@ -124,6 +125,10 @@ public final class VolumeWorld {
     private void follow(Notice notice) {
         log("status: " + notice);
         remedies++;
+        if (notice.remedy.isEmpty()) {
+            choose(notice);
+            return;
+        }
         Matcher commands = COMMAND.matcher(notice.remedy.split("To stay")[0]);
         while (commands.find()) {
             String[] words = commands.group(1).split("[ .]");
@@ -134,6 +139,20 @@ public final class VolumeWorld {
                         + "&node=" + words[3], Json.obj());
             }
         }
+    }
+
+    /// Of the commands in the cause, types the one that names the host with the database's rows.
+    private void choose(Notice notice) {
+        String node = "/nodes/" + oracle.hostWithRows(VolumeOperations.VOLUME).node.text();
+        String host = operator.read(node).asObj().obj("Description").str("Hostname");
+        Violation.unless(notice.cause.contains("move " + notice.service + ".1 " + host + "`"),
+                "no command leads to the rows: " + notice);
+        operator.ask("POST", "/services/" + notice.service + "/move?slot=1&node=" + host,
+                Json.obj());
+    }
+
+    long noticesOf(String volume) {
+        return notices().stream().filter(notice -> notice.cause.contains(volume)).count();
     }
 
     void settle() {
