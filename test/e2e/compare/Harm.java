@@ -7,6 +7,10 @@ record Harm(int step, Kind kind, String service) {
         LOST_ROWS,
         /// Two containers had one volume open.
         TWO_WRITERS,
+        /// Another service writes to the same directory.
+        SHARED_DIRECTORY,
+        /// New services have made even hosts uneven.
+        UNEVEN,
         /// A job, or a service with the restart condition `none`, started again.
         REPEATED,
         /// Too few containers run, or a job has not finished.

@@ -138,8 +138,11 @@ final class Hosts implements AutoCloseable {
         List<Container> running = new ArrayList<>();
         for (int host = 0; host < COUNT; host++) {
             for (Json.Obj row : list(engines.host(host), "/containers/json")) {
+                List<String> written = row.arr("Mounts").stream().map(Json::asObj)
+                        .filter(mount -> mount.bool("RW") && mount.str("Type").equals("volume"))
+                        .map(mount -> mount.str("Name")).sorted().toList();
                 running.add(new Container(row.obj("Labels").str("com.docker.swarm.service.name"),
-                        row.str("Id").substring(0, 12), host));
+                        row.str("Id").substring(0, 12), host, written));
             }
         }
         return running;

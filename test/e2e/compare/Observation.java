@@ -4,11 +4,24 @@ import e2e.compare.Harm.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// The containers that the engines run, and the journal of `program.sh`, at one moment. Neither
 /// depends on what a swarm reports about itself.
 record Observation(List<Container> running, List<String> journal) {
-    record Container(String service, String id, int host) { }
+    /// `written` are the named volumes that the container can write to.
+    record Container(String service, String id, int host, List<String> written) {
+        private boolean sharesDirectoryWith(Container other) {
+            return host == other.host && !service.equals(other.service)
+                    && written.stream().anyMatch(other.written::contains);
+        }
+    }
+
+    /// Returns the number of containers on each host.
+    List<Long> spread() {
+        return IntStream.range(0, Hosts.COUNT).mapToObj(host ->
+                running.stream().filter(each -> each.host() == host).count()).toList();
+    }
 
     List<Container> of(String service) {
         return running.stream().filter(each -> each.service().equals(service)).toList();
@@ -45,6 +58,11 @@ record Observation(List<Container> running, List<String> journal) {
             }
             if (notes("overlap", writer).size() > before.notes("overlap", writer).size()) {
                 harms.add(new Harm(step, Kind.TWO_WRITERS, writer));
+            }
+        }
+        for (Container container : running) {
+            if (running.stream().anyMatch(container::sharesDirectoryWith)) {
+                harms.add(new Harm(step, Kind.SHARED_DIRECTORY, container.service()));
             }
         }
         if (!of("db").isEmpty() && !rows("db").containsAll(before.rows("db"))) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Plays one script on a new swarm, with the same commands for Docker's and for ours.
@@ -90,6 +91,7 @@ final class Player {
             }
             case RECREATE -> recreate(target);
             case SHARE_VOLUME -> visit("backup" + step, "");
+            case COMMON_VOLUME -> deployMembers();
             case RENAME -> replaceDatabase("");
             case CHANGE_MODE -> replaceDatabase("--mode global --constraint node.hostname=="
                     + Hosts.name(host("db-host")));
@@ -107,13 +109,7 @@ final class Player {
                 update("db", "--label-rm swarm.data-wait");
             }
             case KILL -> onContainer("kill", target);
-            case KILL_AND_PRUNE -> {
-                onContainer("kill", target);
-                Lab.pause(Duration.ofMillis(500));
-                for (int host = 0; host < Hosts.COUNT; host++) {
-                    hosts.engine(host, "system prune -f");
-                }
-            }
+            case KILL_AND_PRUNE -> killAndPrune(target);
             case PAUSE -> {
                 onContainer("pause", target);
                 Lab.pause(FAULT);
@@ -129,6 +125,14 @@ final class Player {
             case GAP -> duringJobs(target, host -> hosts.disconnect(host, FAULT));
             case RESTART_DAEMON -> duringJobs(target, hosts::restartDaemon);
             case RESTART_ENGINE -> duringJobs(target, hosts::restartEngine);
+        }
+    }
+
+    private void killAndPrune(String service) throws IOException {
+        onContainer("kill", service);
+        Lab.pause(Duration.ofMillis(500));
+        for (int host = 0; host < Hosts.COUNT; host++) {
+            hosts.engine(host, "system prune -f");
         }
     }
 
@@ -177,6 +181,31 @@ final class Player {
         }
         hosts.docker("service rm " + service);
         workload.expect(service, 0);
+    }
+
+    /// Makes the hosts even, and deploys one service for each, all with the same volume name.
+    private void deployMembers() throws IOException {
+        List<Long> spread = before.spread();
+        List<String> added = new ArrayList<>();
+        for (int host = 0; host < Hosts.COUNT; host++) {
+            int missing = (int) (Collections.max(spread) - spread.get(host));
+            added.add("ballast" + host);
+            workload.create(added.getLast(),
+                    "--replicas " + missing + " --constraint node.hostname==" + Hosts.name(host));
+            workload.expect(added.getLast(), missing);
+        }
+        for (int number = 0; number < Hosts.COUNT; number++) {
+            workload.settle();
+            added.add("member" + number);
+            create(added.getLast(), 1);
+        }
+        workload.settle();
+        noteHarms();
+        if (workload.observe().spread().stream().distinct().count() > 1) {
+            harms.add(new Harm(step, Harm.Kind.UNEVEN, "member"));
+        }
+        hosts.docker("service rm " + String.join(" ", added));
+        added.forEach(service -> workload.expect(service, 0));
     }
 
     /// Gives the database another name for a while.

@@ -23,6 +23,7 @@ record Script(boolean pinned, List<Step> steps) {
         SCALE("db", "web"),
         RECREATE("db", "agent"),
         SHARE_VOLUME("db"),
+        COMMON_VOLUME("member"),
         RENAME("db"),
         CHANGE_MODE("db"),
         CHANGE_VOLUME("db"),

@@ -19,7 +19,7 @@ class VerdictTest {
     private static final List<Step> STEPS = List.of(new Step(Operation.DRAIN, "db-host"),
             new Step(Operation.UPDATE, "db"), new Step(Operation.RESERVE_TOO_MUCH, "db"));
     private static final Script SCRIPT = new Script(false, STEPS);
-    private static final Observation BEFORE = new Observation(List.of(new Container("db", "a", 1)),
+    private static final Observation BEFORE = new Observation(List.of(writer("db", "a", 1)),
             List.of("start db a a", "start job0 j ", "finish job0 j "));
 
     @Test void dockerExcusesOnlyTheSameHarmInTheSameStep() {
@@ -65,8 +65,21 @@ class VerdictTest {
                 BEFORE.harmsSince(BEFORE, 0, Map.of("db", 2), List.of("job0", "job1")));
     }
 
+    @Test void twoServicesShareADirectoryOnlyOnOneHost() {
+        Observation now = new Observation(
+                List.of(writer("db", "a", 1), writer("one", "b", 1), writer("two", "c", 2)),
+                BEFORE.journal());
+        assertEquals(harms("0 SHARED_DIRECTORY db", "0 SHARED_DIRECTORY one"),
+                now.harmsSince(BEFORE, 0, Map.of(), List.of()));
+        assertEquals(List.of(0L, 2L, 1L), now.spread());
+    }
+
+    private static Container writer(String service, String id, int host) {
+        return new Container(service, id, host, List.of("rows"));
+    }
+
     private static List<Harm> observed(String database, String... notes) {
-        return new Observation(List.of(new Container("db", database, 1)),
+        return new Observation(List.of(writer("db", database, 1)),
                 Stream.concat(BEFORE.journal().stream(), Stream.of(notes)).toList())
                 .harmsSince(BEFORE, 0, Map.of("db", 1), List.of("job0"));
     }

@@ -28,6 +28,7 @@ class VolumesSlow {
                 renameAndChangeMounts(hosts);
                 failToMove(hosts);
                 swarm(hosts, "status --check");
+                replaceContainer(hosts);
                 changeOptions(hosts);
                 joinAgain(hosts);
                 restore(hosts);
@@ -73,6 +74,19 @@ class VolumesSlow {
         swarm(hosts, "service rm other");
         swarm(hosts, "service update -q --force db");
         assertRows(hosts, "db.1");
+    }
+
+    /// A report has all volumes of its node, so that of a later one includes the running container.
+    private static void replaceContainer(Hosts hosts) throws IOException {
+        hosts.engine(1, "run -d --name compose -v live:/d busybox:lab sleep 1d");
+        hosts.engine(1, "volume create later");
+        Lab.await("the volume is reported", () -> swarm(hosts, "raft log").contains("/later"));
+        create(hosts, "app", "-d --mount src=live,dst=/d");
+        Lab.await("the service waits",
+                () -> swarm(hosts, "service ps app").contains("`swarm service move app.1 node2`"));
+        hosts.engine(1, "kill compose");
+        Lab.await("the service runs", () -> !hosts.engine(1, "ps -qf name=^app").isEmpty());
+        swarm(hosts, "service rm app");
     }
 
     private static void changeOptions(Hosts hosts) throws IOException {

@@ -23,6 +23,7 @@ final class Workload implements AutoCloseable {
             "agent", "--mode global --mount src=positions,dst=/data %s writer",
             "queue", "--restart-max-attempts 2 --constraint node.role==worker %s server",
             "backup", "--mount src=rows,dst=/data,ro %s writer",
+            "member", "--mount src=members,dst=/data %s server",
             "ballast", "%s server",
             "job", "--mode replicated-job --restart-condition on-failure %s once",
             "migration", "--restart-condition none %s once"));
