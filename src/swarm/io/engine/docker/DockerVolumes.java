@@ -1,6 +1,7 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import swarm.core.engine.Container;
@@ -37,20 +38,33 @@ final class DockerVolumes {
             }
         }
         return volumes.isEmpty() ? new EngineAnswer.Volumes(volumes)
-                : withBusy(volumes, api.call(timeouts, "GET", "/containers/json"));
+                : withBusy(volumes, api, timeouts);
     }
 
-    private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes,
-            EngineResponse running) throws IOException {
+    private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes, DockerApi api,
+            Timeouts timeouts) throws IOException {
+        EngineResponse running = api.call(timeouts, "GET", "/containers/json");
         if (running.status() != 200) {
             return running.asRefusal();
         }
-        running.json().asArr().stream().map(Json::asObj)
-                .filter(container -> container.obj("Labels").find(Container.TASK).isEmpty())
-                .flatMap(container -> container.arr("Mounts").stream()).map(Json::asObj)
-                .filter(mount -> mount.bool("RW")).forEach(mount -> volumes
-                        .computeIfPresent(mount.str("Name"), (_, known) -> known.withBusy(true)));
+        for (Json item : running.json().asArr()) {
+            Json.Obj container = item.asObj();
+            List<String> written = container.arr("Mounts").stream().map(Json::asObj)
+                    .filter(mount -> mount.bool("RW")).map(mount -> mount.str("Name"))
+                    .filter(volumes::containsKey).toList();
+            boolean isTask = container.obj("Labels").find(Container.TASK).isPresent();
+            if (!isTask && !written.isEmpty() && runs(container.str("Id"), api, timeouts)) {
+                written.forEach(name -> volumes.put(name, volumes.get(name).withBusy(true)));
+            }
+        }
         return new EngineAnswer.Volumes(volumes);
+    }
+
+    /// An engine may send the event of a container's end before it updates its list. An inspect
+    /// waits for that.
+    private static boolean runs(String id, DockerApi api, Timeouts timeouts) throws IOException {
+        EngineResponse answer = api.call(timeouts, "GET", "/containers/" + id + "/json");
+        return answer.status() == 200 && answer.json().asObj().obj("State").bool("Running");
     }
 
     private static Volume.Driver driver(Json.Obj volume) {
