@@ -418,7 +418,10 @@ public final class Agent {
                         .forEach(TaskMachine::onContainerEvent);
             }
             case EngineEvent.AttachedRemoved(String id) -> attached.onRemoved(id, now);
-            case EngineEvent.AttachedChanged _ -> attached.onChanged(now);
+            case EngineEvent.AttachedChanged _ -> {
+                attached.onChanged(now);
+                volumes.onChanged();
+            }
             case EngineEvent.VolumesChanged _ -> volumes.onChanged();
             case EngineEvent.Resync _ -> {
                 volumes.onChanged();

@@ -83,8 +83,9 @@ final class ServiceWrites {
     }
 
     static ApiResponse created(Service service, View latestView) {
-        return ApiResponse.json(201, ServiceNetworks.warned(Json.obj().with("ID", service.key()),
-                latestView, service.spec()));
+        Json.Obj answer = ServiceNetworks.warned(Json.obj().with("ID", service.key()),
+                latestView, service.spec());
+        return ApiResponse.json(201, VolumeWarnings.added(answer, service, latestView));
     }
 
     /// Returns the service with its published ports, or refuses it if a port is not available.

@@ -96,6 +96,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         MISPLACED,
         /// The task's volume lacks the data that a volume of that name has on another node.
         VOLUME_ELSEWHERE,
+        /// The task may have another volume than its user expects, or shares it with a service.
+        VOLUME_NOTICE,
         /// The volume `%2$s` has another driver or other options than the spec.
         VOLUME_DRIVER("Give the volume a new name in the service. Or remove the service, run "
                 + "`docker volume rm %2$s` on %1$s, which deletes the files of a local volume, and "
@@ -171,7 +173,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
         return is(Kind.OLD_CONTENT) || is(Kind.DATA_STRAY) || is(Kind.ONLY_MANAGER)
-                || is(Kind.EVEN_MANAGERS) || is(Kind.MISPLACED) || is(Kind.FLAPPING);
+                || is(Kind.EVEN_MANAGERS) || is(Kind.MISPLACED) || is(Kind.FLAPPING)
+                || is(Kind.VOLUME_NOTICE);
     }
 
     /// Returns a copy with another subject.

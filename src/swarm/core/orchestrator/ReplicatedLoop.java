@@ -40,7 +40,8 @@ public final class ReplicatedLoop extends ServiceLoop {
         ServiceMode.Replicated mode = (ServiceMode.Replicated) service.spec().modeOrReplicated();
         long missing = mode.replicas().orElse(1L) - slots.liveCount();
         if (missing > 0) {
-            return fill(service, slots.free(Math.min(missing, room)), room, view, moment);
+            List<Slot> free = slots.freeWithDataFirst(Math.min(missing, room), service, view);
+            return fill(service, free, room, view, moment);
         }
         ScaleDown down = new ScaleDown(this, service, slots, view, moment);
         return missing < 0 ? down.removeLive(-missing, room) : down.removeDead(room);

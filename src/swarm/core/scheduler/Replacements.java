@@ -84,9 +84,11 @@ final class Replacements {
         }
         if (slot.record().lacksVolumesOf(next.task())) {
             VolumeChoice choice = VolumePlacer.choice(next.task(), slot.service(), slot.view());
-            boolean isBest = choice.best().isEmpty()
+            boolean isBest = choice.offers().isEmpty()
                     || choice.best().stream().anyMatch(node -> node.id().equals(home.get()));
-            return isBest && !choice.taken().contains(home.get()) ? List.of(home.get()) : List.of();
+            boolean staysHome =
+                    isBest && !choice.isAmbiguous() && !choice.taken().contains(home.get());
+            return staysHome ? List.of(home.get()) : List.of();
         }
         List<NodeId> visited = new ArrayList<>(slot.record().away());
         Optional<NodeId> last = slot.last().flatMap(Task::nodeId).filter(visited::contains);

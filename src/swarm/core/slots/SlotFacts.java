@@ -260,7 +260,7 @@ public final class SlotFacts {
         }
         Task old = slot.current().get();
         boolean keepsItsNode = slot.storage(old) == Storage.LOCAL
-                || Storage.isPinnedToVolumes(old, service, slot.view().settings());
+                || Storage.isPinned(old, service, slot.view().settings());
         Optional<Node> node = slot.view().nodeOf(old).filter(next.spec()::allows);
         return !keepsItsNode || node.isEmpty() || hasRoomBeside(old, node.get());
     }

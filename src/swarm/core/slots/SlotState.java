@@ -165,7 +165,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     }
 
     public Storage storage(Task task) {
-        return Storage.of(task, service);
+        return SlotStorage.of(task, service, view);
     }
 
     /// Returns the node with a task's local data; empty if its slot has never run.

@@ -1,14 +1,17 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.model.Volume;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 
-/// Lists the named volumes of a Docker engine (GET /volumes).
+/// Lists the named volumes of a Docker engine (GET /volumes), and which of them a running container
+/// that is not a task can write to (GET /containers/json).
 final class DockerVolumes {
     /// The name that an engine gives an anonymous volume.
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
@@ -34,7 +37,34 @@ final class DockerVolumes {
                 volumes.put(volume.str("Name"), driver(volume));
             }
         }
+        return volumes.isEmpty() ? new EngineAnswer.Volumes(volumes)
+                : withBusy(volumes, api, timeouts);
+    }
+
+    private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes, DockerApi api,
+            Timeouts timeouts) throws IOException {
+        EngineResponse running = api.call(timeouts, "GET", "/containers/json");
+        if (running.status() != 200) {
+            return running.asRefusal();
+        }
+        for (Json item : running.json().asArr()) {
+            Json.Obj container = item.asObj();
+            List<String> written = container.arr("Mounts").stream().map(Json::asObj)
+                    .filter(mount -> mount.bool("RW")).map(mount -> mount.str("Name"))
+                    .filter(volumes::containsKey).toList();
+            boolean isTask = container.obj("Labels").find(Container.TASK).isPresent();
+            if (!isTask && !written.isEmpty() && runs(container.str("Id"), api, timeouts)) {
+                written.forEach(name -> volumes.put(name, volumes.get(name).withBusy(true)));
+            }
+        }
         return new EngineAnswer.Volumes(volumes);
+    }
+
+    /// An engine may send the event of a container's end before it updates its list. An inspect
+    /// waits for that.
+    private static boolean runs(String id, DockerApi api, Timeouts timeouts) throws IOException {
+        EngineResponse answer = api.call(timeouts, "GET", "/containers/" + id + "/json");
+        return answer.status() == 200 && answer.json().asObj().obj("State").bool("Running");
     }
 
     private static Volume.Driver driver(Json.Obj volume) {
