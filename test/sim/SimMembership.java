@@ -128,8 +128,8 @@ public final class SimMembership {
         boolean manager = joinsAsManager(host);
         String token = manager ? tokens().manager() : tokens().worker();
         new SimRpc.Call(host, Protocol.JOIN, new RpcRequest.Join(token, "",
-                Node.Availability.ACTIVE, host.joinedMs)).sendToLeader(List.of(addr), JOIN_MS,
-                reply -> {
+                Node.Availability.ACTIVE, host.joinedMs, false)).sendToLeader(List.of(addr),
+                JOIN_MS, reply -> {
                     if (reply.isPresent() && reply.get() instanceof RpcReply.JoinAgain again) {
                         host.joinedMs = again.askedMs();
                         requestJoin(host, addr);

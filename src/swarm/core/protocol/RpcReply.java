@@ -46,6 +46,11 @@ public sealed interface RpcReply {
     @Since(5)
     record JoinAgain(long askedMs) implements RpcReply { }
 
+    /// The swarm has no record of the key that the node has kept. The node may have been removed
+    /// because that key was lost, so it must ask again with a new one.
+    @Since(7)
+    record NewKeyNeeded() implements RpcReply { }
+
     /// The node is now a member of the raft group, and receives the log.
     @JsonName("Seated")
     record JoinedRaft(String certificate, List<ManagerAddress> managers) implements RpcReply { }

@@ -22,8 +22,9 @@ public sealed interface RpcRequest {
     /// @param token   as it was typed, including the secret
     /// @param request a signing request (PEM) of the node's key
     /// @param askedMs the node's clock; its earlier requests are void
-    record Join(String token, String request, Node.Availability availability, long askedMs)
-            implements RpcRequest { }
+    /// @param keptKey whether the key is from an earlier membership or attempt
+    record Join(String token, String request, Node.Availability availability, long askedMs,
+            @Since(7) boolean keptKey) implements RpcRequest { }
 
     /// Make this node a manager with this raft id and address. The token authorizes it or, if the
     /// token is empty, the role in the node record. A repeated request has no further effect.

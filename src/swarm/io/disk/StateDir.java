@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 ///     data.key   32 bytes, the key of log and snapshots
 ///     locked.keys   data.key and node.key, if the swarm has an unlock key (`AutoLock`)
 ///     leaving    exists while a wipe is in progress or, if not empty, `setAside`
-///     removed/   the membership files of the last swarm that removed this node
+///     removed/   the membership files and the node key from the last swarm that removed this node
 ///     raft/      log segments and snapshots
 ///     images/    the ids of images that came from other nodes
 ///     execs/     an empty file for each stream of `docker exec` that has not reached its end
@@ -46,7 +46,7 @@ public final class StateDir implements AutoCloseable {
     public static final String LOG_FILE = "swarm.log";
     /// Socket of that daemon, if it has no better place.
     public static final String SOCKET = "swarm.sock";
-    /// The node's own key. A machine with this key is the same node in any swarm.
+    /// The node's own key. A machine with this key is the same node until it is removed.
     public static final String NODE_KEY = AutoLock.NODE_KEY;
     /// The node's membership: its id, its swarm, its raft id and its addresses. The node is a
     /// member if this file exists.
@@ -301,9 +301,9 @@ public final class StateDir implements AutoCloseable {
         files.remove(LEAVING);
     }
 
-    /// Ends the membership and moves its files to `removed`, where they stay until `deleteRemoved`:
-    /// managers restored from an old backup do not know newer nodes. A locked data key stays
-    /// locked. If this is interrupted, the next `open` completes it.
+    /// Ends the membership and moves its files and the node key to `removed`, where they stay until
+    /// `deleteRemoved`: managers restored from an old backup do not know newer nodes. Locked keys
+    /// stay locked. If this is interrupted, the next `open` completes it.
     public void setAside() throws IOException {
         deleteRemoved();
         directory(path(REMOVED));
@@ -315,9 +315,9 @@ public final class StateDir implements AutoCloseable {
         if (Files.exists(path(AutoLock.FILE))) {
             Files.copy(path(AutoLock.FILE), path(REMOVED).resolve(AutoLock.FILE),
                     StandardCopyOption.REPLACE_EXISTING);
-            files.lock().open(NODE_KEY);
+            files.lock().open();
         }
-        for (String name : MEMBERSHIP) {
+        for (String name : Stream.concat(MEMBERSHIP.stream(), Stream.of(NODE_KEY)).toList()) {
             Directories.delete(path(name + ".tmp"));
             if (Files.exists(path(name))) {
                 Files.move(path(name), path(REMOVED).resolve(name),

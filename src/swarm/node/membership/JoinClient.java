@@ -39,11 +39,12 @@ public record JoinClient(JoinToken token, SecureRandom random) {
     }
 
     /// Asks the leader to admit the node with this key. `askedMs` is the time of day.
-    LeaderRpc.FromLeader<RpcReply> join(Route.Join wanted, SigningKey key, long askedMs,
-            EpochTracker epochs) throws IOException {
+    LeaderRpc.FromLeader<RpcReply> join(Route.Join wanted, SigningKey key, boolean keptKey,
+            long askedMs, EpochTracker epochs) throws IOException {
         return leader(epochs).ask(remotes(wanted), new RpcRequest.Join(wanted.joinToken(),
                 SigningRequest.make(key, random).pem(),
-                wanted.availability().orElse(Node.Availability.ACTIVE), askedMs), RpcReply.class);
+                wanted.availability().orElse(Node.Availability.ACTIVE), askedMs, keptKey),
+                RpcReply.class);
     }
 
     /// Asks the leader for the record of the node with this key, in whichever epoch the swarm is.

@@ -158,17 +158,17 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
         return raftId != 0;
     }
 
-    /// Returns the key of this machine; creates one if there is none. It is kept after a
-    /// membership, so that a machine that joins again is the same node.
-    public static SigningKey key(StateFiles files, SecureRandom random) throws IOException {
-        Optional<SigningKey> kept = read(files, StateDir.NODE_KEY,
-                bytes -> SigningKey.fromPem(text(bytes)));
-        if (kept.isEmpty()) {
-            SigningKey made = SigningKey.generate(random);
-            files.replace(StateDir.NODE_KEY, bytes(made.pem()));
-            return made;
-        }
-        return kept.get();
+    /// Returns the key of an earlier membership, with which this machine is the same node again. It
+    /// may be used only in a swarm that has a record of that node: a removal revokes a lost key.
+    public static Optional<SigningKey> keptKey(StateFiles files) throws IOException {
+        return read(files, StateDir.NODE_KEY, bytes -> SigningKey.fromPem(text(bytes)));
+    }
+
+    /// Generates and saves the key of a new node.
+    public static SigningKey newKey(StateFiles files, SecureRandom random) throws IOException {
+        SigningKey key = SigningKey.generate(random);
+        files.replace(StateDir.NODE_KEY, bytes(key.pem()));
+        return key;
     }
 
     /// Returns the identity from the saved key and certificate.

@@ -94,6 +94,9 @@ public sealed interface RpcDecision {
         if (wrongClock.isPresent()) {
             return error(400, wrongClock.get());
         }
+        if (join.keptKey() && view.node(caller.node()).isEmpty()) {
+            return new Reply(new RpcReply.NewKeyNeeded());
+        }
         long lastMs = view.node(caller.node()).map(Node::joinedMs).orElse(0L);
         if (lastMs > join.askedMs()) {
             return new Reply(new RpcReply.JoinAgain(lastMs + 1));

@@ -39,7 +39,7 @@ public record SwarmInit(SecureRandom random, Instant now) {
     public NodeState init(Route.Init wanted, HostPort addr, String listen, Wal wal,
             StateFiles files) throws IOException {
         RootCa root = root(wanted.spec().orElseGet(ClusterSpec::initial));
-        SigningKey key = NodeState.key(files, random);
+        SigningKey key = NodeState.newKey(files, random);
         SigningRequest request = SigningRequest.make(key, random);
         NodeState self = NodeState.firstManager(request, addr, listen, random)
                 .withDataPath(wanted.dataPathAddr());

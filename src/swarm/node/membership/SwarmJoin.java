@@ -31,13 +31,19 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
     public Joined join() throws IOException {
         JoinClient client = JoinClient.of(wanted.joinToken(), host.random());
         checkAddresses();
-        SigningKey key = NodeState.key(host.files(), host.random());
+        Optional<SigningKey> kept = NodeState.keptKey(host.files());
+        SigningKey key = kept.isPresent() ? kept.get() : newKey();
         long askedMs = Time.wall().toEpochMilli();
         EpochTracker epochs = NodeState.epochs(host.files(), () -> { });
-        LeaderRpc.FromLeader<RpcReply> leader = client.join(wanted, key, askedMs, epochs);
+        LeaderRpc.FromLeader<RpcReply> leader =
+                client.join(wanted, key, kept.isPresent(), askedMs, epochs);
         if (leader.reply() instanceof RpcReply.JoinAgain again) {
             askedMs = again.askedMs();
-            leader = client.join(wanted, key, askedMs, epochs);
+            leader = client.join(wanted, key, kept.isPresent(), askedMs, epochs);
+        }
+        if (leader.reply() instanceof RpcReply.NewKeyNeeded) {
+            key = newKey();
+            leader = client.join(wanted, key, false, askedMs, epochs);
         }
         if (!(leader.reply() instanceof RpcReply.Joined joined)) {
             throw new IOException("another machine is joining with this node's key; give each "
@@ -55,6 +61,10 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         }
         state.write(host.files());
         return new Joined(state, Optional.empty());
+    }
+
+    private SigningKey newKey() throws IOException {
+        return NodeState.newKey(host.files(), host.random());
     }
 
     /// Refuses a wrong flag before the leader has written a record of the node.

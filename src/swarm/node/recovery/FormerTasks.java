@@ -3,8 +3,6 @@ package swarm.node.recovery;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.ca.SigningKey;
-import swarm.ca.SigningRequest;
 import swarm.core.agent.ContainerLabels;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
@@ -26,7 +24,7 @@ public record FormerTasks(NodeContext context) {
     /// containers, so that does not prevent the join.
     public void clearAfterJoin(NodeState self) {
         try {
-            remove(self.cluster(), self.node(), Optional.empty());
+            remove(self.cluster(), Optional.of(self.node()), Optional.empty());
         } catch (IOException failed) {
             context.log().warn("cannot look for the containers of an earlier membership", failed);
         }
@@ -37,9 +35,8 @@ public record FormerTasks(NodeContext context) {
     /// @throws IOException if the host's former node has homes, and the engine fails
     public RestoredHost clearForRestore(View backup) throws IOException {
         RestoredHost bare = new RestoredHost(context.hostname(), new TreeMap<>());
-        NodeId self = ownId();
-        Optional<NodeId> former =
-                bare.formerNode(backup).map(Node::id).filter(_ -> backup.node(self).isEmpty());
+        Optional<NodeId> self = SwarmRestore.keptNode(backup, context.files());
+        Optional<NodeId> former = bare.formerNode(backup).map(Node::id).filter(_ -> self.isEmpty());
         try {
             remove(backup.cluster().orElseThrow().id(), self, former);
             return perform(new EngineCall.ListVolumes()) instanceof EngineAnswer.Volumes(var listed)
@@ -53,14 +50,10 @@ public record FormerTasks(NodeContext context) {
         }
     }
 
-    private NodeId ownId() throws IOException {
-        SigningKey key = NodeState.key(context.files(), context.random());
-        return new NodeId(SigningRequest.make(key, context.random()).nodeId());
-    }
-
     /// Other daemons may share the engine, so a container must come from this state directory. One
     /// of version 0.6 does not say that, and is found only by the id of the `former` node.
-    private void remove(String cluster, NodeId self, Optional<NodeId> former) throws IOException {
+    private void remove(String cluster, Optional<NodeId> self, Optional<NodeId> former)
+            throws IOException {
         Optional<DockerEngine> docker = DockerEngine.of(context.engine());
         if (docker.isEmpty()) {
             return;
@@ -68,7 +61,7 @@ public record FormerTasks(NodeContext context) {
         EngineAnswer listed = perform(new EngineCall.ListContainers(ContainerLabels.LABEL, ""));
         for (Container container : ((EngineAnswer.Listed) listed).containers()) {
             Optional<NodeId> owner = ContainerLabels.ownerIn(cluster, container);
-            boolean ofOtherNode = owner.isPresent() && !owner.get().equals(self);
+            boolean ofOtherNode = owner.isPresent() && !owner.equals(self);
             boolean ofThisHost = owner.equals(former) || docker.get().hasCreated(container);
             if (container.isTask() && ofOtherNode && ofThisHost) {
                 stopAndRemove(container);

@@ -63,7 +63,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     public NodeState restore(Route.Restore wanted, HostPort addr, String listen,
             RestoredHost host) throws IOException {
         Cluster cluster = wanted.backup().cluster().orElseThrow();
-        SigningKey key = NodeState.key(files, random);
+        SigningKey key = key(wanted.backup());
         SigningRequest request = SigningRequest.make(key, random);
         NodeState self = new NodeState(new NodeId(request.nodeId()), cluster.id(), 0,
                 random.nextLong(1, Long.MAX_VALUE), addr.host(), addr.port(), listen);
@@ -78,6 +78,17 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 .force(log, seal, files, self, lastEpoch());
         self.write(files);
         return self;
+    }
+
+    private SigningKey key(View backup) throws IOException {
+        return keptNode(backup, files).isPresent() ? NodeState.keptKey(files).orElseThrow()
+                : NodeState.newKey(files, random);
+    }
+
+    /// Returns the node of the backup whose key this machine still has.
+    static Optional<NodeId> keptNode(View backup, StateFiles files) throws IOException {
+        return NodeState.keptKey(files).map(key -> new NodeId(SigningRequest.idOf(key.publicKey())))
+                .filter(id -> backup.node(id).isPresent());
     }
 
     /// Returns the state of the backup, with this machine as a node.

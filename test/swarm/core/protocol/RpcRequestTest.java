@@ -27,7 +27,7 @@ class RpcRequestTest {
         ApiRequest request = ApiRequest.of("GET", "/tasks?a=1&a=2",
                 new TreeMap<>(Map.of("host", "d"))).with(new byte[] {0, -1});
         for (RpcRequest asked : List.of(
-                new RpcRequest.Join("t", "pem", Node.Availability.DRAIN, 5),
+                new RpcRequest.Join("t", "pem", Node.Availability.DRAIN, 5, true),
                 new RpcRequest.JoinRaft("t", "pem", SEAT, Node.Availability.ACTIVE, 5),
                 new RpcRequest.IssueCertificate("pem"),
                 new RpcRequest.DialBack("a:1", new NodeId("n")),
@@ -44,7 +44,7 @@ class RpcRequestTest {
                 new RpcReply.Result(ApiResponse.error(503, "no")), new RpcReply.NotLeader("a:1"),
                 new RpcReply.Joined("c", Node.Role.WORKER, "pem", "root",
                         List.of(new ManagerAddress(7, "a:1"))),
-                new RpcReply.JoinAgain(7),
+                new RpcReply.JoinAgain(7), new RpcReply.NewKeyNeeded(),
                 new RpcReply.JoinedRaft("pem", List.of(new ManagerAddress(7, "a"))),
                 new RpcReply.IssuedCertificate(Optional.empty(), Optional.of(SEAT), "pem"))) {
             byte[] frame = given.frame(Since.RELEASE);

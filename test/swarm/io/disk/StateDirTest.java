@@ -2,6 +2,7 @@ package swarm.io.disk;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +141,21 @@ class StateDirTest {
             assertTrue(Files.exists(state.path("removed/raft/log-0000000000000001")));
             state.deleteRemoved();
             assertEquals(List.of("format", "lock", "swarm.log", "tasks"), names());
+        }
+    }
+
+    @Test void keyOfARemovedNodeIsSetAsideAndStaysLocked() throws IOException {
+        try (StateDir state = StateDir.open(root)) {
+            for (String file : List.of("node.key", "locked.keys")) {
+                state.dataKey(new Random(1));
+                state.files().replace(StateDir.NODE_KEY, "-----BEGIN".getBytes());
+                state.files().lock().follow(Optional.of(new byte[32])
+                        .filter(_ -> file.equals("locked.keys")), new Random(2));
+                state.setAside();
+                assertEquals(Optional.empty(), state.files().read(StateDir.NODE_KEY));
+                assertTrue(Files.exists(state.path("removed/" + file)));
+            }
+            assertFalse(Files.exists(state.path("removed/node.key")));
         }
     }
 

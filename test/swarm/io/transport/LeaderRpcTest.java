@@ -69,7 +69,8 @@ class LeaderRpcTest {
             throw new SocketTimeoutException();
         }, Long.MAX_VALUE);
         assertThrows(SocketTimeoutException.class, () -> silent.ask(List.of("a"),
-                new RpcRequest.Join("", "", Node.Availability.ACTIVE, 0), RpcReply.Joined.class));
+                new RpcRequest.Join("", "", Node.Availability.ACTIVE, 0, false),
+                RpcReply.Joined.class));
         assertEquals(List.of("15000 0", "30000 1", "60000 2"), asked.subList(0, 3));
     }
 
