@@ -22,8 +22,13 @@ public final class TempDirectory {
         return Files.createTempDirectory(Path.of(fits ? named : "/tmp").toAbsolutePath(), prefix);
     }
 
-    /// Removes a directory and everything in it.
+    /// Removes a directory and everything in it, also the tmpfs that a daemon has left there.
     public static void remove(Path dir) throws IOException {
+        for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
+            if (mount.startsWith("swarm-secrets " + dir + "/")) {
+                CommandResult.run("umount", "-l", mount.split(" ")[1]).ok();
+            }
+        }
         try (Stream<Path> files = Files.walk(dir)) {
             List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
             for (Path file : deepestFirst) {

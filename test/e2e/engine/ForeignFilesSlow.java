@@ -29,7 +29,7 @@ class ForeignFilesSlow {
     void secretsOfAnotherUserAreSweptOnlyIfItIsTheMappedRoot(@TempDir Path dir) throws IOException {
         UUID home = UUID.nameUUIDFromBytes(dir.toString().getBytes(StandardCharsets.UTF_8));
         Path made = foreign(Files.createDirectory(dir.resolve("swarm-" + home + "~a~1")));
-        TmpfsFiles files = new TmpfsFiles(dir, dir);
+        TmpfsFiles files = new TmpfsFiles(dir, List.of(dir));
         assertEquals(List.of(), files.old(FileAccess.SAME));
         assertEquals(List.of(made), files.old(new FileAccess(OTHER, OTHER, false)));
     }

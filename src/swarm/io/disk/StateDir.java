@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 ///     raft/      log segments and snapshots
 ///     images/    the ids of images that came from other nodes
 ///     execs/     an empty file for each stream of `docker exec` that has not reached its end
+///     secrets/   the mount point of a tmpfs with the secrets and configs of containers
 ///     tasks/     files of the process engine
 ///     swarm.log, swarm.sock   of a daemon that runs in the background
 ///     node.json … agent.json   the node's own files (`files`)
@@ -42,6 +43,8 @@ import java.util.stream.Stream;
 public final class StateDir implements AutoCloseable {
     /// Directory of the process engine's tasks.
     public static final String TASKS = "tasks";
+    /// Mount point of the tmpfs for secrets and configs.
+    public static final String SECRETS = "secrets";
     /// Log file of a daemon that runs in the background.
     public static final String LOG_FILE = "swarm.log";
     /// Socket of that daemon, if it has no better place.
@@ -86,7 +89,7 @@ public final class StateDir implements AutoCloseable {
     private static final int VERSION = 1;
     /// Names that may exist before the directory is a state directory: the daemon's own files.
     private static final List<String> NOT_STATE =
-            List.of(FORMAT, FORMAT + ".tmp", LOCK, LOG_FILE, SOCKET, TASKS, NODE_KEY);
+            List.of(FORMAT, FORMAT + ".tmp", LOCK, LOG_FILE, SOCKET, TASKS, SECRETS, NODE_KEY);
     /// The files of a membership, which are deleted with it. Nothing else is ever deleted. Only
     /// release 2 wrote `led.json`.
     private static final List<String> MEMBERSHIP =

@@ -1,6 +1,7 @@
 package swarm.io.engine;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -8,31 +9,46 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall.ContainerFile;
 import swarm.io.disk.Directories;
+import swarm.io.disk.StateDir;
 
 /// Stores the secrets and configs of containers as files on a tmpfs, so that they are never written
 /// to a disk. Each container has its own directory, named after it. The directory is deleted once
 /// the container has ended, because containers are never started twice.
 ///
-/// Every user can create names on that tmpfs, but cannot replace those of others. So a directory's
+/// A container with `--ipc=host` or a mount of `/dev` can read `/dev/shm`, so that is the last
+/// choice. The first is the [PrivateTmpfs], and the second the runtime directory of the user.
+///
+/// Every user can create names in `/dev/shm`, but cannot replace those of others. So a directory's
 /// name cannot be guessed, and entries of other users are ignored.
 public final class TmpfsFiles {
-    private static final Path MEMORY = Path.of("/dev/shm");
+    /// The tmpfs that every host has.
+    public static final Path SHARED = Path.of("/dev/shm");
     /// Prefix of the directories of all engines.
     private static final String ALL = "swarm-";
     /// Separates the container's name from the rest of the directory's name. Container
     /// names cannot contain it.
     private static final String MARK = "~";
+    private static final Pattern NAMED = Pattern.compile("/" + ALL + "[0-9a-f-]+" + MARK);
+    /// Keeps the private tmpfs mounted until a new directory is on it.
+    private static final Object MOUNTS = new Object();
 
-    private final Path memory;
+    /// The mount point of the private tmpfs. It is used only if [#avoidShared] has created it.
+    private final Path mountPoint;
+    private final Path shared;
+    /// All directories that may have files, the best first.
+    private final List<Path> places;
     /// Prefix of this engine's directories.
     private final String ours;
     /// The directories of containers that are being created.
@@ -40,14 +56,96 @@ public final class TmpfsFiles {
 
     /// Creates the store of the engine whose other files are in `home`.
     public TmpfsFiles(Path home) {
-        this(home, MEMORY);
+        this(home, List.of(Path.of("/run/user/" + userId()), SHARED));
     }
 
-    /// Creates a store that keeps its directories in `memory`.
-    public TmpfsFiles(Path home, Path memory) {
-        this.memory = memory;
+    /// Creates a store that has only these directories besides the private tmpfs. The last is
+    /// shared.
+    public TmpfsFiles(Path home, List<Path> existing) {
+        mountPoint = home.toAbsolutePath().resolveSibling(StateDir.SECRETS);
+        shared = existing.getLast();
+        places = Stream.concat(Stream.of(mountPoint), existing.stream()).toList();
         ours = ALL + UUID.nameUUIDFromBytes(home.toAbsolutePath().toString()
                 .getBytes(StandardCharsets.UTF_8)) + MARK;
+    }
+
+    private static int userId() {
+        try {
+            return Directories.owner(Path.of("/proc/self/."));
+        } catch (IOException noProc) {
+            throw new UncheckedIOException(noProc);
+        }
+    }
+
+    /// Prepares the private tmpfs if this process can mount it, and moves the files that are in the
+    /// shared place. Returns false if there is no better place. No container may start meanwhile.
+    public boolean avoidShared() throws IOException {
+        if (PrivateTmpfs.canMount()) {
+            Files.createDirectories(mountPoint, Directories.OWNER_ONLY);
+        }
+        if (bestPlace().equals(shared)) {
+            return false;
+        }
+        for (Path dir : entries(shared)) {
+            if (Files.isDirectory(dir, LinkOption.NOFOLLOW_LINKS) && wasCreatedHere(dir)) {
+                move(dir);
+            }
+        }
+        return true;
+    }
+
+    /// A directory that belongs to the mapped root of an engine still has the group of its creator.
+    private static boolean wasCreatedHere(Path dir) throws IOException {
+        return Directories.isTrusted(dir)
+                || Files.getAttribute(dir, "unix:gid", LinkOption.NOFOLLOW_LINKS).equals(0);
+    }
+
+    /// Replaces a directory by a link to its copy. A running container keeps the deleted files that
+    /// it has mounted. The engine follows the link for a start or a `docker cp`.
+    private void move(Path dir) throws IOException {
+        Path copy = mountedPlace().resolve(dir.getFileName());
+        try (Stream<Path> files = Files.walk(dir)) {
+            for (Path file : files.toList()) {
+                Path target = copy.resolve(dir.relativize(file));
+                if (!Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES,
+                            StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
+                }
+            }
+        }
+        Directories.delete(dir);
+        Files.createSymbolicLink(dir, copy);
+    }
+
+    private Path bestPlace() throws IOException {
+        for (Path place : places) {
+            boolean mountable = place.equals(mountPoint) && Files.isDirectory(place)
+                    && PrivateTmpfs.canMount();
+            if (mountable || PrivateTmpfs.isTmpfs(place)) {
+                return place;
+            }
+        }
+        throw new IOException("secrets and configs are kept in memory only, and " + shared
+                + " is no tmpfs");
+    }
+
+    private Path mountedPlace() throws IOException {
+        Path place = bestPlace();
+        PrivateTmpfs.mount(place);
+        return place;
+    }
+
+    private Path createDirectory(String container) throws IOException {
+        synchronized (MOUNTS) {
+            Path dir = mountedPlace().resolve(ours + container + MARK + UUID.randomUUID());
+            making.add(dir);
+            try {
+                return Files.createDirectory(dir, Directories.OWNER_ONLY);
+            } catch (IOException refused) {
+                made(dir);
+                throw refused;
+            }
+        }
     }
 
     /// Writes a container's files below a new directory and returns the directory. Only the
@@ -55,16 +153,10 @@ public final class TmpfsFiles {
     public Path write(String container, List<ContainerFile> files, FileAccess access)
             throws IOException {
         if (files.isEmpty()) {
-            return memory;
+            return shared;
         }
-        if (!Files.isDirectory(memory) || !Files.getFileStore(memory).type().equals("tmpfs")) {
-            throw new IOException("secrets and configs are kept in memory only, and " + memory
-                    + " is no tmpfs");
-        }
-        Path dir = memory.resolve(ours + container + MARK + UUID.randomUUID());
-        making.add(dir);
+        Path dir = createDirectory(container);
         try {
-            Files.createDirectory(dir, Directories.OWNER_ONLY);
             for (ContainerFile file : files) {
                 Path path = at(dir, file);
                 Files.createDirectories(path.getParent());
@@ -88,7 +180,7 @@ public final class TmpfsFiles {
 
     /// Returns whether an engine's message is about one of these files.
     public static boolean named(String message) {
-        return message.contains(MEMORY.resolve(ALL).toString());
+        return NAMED.matcher(message).find();
     }
 
     /// Returns the path of a file below the container's directory.
@@ -102,26 +194,32 @@ public final class TmpfsFiles {
         making.remove(dir);
     }
 
-    /// Returns the directories of containers that were created and may have ended.
+    /// Returns the directories of containers that were created and may have ended, and the links
+    /// that `move` has left.
     public List<Path> old(FileAccess access) throws IOException {
         List<Path> old = new ArrayList<>();
-        if (Files.isDirectory(memory)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(memory, ours + "*")) {
-                for (Path entry : all) {
-                    if (isOurs(entry, access)) {
-                        old.add(entry);
-                    }
-                }
-            }
+        for (Path place : places) {
+            entries(place).stream().filter(entry -> isOurs(entry, access)).forEach(old::add);
         }
         old.removeAll(making);
         return old;
     }
 
+    /// Returns the entries of a place that have this engine's prefix.
+    private List<Path> entries(Path place) throws IOException {
+        List<Path> entries = new ArrayList<>();
+        if (Files.isDirectory(place)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(place, ours + "*")) {
+                all.forEach(entries::add);
+            }
+        }
+        return entries;
+    }
+
     private static boolean isOurs(Path entry, FileAccess access) {
         try {
-            return (Directories.owner(entry) == access.rootUser() || Directories.isTrusted(entry))
-                    && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS);
+            return List.of(access.rootUser(), userId(), 0).contains(Directories.owner(entry))
+                    && !Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS);
         } catch (IOException gone) {
             return false;
         }
@@ -146,6 +244,9 @@ public final class TmpfsFiles {
             try {
                 if (!needed.contains(dir.getFileName().toString().split(MARK, -1)[1])) {
                     Directories.delete(dir);
+                    synchronized (MOUNTS) {
+                        PrivateTmpfs.unmountIfEmpty(dir.getParent());
+                    }
                 }
             } catch (IOException changed) {
                 // The next sweep tries again. One directory must not fail the engine's calls.

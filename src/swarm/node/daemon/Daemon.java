@@ -1,6 +1,7 @@
 package swarm.node.daemon;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import swarm.http.HttpServer;
 import swarm.http.ServerLimits;
 import swarm.io.disk.StateDir;
+import swarm.io.engine.TmpfsFiles;
+import swarm.io.engine.docker.DockerEngine;
 import swarm.node.Lifecycle;
 import swarm.node.MemoryShortage;
 import swarm.node.SwarmNode;
@@ -73,6 +76,9 @@ public final class Daemon {
                 EngineGateway gateway =
                         EngineGateway.open(settings.engine(), settings.socket(), dir)) {
             socket.adoptGroup(gateway.engine());
+            if (DockerEngine.of(gateway.engine()).isPresent()) {
+                hideSecrets(dir);
+            }
             memory.beginLoading(new MemoryShortage(dir.files()));
             NodeContext host = new NodeContext(dir, random,
                     gateway.engine(), hostname(settings), log, this::fail);
@@ -81,6 +87,19 @@ public final class Daemon {
             }
         }
         log.info("swarm daemon stopped");
+    }
+
+    private void hideSecrets(StateDir dir) {
+        String exposed = "a container with --ipc=host or a mount of /dev can read the secrets in "
+                + TmpfsFiles.SHARED;
+        try {
+            if (!new TmpfsFiles(dir.path(StateDir.TASKS)).avoidShared()) {
+                log.info(exposed + "; run the daemon as root, or mount a tmpfs on "
+                        + dir.path(StateDir.SECRETS));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            log.warn(exposed, e);
+        }
     }
 
     /// A lack of memory must end the process before the node is closed, which may never finish.

@@ -26,7 +26,7 @@ class TmpfsFilesTest {
     TmpfsFilesTest(@TempDir Path memory, @TempDir Path other) throws IOException {
         this.memory = memory;
         this.outside = Files.createFile(other.resolve("file"));
-        this.files = new TmpfsFiles(Path.of("/var/lib/swarm"), memory);
+        this.files = new TmpfsFiles(Path.of("/var/lib/swarm"), List.of(memory));
     }
 
     private Path directory(String name) throws IOException {

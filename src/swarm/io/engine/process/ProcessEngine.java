@@ -83,7 +83,7 @@ public final class ProcessEngine implements Engine {
     private ProcessEngine(Path root, Map<String, String> environment) throws IOException {
         this.root = root;
         this.environment = environment;
-        this.files = new TmpfsFiles(root);
+        this.files = new TmpfsFiles(root, List.of(TmpfsFiles.SHARED));
         this.boot = HostBoot.id();
         watch.close();
     }
