@@ -27,9 +27,11 @@ public record SavedTasks(List<SavedTask> tasks) {
     /// Takes the place of a registry login. An engine reads it as no login: `{"withheld":true}`.
     static final String WITHHELD = "eyJ3aXRoaGVsZCI6dHJ1ZX0=";
 
-    /// Version 0.4 reads the file when a node returns to it, and refuses a field that it does not
-    /// know. So a line has only the fields of that release, and later ones are labels of the task.
+    /// Earlier versions read the file when a node returns to them, and refuse a field that they do
+    /// not know. So a line has only the fields that they write. If there are later ones, the whole
+    /// line is repeated in a label of the task.
     private static final JsonView FORMAT = JsonView.node(3);
+    private static final String WHOLE_LABEL = "swarm.whole";
     private static final String BOOT_LABEL = "swarm.boot";
     private static final String ATTEMPTS_LABEL = "swarm.attempts";
 
@@ -45,8 +47,7 @@ public record SavedTasks(List<SavedTask> tasks) {
         List<SavedTask> tasks = new ArrayList<>();
         for (String line : new String(saved, StandardCharsets.UTF_8).split("\n")) {
             if (!line.isEmpty()) {
-                Line read =
-                        RecordCodec.fromBytes(Line.class, line.getBytes(StandardCharsets.UTF_8));
+                Line read = whole(parse(line));
                 SortedMap<String, String> labels = new TreeMap<>(read.task.labels());
                 String boot = Objects.requireNonNullElse(labels.remove(BOOT_LABEL), "");
                 String attempts = Objects.requireNonNullElse(labels.remove(ATTEMPTS_LABEL), "");
@@ -56,6 +57,25 @@ public record SavedTasks(List<SavedTask> tasks) {
             }
         }
         return new SavedTasks(tasks);
+    }
+
+    private static Line parse(String line) throws JsonException {
+        return RecordCodec.fromBytes(Line.class, line.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns a line with the later fields from its label. These are dropped if an earlier version
+    /// has changed the line since, or if they are of a later version than this one.
+    private static Line whole(Line read) {
+        SortedMap<String, String> labels = new TreeMap<>(read.task.labels());
+        String label = Objects.requireNonNullElse(labels.remove(WHOLE_LABEL), "");
+        Line brief = new Line(read.task.withLabels(labels), read.status);
+        try {
+            Line whole = label.isEmpty() ? brief : parse(label);
+            return RecordCodec.toJson(whole, FORMAT).equals(RecordCodec.toJson(brief, FORMAT))
+                    ? whole : brief;
+        } catch (JsonException laterVersion) {
+            return brief;
+        }
     }
 
     /// Returns the line of one task.
@@ -69,6 +89,12 @@ public record SavedTasks(List<SavedTask> tasks) {
         if (hasLogin(task)) {
             task = task.withSpec(
                     task.spec().withContainer(task.spec().container().withRegistryAuth(WITHHELD)));
+        }
+        Line whole = new Line(task, saved.status);
+        if (RecordCodec.release(whole) > FORMAT.release()) {
+            SortedMap<String, String> withWhole = new TreeMap<>(labels);
+            withWhole.put(WHOLE_LABEL, RecordCodec.toJson(whole, JsonView.LOG).text());
+            task = task.withLabels(withWhole);
         }
         byte[] json = RecordCodec.toBytes(new Line(task, saved.status), FORMAT);
         byte[] line = Arrays.copyOf(json, json.length + 1);

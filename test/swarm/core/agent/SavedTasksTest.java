@@ -1,0 +1,68 @@
+package swarm.core.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.agent.SavedTasks.SavedTask;
+import swarm.core.model.NetworkAttachment;
+import swarm.core.model.Problem;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+
+/// The file has all fields of a task, and earlier versions can read it.
+class SavedTasksTest {
+    /// Version 0.7.0 refuses unknown fields, and writes only these.
+    private static final JsonView EARLIER = JsonView.node(3);
+    private static final String LOGIN = "c2VjcmV0";
+
+    private final Task task = onMacvlan(TestObjects.task("t1", "n1"));
+
+    /// A line as earlier versions declare it.
+    private record Line(Task task, TaskStatus status) { }
+
+    private static Task onMacvlan(Task plain) {
+        NetworkAttachment wired = new NetworkAttachment("id", List.of(), new TreeMap<>(),
+                Optional.of(TestObjects.network("wired", 1, false).spec()));
+        return plain.withSpec(plain.spec().withNetworks(List.of(wired)));
+    }
+
+    private static byte[] saved(Task task) {
+        return SavedTasks.line(new SavedTask(task, task.status(), "boot"));
+    }
+
+    @Test void newerFieldsAreReadBack() throws JsonException {
+        SavedTask saved = new SavedTask(task,
+                task.status().withAttempts(2).withProblem(Problem.Kind.ENGINE.of("why")), "boot");
+        assertEquals(List.of(saved), SavedTasks.fromBytes(SavedTasks.line(saved)).tasks());
+    }
+
+    @Test void lineHasOnlyFieldsThatEarlierVersionsKnow() throws JsonException {
+        Line line = RecordCodec.fromBytes(Line.class, saved(task));
+        assertEquals(RecordCodec.toJson(line, EARLIER), RecordCodec.toJson(line, JsonView.LOG));
+    }
+
+    @Test void changeByAnEarlierVersionCounts() throws JsonException {
+        Line line = RecordCodec.fromBytes(Line.class, saved(task));
+        TaskStatus failed = line.status().withState(task.createdAt(), TaskState.FAILED, "");
+        SavedTask read = SavedTasks.fromBytes(RecordCodec.toBytes(new Line(line.task(), failed),
+                EARLIER)).tasks().getFirst();
+        assertEquals(failed, read.status());
+        assertEquals(task.labels(), read.task().labels());
+    }
+
+    @Test void loginIsNotAmongTheNewerFields() {
+        Task withLogin = task.withSpec(
+                task.spec().withContainer(task.spec().container().withRegistryAuth(LOGIN)));
+        assertFalse(new String(saved(withLogin), StandardCharsets.UTF_8).contains(LOGIN));
+    }
+}
