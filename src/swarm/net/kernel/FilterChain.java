@@ -42,6 +42,11 @@ record FilterChain(String name, Map<String, List<FilterRule>> chains) {
         return chains.values().stream().flatMap(List::stream);
     }
 
+    /// Whether the target of a rule is a chain that has rules.
+    boolean isJump(FilterRule rule) {
+        return chains.containsKey(rule.target());
+    }
+
     /// Returns a rule, and those of the chain that it jumps to.
     Stream<FilterRule> withTarget(FilterRule rule) {
         return Stream.concat(Stream.of(rule),

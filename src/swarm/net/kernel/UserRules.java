@@ -159,7 +159,8 @@ public final class UserRules {
         boolean meantClosed = client.drops(meant);
         if (rule.matches(meant)) {
             return Optional.of(new Fault(rule, meantClosed ? "does not close" : "does not open",
-                    "iptables -I " + place + rule.forOriginalPort(meant)));
+                    createTarget(client, rule) + "iptables -I " + place
+                            + rule.forOriginalPort(meant)));
         }
         return Optional.of(new Fault(rule, meantClosed ? "opens" : "blocks",
                 "iptables -R " + place + rule.exceptOriginalPort(meant.originalPort())));
@@ -178,7 +179,14 @@ public final class UserRules {
         String commands = Stream.concat(rule.stream(), exceptions(drop, packet))
                 .map(each -> "iptables -I " + CHAIN + " " + each.forOriginalPort(packet))
                 .collect(Collectors.joining("; "));
-        return Optional.of(new Fault(rule.get(), "does not close", commands));
+        return Optional.of(new Fault(rule.get(), "does not close",
+                createTarget(inInput, rule.get()) + commands));
+    }
+
+    /// Returns the start of a command that creates the chain that a rule jumps to; empty for other
+    /// rules. At boot that chain may not exist yet: fail2ban creates its own at the first ban.
+    private static String createTarget(FilterChain chain, FilterRule rule) {
+        return chain.isJump(rule) ? "iptables -N " + rule.target() + " 2>/dev/null || true; " : "";
     }
 
     /// Returns the rules by which INPUT accepts a packet from clients that `drop` is for.

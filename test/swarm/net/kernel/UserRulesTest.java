@@ -55,7 +55,11 @@ class UserRulesTest {
     }
 
     private static void assertCorrectedBy(String rule, String rules) {
-        assertEquals("iptables -I DOCKER-USER " + rule, commandAtHost(rules, false));
+        assertCorrectedBy("", rule, rules);
+    }
+
+    private static void assertCorrectedBy(String before, String rule, String rules) {
+        assertEquals(before + "iptables -I DOCKER-USER " + rule, commandAtHost(rules, false));
         assertEquals("", commandAtHost("-A DOCKER-USER " + rule + "\n" + rules, false));
     }
 
@@ -138,11 +142,21 @@ class UserRulesTest {
                 -A INPUT -j ufw
                 -A ufw -s 203.0.113.9/32 -p tcp -m tcp --dport 8080 -j DROP
                 """ + allow);
-        assertCorrectedBy("-i eth0 -p tcp " + port + " -j f2b-web", others + """
+        String create = "iptables -N f2b-web 2>/dev/null || true; ";
+        assertCorrectedBy(create, "-i eth0 -p tcp " + port + " -j f2b-web", others + """
                 -A INPUT -p tcp -m multiport --dports 443,8080 -j f2b-web
                 -A f2b-web -s 203.0.113.9/32 -j REJECT
                 -A f2b-web -j RETURN
                 """ + allow);
+    }
+
+    /// fail2ban creates its chain at the first ban after a boot.
+    @Test void commandCreatesTheChainThatItJumpsTo() {
+        assertEquals("iptables -N f2b 2>/dev/null || true; iptables -I DOCKER-USER 1 -i eth0 -p "
+                + "tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j f2b",
+                command(problem("""
+                        -A DOCKER-USER -p tcp -m tcp --dport 8080 -j f2b
+                        -A f2b -s 203.0.113.9/32 -j REJECT""")));
     }
 
     @Test void ruleInInputForAnAddressOfTheHostIsNamed() {
