@@ -4,6 +4,7 @@
 # swarm in a temporary directory, and commands there. Without the caches everything works but starts
 # slower, so no failure here is an error.
 java=$1 lib=$2
+rm -f "$lib/daemon.aot" "$lib/swarm.aot"
 work=$(mktemp -d) || exit 0
 trap 'rm -rf "$work"' EXIT
 # After TERM the daemon would go on to write its cache.
@@ -29,3 +30,5 @@ done
 (run -Dswarm.training=true "-XX:AOTCacheOutput=$lib/swarm.aot" "$@" node ls)
 (run "$@" daemon --stop)
 wait
+# A cache is used only while it has the date of the jar.
+touch -c -r "$lib/swarm.jar" "$lib/daemon.aot" "$lib/swarm.aot"

@@ -20,8 +20,12 @@ for word; do
     daemon) flags='@DAEMON_FLAGS@' cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done
-# The class caches of `make install`. Java ignores them with another jar or JDK.
-[ -r "$cache" ] || cache=
+# A class cache has the date of the jar that it was made from. Java before 25.0.4 would run the
+# cache's classes with any jar.
+# shellcheck disable=SC3013 # POSIX has -nt and -ot since 2024
+if [ ! -r "$cache" ] || [ "$cache" -nt "$lib/swarm.jar" ] || [ "$cache" -ot "$lib/swarm.jar" ]; then
+    cache=
+fi
 # Without a locale Java garbles all text outside ASCII, such as the name of a secret's file.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
 # One heap for all threads (mallopt(3)): the daemon, also one that `init` starts, is 4 MiB smaller.

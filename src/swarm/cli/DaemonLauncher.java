@@ -168,7 +168,9 @@ final class DaemonLauncher {
         command.addAll(JvmFlags.DAEMON);
         Path program = Path.of(System.getProperty("java.class.path"));
         Path cache = program.resolveSibling("daemon.aot");
-        if (Files.isReadable(cache)) {
+        // A cache with another date was made from another jar, and Java may not notice that.
+        if (Files.isReadable(cache)
+                && Files.getLastModifiedTime(cache).equals(Files.getLastModifiedTime(program))) {
             command.addAll(List.of("-Xlog:disable", "-XX:AOTCache=" + cache));
         }
         if (Files.isRegularFile(program)) {

@@ -1,6 +1,7 @@
 package e2e.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -10,7 +11,9 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +47,14 @@ class BuildSlow {
         assertTrue(result.out().startsWith("swarm version "), result.out());
         assertTrue(Files.exists(scratch.resolve("lib/swarm/swarm.aot")));
         assertTrue(Files.exists(scratch.resolve("lib/swarm/daemon.aot")));
-        Files.copy(Path.of(JAR), scratch.resolve("lib/swarm/swarm.jar"),
-                StandardCopyOption.REPLACE_EXISTING);
-        CommandResult other = CommandResult.run(scratch + "/bin/swarm", "--version").ok();
-        assertEquals("", result.err() + other.err());
-        assertEquals(result.out(), other.out());
+        assertEquals("", result.err());
+        assertTrue(usesCache());
+        Path jar = scratch.resolve("lib/swarm/swarm.jar");
+        Instant installed = Files.getLastModifiedTime(jar).toInstant();
+        for (int days : List.of(-1, 1)) {
+            Files.setLastModifiedTime(jar, FileTime.from(installed.plus(Duration.ofDays(days))));
+            assertFalse(usesCache(), "a jar that was replaced runs with the old classes");
+        }
         assertTrue(Files.readString(scratch.resolve("lib/systemd/system/swarm.service"))
                 .contains("ExecStart=" + scratch + "/bin/swarm daemon\n"));
         make("uninstall", "PREFIX=" + scratch);
@@ -89,6 +95,12 @@ class BuildSlow {
                 + " && shellcheck .ci/run src/install/*.sh"
                 + " test/*/*.sh $(ls examples/*.sh 2>/dev/null)");
         assertEquals(0, result.status(), result.out());
+    }
+
+    /// Whether the installed launcher gives Java a class cache.
+    private boolean usesCache() throws IOException {
+        return CommandResult.run("sh", "-x", scratch + "/bin/swarm", "--version").ok().err()
+                .contains("-XX:AOTCache=");
     }
 
     private static void make(String... args) throws IOException {
