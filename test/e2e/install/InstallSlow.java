@@ -53,6 +53,7 @@ class InstallSlow {
             swarm node ls
             [ "$(systemctl show --property=StartLimitIntervalUSec --value swarm)" = 0 ]
             [ "$(systemctl show --property=OOMScoreAdjust --value swarm)" = -500 ]
+            [ "$(systemctl show --property=MemorySwapMax --value swarm)" = 0 ]
             """);
     }
 
