@@ -157,10 +157,14 @@ public final class TestCluster implements AutoCloseable {
         return net.orElseThrow();
     }
 
-    /// Makes a daemon join through the first manager.
+    /// Makes a daemon join through the first manager. A node that was removed gets a new id.
     public CommandResult join(int node, String token) throws IOException {
-        return nodes.get(node).swarm("join", "--token", token, "--advertise-addr",
+        CommandResult result = nodes.get(node).swarm("join", "--token", token, "--advertise-addr",
                 addresses.get(node), "--listen-addr", addresses.get(node), addresses.getFirst());
+        if (result.status() == 0) {
+            ids.set(node, info(nodes.get(node)).str("NodeID"));
+        }
+        return result;
     }
 
     public int managers() {
