@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -24,7 +25,7 @@ import swarm.core.raft.RaftLogTest;
 
 /// Tests one planted bug from inside its class loader and reports what detected it. A test is one
 /// of the worlds, from seed 1 on (for raft also its unit tests afterwards), the search of a slot's
-/// states, or one test class.
+/// states, one test class, or one method as `CLASS#METHOD`.
 public final class MutantRunner {
     /// The test of all mutants that do not name another one.
     static final String RAFT = "raft";
@@ -64,7 +65,9 @@ public final class MutantRunner {
             case MAINTENANCE -> firstSeed(MAINTENANCE_SEEDS, MaintenanceWorld::run).lines()
                     .findFirst().orElse("");
             case SITE -> (String) CountingLoader.call(MutantRunner.class, "firstSite");
-            default -> failedTests(Class.forName(test));
+            default -> test.contains("#")
+                    ? failedTests(List.of(DiscoverySelectors.selectMethod(test)))
+                    : failedTests(Class.forName(test));
         };
     }
 
@@ -88,9 +91,12 @@ public final class MutantRunner {
     }
 
     private static String failedTests(Class<?>... classes) {
-        LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(Arrays.stream(classes).map(DiscoverySelectors::selectClass).toList())
-                .build();
+        return failedTests(Arrays.stream(classes).map(DiscoverySelectors::selectClass).toList());
+    }
+
+    private static String failedTests(List<? extends DiscoverySelector> tests) {
+        LauncherDiscoveryRequest request =
+                LauncherDiscoveryRequestBuilder.request().selectors(tests).build();
         List<String> failed = new ArrayList<>();
         LauncherFactory.create().execute(request, new TestExecutionListener() {
             @Override public void executionFinished(TestIdentifier test,

@@ -5,8 +5,11 @@ import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,9 +23,13 @@ import run.Argument;
 /// the sources, compiles it, and runs its test. A bug that survives is a gap in the tests. A bug
 /// whose lines are no longer in the sources is an error, even if it was not selected.
 ///
-/// The mutated classes have a class loader of their own, which is searched before the others.
+/// The mutated classes have a class loader of their own, which is searched before the others. The
+/// daemons that a test starts run a copy of the jar with these classes.
 public final class Mutants {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    private static final String JAR_PROPERTY = "swarm.jar";
+    private static final String JAR = System.getProperty(JAR_PROPERTY);
 
     private static final String DETECTED_BY = "by ";
 
@@ -78,6 +85,7 @@ public final class Mutants {
         for (Mutant mutant : mutants) {
             Path classes = Files.createTempDirectory(work, "classes");
             compile(plant(mutant), classes);
+            System.setProperty(JAR_PROPERTY, jarWith(classes).toString());
             for (String test : mutant.tests) {
                 String failure = firstFailure(test, classes);
                 survivors += failure.isEmpty() ? 1 : 0;
@@ -87,6 +95,20 @@ public final class Mutants {
         }
         System.out.println(survivors == 0 ? "all caught" : survivors + " SURVIVE");
         return survivors;
+    }
+
+    private static Path jarWith(Path classes) throws IOException {
+        Path jar = Files.copy(Path.of(JAR), classes.resolveSibling("swarm.jar"),
+                StandardCopyOption.REPLACE_EXISTING);
+        try (FileSystem content = FileSystems.newFileSystem(jar);
+                Stream<Path> files = Files.walk(classes)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path entry = content.getPath("/" + classes.relativize(file));
+                Files.createDirectories(entry.getParent());
+                Files.copy(file, entry, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        return jar;
     }
 
     private static String firstFailure(String test, Path classes) throws Exception {

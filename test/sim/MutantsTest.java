@@ -19,8 +19,9 @@ class MutantsTest {
         assertFalse(all.isEmpty());
         for (Mutants.Mutant each : all) {
             for (String test : each.tests()) {
-                assertTrue(!test.contains(".")
-                        || Files.exists(tests.resolve(test.replace('.', '/') + ".java")), test);
+                Path file = tests.resolve(test.split("#")[0].replace('.', '/') + ".java");
+                assertTrue(!test.contains(".") || Files.readString(file)
+                        .contains(test.replaceFirst(".*[.#]", " ")), test);
             }
         }
     }
