@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// The root certificate is replaced while the swarm runs. Every node gets a certificate from the
@@ -39,7 +40,7 @@ class CaSlow {
         }
     }
 
-    /// The steps are the example in swarm-security(7).
+    /// The steps are the examples in swarm-security(7).
     @Test
     void workerLearnsNoKeysAndTheStepsAfterALossReplaceThem() throws IOException {
         String page = Files.readString(
@@ -56,7 +57,11 @@ class CaSlow {
             }
             List<String> lostTokens = List.of(cluster.token("worker"), cluster.token("manager"));
             String lostRoot = manager.swarm("ca").ok().text();
-            manager.shell(Document.plain(page.split("\n\\.E[XE]\n")[1])).ok();
+            String[] examples = page.split("\n\\.E[XE]\n");
+            manager.shell(onTheManager(Document.plain(examples[1]), cluster)).ok();
+            manager.shell(Document.plain(examples[3])).ok();
+            assertEquals(Set.of(manager.nodeId(), cluster.id(1)), cluster.states(0).keySet());
+            assertNotEquals(cluster.id(0), manager.nodeId(), "the id follows from the lost key");
             String root = manager.swarm("ca").ok().text();
             assertNotEquals(lostRoot, root);
             Lab.await("the worker trusts only the new root", () ->
@@ -67,6 +72,15 @@ class CaSlow {
             }
             cluster.join(1, cluster.token("worker")).ok();
         }
+    }
+
+    /// Returns the steps for the only manager with its paths, its address and a passphrase.
+    private static String onTheManager(String steps, TestCluster cluster) {
+        Lab manager = cluster.node(0);
+        return "cd " + manager.dir() + "\n" + steps.replace("/var/lib/swarm", "" + manager.state())
+                .replace("swarm backup", "printf pass | swarm backup")
+                .replace("swarm restore", "printf pass | swarm restore --advertise-addr "
+                        + cluster.address(0) + " --listen-addr " + cluster.address(0));
     }
 
     /// Verifies with `openssl` a node's certificate against the root that the node trusts.

@@ -3,6 +3,7 @@ package swarm.io.disk;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -54,6 +55,19 @@ class BackupTest {
         file[30] ^= 1;
         assertEquals("f is damaged at byte 0: the header's checksum does not match",
                 refusal(file, "päss"));
+    }
+
+    /// Anybody can compute the checksums, so only the cipher's tag finds this change.
+    @Test void changedFileWithRightChecksumsIsRefused() throws IOException {
+        byte[] file = written();
+        int header = FileHeader.BYTES;
+        int body = header + RecordHeader.HEADER_BYTES;
+        int bodyBytes = RecordHeader.at(file, header).orElseThrow().bytes() - (body - header);
+        file[file.length / 2] ^= 1;
+        ByteBuffer.wrap(file).putInt(header + 20, RecordHeader.crc(file, body, bodyBytes))
+                .putInt(header + 28, RecordHeader.crc(file, header, 28));
+        assertTrue(RecordHeader.at(file, header).orElseThrow().intact(file, header));
+        assertTrue(refusal(file, "päss").startsWith("f is damaged at byte 64: "));
     }
 
     @Test void fileOfAnotherVersionIsRefused() throws IOException {

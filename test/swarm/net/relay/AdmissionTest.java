@@ -24,10 +24,24 @@ class AdmissionTest {
                 .putInt(tunnel << 8).array();
     }
 
+    private static NetworkEndpoint endpoint(int node) {
+        return new NetworkEndpoint(new TaskId("t"), "10.0.1.9", new NodeId("n" + node), "",
+                List.of(), List.of(), "", List.of(), true, false, false);
+    }
+
     private static NetworkTable table(Network network, int node) {
-        return NetworkTable.of(network, List.of(new NetworkEndpoint(new TaskId("t"), "10.0.1.9",
-                new NodeId("n" + node), "", List.of(), List.of(), "", List.of(), true, false,
-                false)));
+        return NetworkTable.of(network, List.of(endpoint(node)));
+    }
+
+    @Test void packetsOfAnEncryptedNetworkLeaveOnlyThroughTheRelay() {
+        TreeMap<NodeId, Peer> peers = new TreeMap<>();
+        Stream.of(1, 2).map(number -> TestObjects.peer(number, false))
+                .forEach(peer -> peers.put(peer.node(), peer));
+        Network network = TestObjects.encrypted(TestObjects.network("back", 2, false));
+        RouteTables tables = new RouteTables(new NodeId("n1"), 4_789, true, peers,
+                Optional.empty(), List.of(table(network, 2)));
+        assertEquals(Optional.of("241.0.0.2"), tables.way(network, endpoint(2)));
+        assertEquals(Optional.empty(), tables.way(network, endpoint(3)), "an unknown node");
     }
 
     @Test void nodeSendsOnlyIntoTheNetworksOfItsContainers() {
