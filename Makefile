@@ -123,7 +123,7 @@ leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or f
 	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
 
 mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
-	@$(SIMULATOR) sim.Mutants '$(NAME)'
+	@$(APART) $(SIMULATOR) sim.Mutants '$(NAME)'
 
 bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
 	@$(APART) $(ON_PATH) -XX:MaxRAMPercentage=40 -Dbench.form='$(FORM)' -Dbench.n='$(N)' \

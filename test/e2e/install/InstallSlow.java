@@ -53,12 +53,15 @@ class InstallSlow {
             swarm node ls
             [ "$(systemctl show --property=StartLimitIntervalUSec --value swarm)" = 0 ]
             [ "$(systemctl show --property=OOMScoreAdjust --value swarm)" = -500 ]
+            [ "$(systemctl show --property=MemorySwapMax --value swarm)" = 0 ]
             """);
     }
 
     @Test
     void daemonTakesDockersSocketAndGivesItBack() throws IOException {
         run(DOCKER + """
+            : 'the unit lets the daemon mount a tmpfs that the engine sees'
+            [ -d /var/lib/swarm/secrets ]
             engine=$(systemctl show --property=MainPID --value docker)
             swarm docker-socket on
             docker swarm init --advertise-addr 127.0.0.1
