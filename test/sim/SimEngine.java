@@ -25,7 +25,7 @@ import swarm.core.model.Resources;
 /// decides what it does: `run` (forever), `exit N MS`, `stubborn` (ignores the stop signal),
 /// `sick MS` (becomes unhealthy), `well MS` (becomes healthy), `broken` (cannot be started).
 /// With `polite` as its last word it exits with 0 when it is asked to stop. The image `missing`
-/// cannot be pulled. `greedy N MS` exits for lack of memory.
+/// cannot be pulled. `greedy N MS` exits for lack of memory. `stubborn` may follow the others.
 ///
 /// The engine survives the agent, and counts what oracles need. Owned by one thread.
 public final class SimEngine {
@@ -480,7 +480,7 @@ public final class SimEngine {
 
     private void stop(int callerLife, long callId, EngineCall.Stop stop, long now) {
         SimContainer container = byNameOrId(stop.container()).orElseThrow();
-        boolean stubborn = container.request.spec().args().getFirst().equals("stubborn");
+        boolean stubborn = container.request.spec().args().contains("stubborn");
         long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
                 : 1 + random.nextLong(50);
         container.stopping = true;

@@ -10,6 +10,7 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -112,6 +113,7 @@ final class TaskMachine {
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
         run.onRecorded(state());
+        run.onHealthRecorded(status);
         run.onRestored(task);
     }
 
@@ -134,6 +136,10 @@ final class TaskMachine {
         while (moved) {
             moved = !forgotten
                     && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
+        }
+        if (state() == TaskState.RUNNING && run.unhealthy() && !forgotten) {
+            explain(status.withProblem(
+                    Problem.Kind.UNHEALTHY.of("the container is unhealthy, and is being stopped")));
         }
         if (awaitsUnreportedChange()) {
             pollAt = Math.min(pollAt, now + POLL_MS);
@@ -177,7 +183,7 @@ final class TaskMachine {
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
             case EngineAnswer.Created created -> observed.onCreated(created.containerId());
             case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> explain(waits.message());
+            case EngineAnswer.InProgress waits -> explain(status.withErr(waits.message()));
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
                     EngineAnswer.Volumes _ -> { }
         }
@@ -355,6 +361,9 @@ final class TaskMachine {
         if (assigned.status().run() > status().run()) {
             status = assigned.status();
             observed.markStale();
+        }
+        if (assigned.status().run() == status().run()) {
+            run.onHealthRecorded(assigned.status());
         }
     }
 
@@ -578,9 +587,8 @@ final class TaskMachine {
         moves.add(next);
     }
 
-    /// Reports what the task waits for.
-    private void explain(String err) {
-        TaskStatus next = status.withErr(err);
+    /// Reports a status with the present state, if it adds to the last one.
+    private void explain(TaskStatus next) {
         if (next.explains(status)) {
             status = next;
             moves.add(next);

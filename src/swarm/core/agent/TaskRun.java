@@ -127,6 +127,12 @@ final class TaskRun {
         }
     }
 
+    /// Takes a status of this run that was saved or stored. A task that has lost its clients as
+    /// unhealthy does not get them back, so it must end even if its container has recovered.
+    void onHealthRecorded(TaskStatus status) {
+        unhealthy |= status.isUnhealthy();
+    }
+
     void onImagePresent() {
         hasImage = true;
     }

@@ -140,10 +140,16 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
         return run > other.run || run == other.run && state.after(other.state);
     }
 
-    /// Whether this says something else than the other of what a task waits for that is being
-    /// prepared.
+    /// Whether this adds to another status of the same run and state: a task that is being prepared
+    /// waits for something else, or a running task has become unhealthy.
     public boolean explains(TaskStatus other) {
-        return run == other.run && state == TaskState.PREPARING && other.state == state
-                && !err.equals(other.err);
+        boolean waitsForOther = state == TaskState.PREPARING && !err.equals(other.err);
+        boolean becameUnhealthy = isUnhealthy() && !other.isUnhealthy();
+        return run == other.run && state == other.state && (waitsForOther || becameUnhealthy);
+    }
+
+    /// Whether the container still runs, and is being stopped because its health check has failed.
+    public boolean isUnhealthy() {
+        return problem.filter(known -> known.is(Problem.Kind.UNHEALTHY)).isPresent();
     }
 }

@@ -5,12 +5,11 @@ import java.util.TreeMap;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskState;
 import swarm.runtime.Invariant;
 
 /// The tasks that new clients are routed to, by published ports and on networks, as committed:
-/// tasks that are running and should keep running. Health needs no separate check, because a task
-/// is RUNNING only once it is healthy, and fails when it becomes unhealthy.
+/// tasks that are running and should keep running. A task is RUNNING only once it is healthy. If it
+/// becomes unhealthy, it stays RUNNING until its container has stopped, but no longer serves.
 ///
 /// A task on a node that is down serves only while its service has no task on a node that is up.
 /// Often just the node's daemon is away, and a client has nothing to lose by trying.
@@ -61,7 +60,7 @@ final class ServingTasks {
 
     private static boolean mayServe(PlacedTask placed) {
         Task task = placed.task();
-        return task.state() == TaskState.RUNNING && !task.shouldStop() && hasClients(task)
+        return task.serves() && !task.status().isUnhealthy() && hasClients(task)
                 && !placed.node().left();
     }
 

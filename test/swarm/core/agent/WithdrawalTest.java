@@ -1,6 +1,7 @@
 package swarm.core.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
@@ -9,13 +10,18 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sim.SimContainer;
+import sim.SimEngine;
 import sim.TestObjects;
 import sim.worlds.AgentWorld;
+import swarm.core.engine.Container;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 
@@ -37,7 +43,11 @@ class WithdrawalTest {
     }
 
     private static Change create(String task, String node, String address) {
-        return new Change.Create(TestObjects.task(task, node, "run").withNetworks(List.of(
+        return create(TestObjects.task(task, node, "run"), address);
+    }
+
+    private static Change create(Task task, String address) {
+        return new Change.Create(task.withNetworks(List.of(
                 new TaskNetwork(TestObjects.network("front", 1, false), List.of(address)))));
     }
 
@@ -50,6 +60,49 @@ class WithdrawalTest {
         assertEquals(1, AgentWorld.runningContainers(world.host("n1")).size(), "too early");
         world.run(latestMs - earliestMs);
         assertTrue(AgentWorld.runningContainers(world.host("n1")).isEmpty(), "too late");
+    }
+
+    /// Returns whether n2 was last told to send clients to the task.
+    private boolean isRouted(String task) {
+        return other.received().stream().filter(AgentMessage.Networks.class::isInstance)
+                .flatMap(message -> ((AgentMessage.Networks) message).networks().stream())
+                .flatMap(network -> network.endpoints().stream())
+                .filter(endpoint -> endpoint.task().text().equals(task)).toList().getLast()
+                .running();
+    }
+
+    /// Starts a task that ignores its stop signal, and has its next probe fail.
+    private SimContainer becomeUnhealthy() {
+        world.change(List.of(
+                create(TestObjects.task("t3", "n1", "well", "100", "stubborn"), "10.0.1.13/24")));
+        world.run(3_000);
+        assertTrue(isRouted("t3"));
+        SimEngine engine = world.host("n1").engine();
+        SimContainer container = engine.byNameOrId("web.1.t3").orElseThrow();
+        container.health = Optional.of(Container.Health.UNHEALTHY);
+        engine.pause("web.1.t3", false);
+        return container;
+    }
+
+    @Test
+    void unhealthyTaskLosesItsClientsBeforeItHasStopped() {
+        SimContainer container = becomeUnhealthy();
+        world.run(500);
+        assertTrue(container.stopping);
+        assertFalse(isRouted("t3"));
+        assertEquals(TaskState.RUNNING, world.task("t3").state(), "no second writer starts");
+    }
+
+    @Test
+    void taskWithoutClientsEndsAsUnhealthyThoughItRecoversWhileItsDaemonRestarts() {
+        SimContainer container = becomeUnhealthy();
+        world.run(500);
+        world.killAgent(world.host("n1"));
+        container.health = Optional.of(Container.Health.HEALTHY);
+        world.startAgent(world.host("n1"));
+        world.run(15_000);
+        assertEquals("task: non-zero exit (137): dockerexec: unhealthy container",
+                world.task("t3").status().err());
     }
 
     @Test

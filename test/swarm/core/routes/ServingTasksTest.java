@@ -14,6 +14,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Phrases;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
@@ -83,6 +84,13 @@ class ServingTasksTest extends DispatcherFixture {
                 byName.add(endpoint.task().text());
             }
         });
+    }
+
+    @Test
+    void unhealthyTaskLeavesNamesAndPortsWhileItIsStillRunning() {
+        change(new Change.Update(task("t2").withStatus(
+                task("t2").status().withProblem(Problem.Kind.UNHEALTHY.of("sick")))));
+        assertServing();
     }
 
     @Test
