@@ -61,6 +61,7 @@ public final class Agent {
     private final TaskMachines machines = new TaskMachines(calls, held);
     private final SavedLines lines = new SavedLines(machines);
     private final EarlierVersions versions = new EarlierVersions();
+    private final FailedPulls failedPulls = new FailedPulls();
 
     /// True once this session has brought the full set of assignments. Nothing is removed before
     /// that.
@@ -363,6 +364,7 @@ public final class Agent {
             long now, Instant wallClock, List<AgentOutput> out) {
         EngineAnswer answer = callFinished.answer();
         watch.onAnswer(answer, now);
+        failedPulls.onAnswer(ended.call(), answer, now);
         switch (ended.caller()) {
             case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
             case PendingCalls.Caller.OfVolumes _ -> volumes.onAnswer(answer, now);
@@ -482,7 +484,10 @@ public final class Agent {
         machine.advance(now, wallClock, alone, watch.platform(), held);
         writers.observe(machine);
         routes.prepare(machine.task(), machine.starting());
-        machine.nextCall(now).filter(call -> calls.room(call) && !mustWait(machine, call))
+        Optional<EngineCall> next = machine.nextCall(now);
+        Optional<String> delay = next.flatMap(call -> failedPulls.delay(call, now));
+        delay.ifPresent(machine::explainWait);
+        next.filter(call -> delay.isEmpty() && calls.room(call) && !mustWait(machine, call))
                 .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)
                 .ifPresent(call -> machine.onCallStarted(calls.start(
                         new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
@@ -527,7 +532,7 @@ public final class Agent {
         next = Math.min(next, alone ? NEVER : session.aloneAt());
         next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
-        next = Math.min(next, volumes.deadline());
+        next = Math.min(next, Math.min(volumes.deadline(), failedPulls.deadline(now)));
         return Math.min(next, machines.deadline(now, alone));
     }
 }

@@ -183,7 +183,7 @@ final class TaskMachine {
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
             case EngineAnswer.Created created -> observed.onCreated(created.containerId());
             case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> explain(status.withErr(waits.message()));
+            case EngineAnswer.InProgress waits -> explainWait(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
                     EngineAnswer.Volumes _ -> { }
         }
@@ -585,6 +585,11 @@ final class TaskMachine {
                 id(), status.run(), state(), next.run(), next.state());
         status = next;
         moves.add(next);
+    }
+
+    /// Reports what a task that is being prepared waits for.
+    void explainWait(String why) {
+        explain(status.withErr(why));
     }
 
     /// Reports a status with the present state, if it adds to the last one.
