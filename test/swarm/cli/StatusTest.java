@@ -453,6 +453,32 @@ class StatusTest {
     }
 
     @Test
+    void jsonHasEachProblemOfEachNodeWithItsSubject() throws JsonException {
+        have(5, 2);
+        lose(4, "down", "heartbeat failure");
+        lose(5, "down", "heartbeat failure");
+        for (int at : List.of(5, 6)) {
+            type(nodes, at, Problem.Kind.PORTS.of("no port"), Problem.Kind.TUNNEL.of("no tunnel"));
+        }
+        script("", "");
+        assertEquals(0, world.run("status", "--format", "json"));
+        List<Json.Obj> problems = Json.parse(world.out.toString().getBytes(StandardCharsets.UTF_8))
+                .asObj().arr("Problems").stream().map(Json::asObj).toList();
+        assertEquals(List.of("manager_unreachable node4", "manager_unreachable node5",
+                "ports node6", "tunnel node6", "ports node7", "tunnel node7"), problems.stream()
+                .map(problem -> problem.str("Kind") + " " + problem.str("Subject")).toList());
+        assertEquals("node7 is ready: no tunnel", problems.getLast().str("Cause"));
+    }
+
+    @Test
+    void adviceDoesNotHideAnotherProblemOfItsNodeFromTheCheck() {
+        have(1, 1);
+        type(nodes, 1, Problem.Kind.FLAPPING.of("was down"), Problem.Kind.PORTS.of("no port"));
+        script("", "");
+        assertEquals(1, world.run("status", "--check"));
+    }
+
+    @Test
     void daemonWhoseCertificateIsRejectedIsNotToBeStarted() {
         have(3, 1);
         lose(3, "down", "heartbeat failure");

@@ -56,7 +56,8 @@ public final class StatusCommand {
             return;
         }
         context.print(text(args, state, args.isSet("check") ? CHECK_ROWS : rows));
-        if (args.isSet("check") && !StatusProblems.of(state).stream().allMatch(Problem::advice)) {
+        if (args.isSet("check")
+                && !StatusProblems.separately(state).stream().allMatch(Problem::advice)) {
             throw CommandException.silent(1);
         }
     }

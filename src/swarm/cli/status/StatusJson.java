@@ -3,6 +3,7 @@ package swarm.cli.status;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// `swarm status --format json`: what [StatusScreen] shows, with no list or name cut short.
@@ -14,9 +15,7 @@ final class StatusJson {
         Map<String, Long> running = state.runningByNode();
         return Json.obj().with("NodeID", state.info().obj("Swarm").str("NodeID"))
                 .with("Manager", state.isManager())
-                .with("Problems", list(StatusProblems.of(state), problem -> Json.obj()
-                        .with("Kind", problem.kind()).with("Cause", problem.cause().strip())
-                        .with("Remedy", problem.remedy())))
+                .with("Problems", list(StatusProblems.separately(state), StatusJson::problem))
                 .with("Nodes", list(state.nodes(), node ->
                         node(node, running.getOrDefault(node.str("ID"), 0L))))
                 .with("Services", list(state.services(), StatusJson::service));
@@ -24,6 +23,12 @@ final class StatusJson {
 
     private static <T> Json list(List<T> items, Function<T, Json> json) {
         return new Json.Arr(items.stream().map(json).toList());
+    }
+
+    private static Json problem(Problem problem) {
+        Json.Obj json = Json.obj().with("Kind", problem.kind())
+                .with("Cause", problem.cause().strip()).with("Remedy", problem.remedy());
+        return problem.subject().isEmpty() ? json : json.with("Subject", problem.subject());
     }
 
     private static Json node(Json.Obj node, long tasks) {

@@ -15,8 +15,9 @@ import swarm.json.Json;
 /// Finds what is wrong in a swarm and what to do about it: first the managers, without which
 /// nothing can be changed, then the other nodes, then the services. Mere advice comes last.
 ///
-/// Nodes with the same problem are reported together. A service is reported once, with the waits
-/// of its missing replicas, or else with its latest failure.
+/// For people, nodes with the same problems are reported together. For programs, each problem of
+/// each node is reported separately. A service is reported once, with the waits of its missing
+/// replicas, or else with its latest failure.
 final class StatusProblems {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
@@ -31,14 +32,26 @@ final class StatusProblems {
             Comparator.comparing(StatusProblems::changedAt);
 
     private final SwarmState state;
+    private final boolean separate;
     private final ArrayList<Problem> problems = new ArrayList<>();
 
-    private StatusProblems(SwarmState state) {
+    private StatusProblems(SwarmState state, boolean separate) {
         this.state = state;
+        this.separate = separate;
     }
 
+    /// Returns the problems for people.
     static List<Problem> of(SwarmState state) {
-        StatusProblems found = new StatusProblems(state);
+        return find(state, false);
+    }
+
+    /// Returns the problems for programs: each has one kind, and at most one node as its subject.
+    static List<Problem> separately(SwarmState state) {
+        return find(state, true);
+    }
+
+    private static List<Problem> find(SwarmState state, boolean separate) {
+        StatusProblems found = new StatusProblems(state, separate);
         found.checkManagers();
         found.checkNodes();
         TreeMap<String, String> names = new TreeMap<>();
@@ -67,14 +80,10 @@ final class StatusProblems {
         state.problems().stream().filter(problem -> !problem.is(Kind.EVEN_MANAGERS))
                 .forEach(this::addOnce);
         if (!lost.isEmpty() && (led || !Kind.NO_LEADER.isIn(state.problems()))) {
-            Optional<String> stopped = lost.stream().filter(node -> !isRejected(node)).findFirst()
-                    .map(SwarmState::hostname);
-            Problem problem = Kind.MANAGER_UNREACHABLE.about(stopped.orElse(""), lost.size()
-                    + " of " + managers.size() + " managers " + (lost.size() == 1 ? "is" : "are")
-                    + " unreachable: " + names(lost, ", ") + ". " + (spare > 0
-                    ? "The swarm survives the loss of " + spare + " more."
+            addUnreachable(lost, lost.size() + " of " + managers.size() + " managers "
+                    + (lost.size() == 1 ? "is" : "are") + " unreachable: " + names(lost, ", ")
+                    + ". " + (spare > 0 ? "The swarm survives the loss of " + spare + " more."
                     : "The swarm stops if another one fails."));
-            problems.add(stopped.isPresent() ? problem : problem.withRemedy(""));
         } else if (managers.size() == 1 && ready.size() == PROMOTED) {
             problems.add(Kind.ONLY_MANAGER.of(names(managers, "") + " is the only manager. The "
                     + "swarm stops if it fails.")
@@ -84,6 +93,16 @@ final class StatusProblems {
         // The warning about an even number adds nothing once a manager is lost.
         state.problems().stream().filter(problem -> problem.is(Kind.EVEN_MANAGERS)
                 && lost.isEmpty()).forEach(this::addOnce);
+    }
+
+    /// A manager that is rejected has another problem, with the remedy.
+    private void addUnreachable(List<Json.Obj> lost, String cause) {
+        List<Json.Obj> stoppedFirst =
+                lost.stream().sorted(Comparator.comparing(this::isRejected)).toList();
+        for (Json.Obj node : separate ? lost : stoppedFirst.subList(0, 1)) {
+            Problem problem = Kind.MANAGER_UNREACHABLE.about(SwarmState.hostname(node), cause);
+            problems.add(isRejected(node) ? problem.withRemedy("") : problem);
+        }
     }
 
     /// Adds a problem of `/info`, unless its text will be shown for its node.
@@ -107,26 +126,48 @@ final class StatusProblems {
     private void checkNodes() {
         TreeMap<String, List<Json.Obj>> alike = new TreeMap<>();
         for (Json.Obj node : state.nodes()) {
-            String condition = node.obj("Status").str("State");
-            String causes = Problem.causes(ReportedProblems.ofNode(node));
-            if (!(condition.equals("ready") && causes.isEmpty()) && !isUnreachable(node)
-                    && !isRejected(node)) {
-                alike.computeIfAbsent(condition + (causes.isEmpty() ? "" : ": " + causes),
-                        _ -> new ArrayList<>()).add(node);
+            String condition = condition(node, ReportedProblems.ofNode(node));
+            if (!condition.equals("ready") && !isUnreachable(node) && !isRejected(node)) {
+                alike.computeIfAbsent(condition, _ -> new ArrayList<>()).add(node);
             }
         }
-        alike.forEach((what, nodes) -> {
-            List<Problem> first = ReportedProblems.ofNode(nodes.getFirst());
-            String verb = nodes.size() == 1 ? " is " : " are ";
-            List<String> remedies = first.stream().map(Problem::remedy)
-                    .filter(remedy -> !remedy.isEmpty())
-                    .map(remedy -> unambiguous(remedy, nodes.getFirst())).toList();
-            boolean hasRemedy = !remedies.isEmpty() || what.contains("; run `");
-            String kind = (first.isEmpty() ? Kind.NODE_DOWN.of("") : first.getFirst()).kind();
-            problems.add(new Problem(kind, "", names(nodes, ", ") + (Kind.NODE_LEFT.isIn(first)
-                    ? " left the swarm, but" + verb + "still listed." : verb + what),
-                    hasRemedy ? String.join(" ", remedies) : CHECK));
-        });
+        for (List<Json.Obj> nodes : alike.values()) {
+            if (separate) {
+                nodes.forEach(this::addSeparately);
+            } else {
+                problems.add(ofNodes(nodes, ReportedProblems.ofNode(nodes.getFirst())));
+            }
+        }
+    }
+
+    private void addSeparately(Json.Obj node) {
+        List<Problem> reported = ReportedProblems.ofNode(node);
+        if (reported.isEmpty()) {
+            problems.add(ofNodes(List.of(node), reported));
+        }
+        reported.forEach(problem -> problems.add(ofNodes(List.of(node), List.of(problem))));
+    }
+
+    /// Returns the node's state, followed by the causes of these problems.
+    private static String condition(Json.Obj node, List<Problem> reported) {
+        String causes = Problem.causes(reported);
+        return node.obj("Status").str("State") + (causes.isEmpty() ? "" : ": " + causes);
+    }
+
+    /// Joins the problems that all these nodes report. The result has the first kind and node.
+    private Problem ofNodes(List<Json.Obj> nodes, List<Problem> reported) {
+        Json.Obj first = nodes.getFirst();
+        String condition = condition(first, reported);
+        String verb = nodes.size() == 1 ? " is " : " are ";
+        String cause = names(nodes, ", ") + (Kind.NODE_LEFT.isIn(reported)
+                ? " left the swarm, but" + verb + "still listed." : verb + condition);
+        List<String> remedies = reported.stream().map(Problem::remedy)
+                .filter(remedy -> !remedy.isEmpty())
+                .map(remedy -> unambiguous(remedy, first)).toList();
+        boolean hasRemedy = !remedies.isEmpty() || condition.contains("; run `");
+        String kind = (reported.isEmpty() ? Kind.NODE_DOWN.of("") : reported.getFirst()).kind();
+        return new Problem(kind, SwarmState.hostname(first), cause,
+                hasRemedy ? String.join(" ", remedies) : CHECK);
     }
 
     /// Returns a remedy whose command ends with a word that means only this node.
@@ -260,8 +301,8 @@ final class StatusProblems {
         }
         for (List<Json.Obj> alike : byNode.values()) {
             Problem first = ReportedProblems.ofTask(service, alike.getFirst(), kind).orElseThrow();
-            problems.add(kind.of(slots(service, alike) + link + first.cause() + ".")
-                    .withRemedy(first.remedy()));
+            problems.add(new Problem(first.kind(), first.subject(),
+                    slots(service, alike) + link + first.cause() + ".", first.remedy()));
         }
         return !byNode.isEmpty();
     }
