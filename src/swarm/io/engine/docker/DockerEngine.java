@@ -267,6 +267,10 @@ public final class DockerEngine implements Engine {
     }
 
     private EngineAnswer create(EngineCall.ContainerRequest request) throws IOException {
+        Optional<EngineAnswer> tooOld = IgnoredOptions.refusal(api, request.spec().mounts());
+        if (tooOld.isPresent()) {
+            return tooOld.get();
+        }
         for (EngineCall.Endpoint attached : request.networks()) {
             Optional<EngineAnswer.Failed> failed = networks.ensure(attached.network());
             if (failed.isPresent()) {
