@@ -122,6 +122,20 @@ class ImageStoresSlow {
         service(CLASSIC, "rm app");
     }
 
+    /// The engine drops the published port of a container in the host's network.
+    @Test
+    void statusWarnsOfAMissedVolumeAndADroppedSettingWithoutFailing() throws IOException {
+        sh(CLASSIC, "printf 'FROM busybox:lab\\nVOLUME /data' | docker build -t db -");
+        create(CLASSIC, "db", "--mount source=rows,target=/date --network host "
+                + "--publish mode=host,target=80 db");
+        Lab.await("all tasks run", () -> service(CLASSIC, "ls -f name=db").out().contains("3/3"));
+        String status = NODES.get(CLASSIC).swarm("status", "--check", "--format", "json").ok().out();
+        assertTrue(status.contains("(and 2 more): a volume is mounted at /date, but none at the "
+                + "image's VOLUME /data,"), status);
+        assertTrue(status.contains("the engine warns: Published ports are discarded"), status);
+        service(CLASSIC, "rm db");
+    }
+
     private static String deploy(int node, String image) throws IOException {
         Path file = Files.writeString(ENGINES.get(node).resolve("stack.yml"), """
                 version: "3.8"

@@ -181,7 +181,7 @@ final class TaskMachine {
         switch (answer) {
             case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
-            case EngineAnswer.Created created -> observed.onCreated(created.containerId());
+            case EngineAnswer.Created created -> onCreated(made, created);
             case EngineAnswer.Done _ -> onDone(made);
             case EngineAnswer.InProgress waits -> explainWait(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
@@ -189,6 +189,13 @@ final class TaskMachine {
         }
         if (!(answer instanceof EngineAnswer.Failed)) {
             backoff.succeeded();
+        }
+    }
+
+    private void onCreated(EngineCall made, EngineAnswer.Created created) {
+        observed.onCreated(created.containerId());
+        if (made instanceof EngineCall.Create(EngineCall.ContainerRequest request)) {
+            status = status.withWarnings(ContainerWarnings.of(request.spec().mounts(), created));
         }
     }
 

@@ -1,6 +1,7 @@
 package swarm.core.api;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,7 +119,29 @@ final class TaskSummary {
         }
         misplaced(service, tasks, view).ifPresent(problems::add);
         problems.addAll(VolumeProblems.of(service, tasks, view));
+        problems.addAll(warnings(tasks, view));
         return problems;
+    }
+
+    /// Returns each warning about the present containers once, with the first slot that has it.
+    private static List<Problem> warnings(List<Task> tasks, View view) {
+        Map<Problem, List<Task>> alike = new LinkedHashMap<>();
+        for (Task task : tasks) {
+            if (task.wanted() && task.occupiesNode()) {
+                task.status().warnings().forEach(warning ->
+                        alike.computeIfAbsent(warning, _ -> new ArrayList<>()).add(task));
+            }
+        }
+        List<Problem> warnings = new ArrayList<>();
+        alike.forEach((warning, warned) -> {
+            Task first = Collections.min(warned, Comparator.comparing(Task::slot));
+            String host = view.nodeOf(first).map(node -> node.description().hostname()).orElse("");
+            String name = first.slot() > 0 ? SlotRecord.name(first) : first.serviceName();
+            String more = warned.size() > 1 ? " (and " + (warned.size() - 1) + " more)" : "";
+            warnings.add(new Problem(warning.kind(), host,
+                    name + " on " + host + more + ": " + warning.cause(), warning.remedy()));
+        });
+        return warnings;
     }
 
     private static Optional<Problem> misplaced(Service service, List<Task> tasks, View view) {

@@ -30,8 +30,14 @@ public sealed interface EngineAnswer {
     /// One container.
     record Inspected(Container container) implements EngineAnswer { }
 
-    /// The id of the new container.
-    record Created(String containerId) implements EngineAnswer { }
+    /// The id of the new container, and the engine's warnings about it. `imageVolumes` are the
+    /// paths of its image's VOLUME instructions; they are looked up only if it has mounts.
+    record Created(String containerId, List<String> warnings, List<String> imageVolumes)
+            implements EngineAnswer {
+        public Created(String containerId) {
+            this(containerId, List.of(), List.of());
+        }
+    }
 
     /// The call takes long. The engine continues; repeating the call waits for it.
     record InProgress(String message) implements EngineAnswer { }

@@ -17,10 +17,13 @@ import swarm.json.WriteEmpty;
 ///
 /// `attempts` is 0 unless the restart policy has a limit. The leader sets it to the slot's used
 /// attempts when the task may start, and the agent adds those that it uses. It never decreases.
+///
+/// `warnings` were found when the container of this run was created. They do not affect the task.
 public record TaskStatus(Instant timestamp, TaskState state, String message, String err,
         Optional<ContainerStatus> containerStatus, PortStatus portStatus,
         @Internal long run, @Internal Optional<Instant> appliedAt,
-        @Since(4) @Internal Optional<Problem> problem, @Since(6) @Internal long attempts) {
+        @Since(4) @Internal Optional<Problem> problem, @Since(6) @Internal long attempts,
+        @Since(7) @Internal List<Problem> warnings) {
 
     /// The container of a task.
     public record ContainerStatus(@WriteEmpty @JsonName("ContainerID") String containerId,
@@ -51,13 +54,13 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
     /// Returns a status with only a state and a message.
     public static TaskStatus of(Instant timestamp, TaskState state, String message) {
         return new TaskStatus(timestamp, state, message, "", Optional.empty(), PortStatus.NONE,
-                0, Optional.empty(), Optional.empty(), 0);
+                0, Optional.empty(), Optional.empty(), 0, List.of());
     }
 
     /// Returns a copy with another state, for the same container and run.
     public TaskStatus withState(Instant timestamp, TaskState state, String message) {
         return new TaskStatus(timestamp, state, message, "", containerStatus, portStatus, run,
-                appliedAt, Optional.empty(), attempts);
+                appliedAt, Optional.empty(), attempts, warnings);
     }
 
     /// Returns the status after an ordinary step on the task's node, with Docker's message.
@@ -90,13 +93,13 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
     /// Returns a copy with an error, as `service ps` shows it.
     public TaskStatus withErr(String err) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                appliedAt, Optional.empty(), attempts);
+                appliedAt, Optional.empty(), attempts, warnings);
     }
 
     /// Returns a copy whose error is this problem.
     public TaskStatus withProblem(Problem problem) {
         return new TaskStatus(timestamp, state, message, problem.cause(), containerStatus,
-                portStatus, run, appliedAt, Optional.of(problem), attempts);
+                portStatus, run, appliedAt, Optional.of(problem), attempts, warnings);
     }
 
     /// Returns a copy that says why the engine could not start the container, in Docker's words.
@@ -107,31 +110,37 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
     /// Returns a copy with another container.
     public TaskStatus withContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus,
-                run, appliedAt, problem, attempts);
+                run, appliedAt, problem, attempts, warnings);
     }
 
     /// Returns a copy with the ports that the engine has bound.
     public TaskStatus withPorts(PortStatus ports) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, ports, run,
-                appliedAt, problem, attempts);
+                appliedAt, problem, attempts, warnings);
     }
 
     /// Returns a copy that belongs to another run.
     public TaskStatus withRun(long run) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                appliedAt, problem, attempts);
+                appliedAt, problem, attempts, warnings);
     }
 
     /// Returns a copy with at least this many attempts.
     public TaskStatus withAttempts(long least) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                appliedAt, problem, Math.max(attempts, least));
+                appliedAt, problem, Math.max(attempts, least), warnings);
+    }
+
+    /// Returns a copy with the warnings about its container.
+    public TaskStatus withWarnings(List<Problem> warnings) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
+                appliedAt, problem, attempts, warnings);
     }
 
     /// Returns a copy with the time at which the leader stored it.
     public TaskStatus withAppliedAt(Instant at) {
         return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
-                Optional.of(at), problem, attempts);
+                Optional.of(at), problem, attempts, warnings);
     }
 
     /// True if this status is newer than the other: from a later run, or a later state of the same

@@ -314,6 +314,8 @@ public final class DockerEngine implements Engine {
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
                 request.spec());
         body = body.with("Labels", body.obj("Labels").with(HOME_LABEL, home));
+        List<String> imageVolumes = request.spec().mounts().isEmpty() ? List.of()
+                : images.volumes(request.spec().image());
         String target = "/containers/create?name=" + Request.escaped(request.name());
         EngineResponse made = api.post(CALL, target, body);
         if (made.status() == 404) {
@@ -329,7 +331,10 @@ public final class DockerEngine implements Engine {
                         Headers.of("Content-Type", "application/x-tar"),
                         socket.archive(place)));
             }
-            return networks.connected(id, request);
+            List<String> warnings =
+                    made.object("Id").arr("Warnings").stream().map(Json::asStr).toList();
+            return networks.connected(new EngineAnswer.Created(id, warnings, imageVolumes),
+                    request);
         }
         return !request.files().isEmpty() && TmpfsFiles.named(made.message())
                 ? unseen(made.message()) : made.asRefusal();

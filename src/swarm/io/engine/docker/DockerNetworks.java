@@ -216,8 +216,9 @@ public final class DockerNetworks implements AutoCloseable {
 
     /// Connects a new container to the networks that its create could not name. One that cannot be
     /// on all of them is removed.
-    EngineAnswer connected(String container, EngineCall.ContainerRequest request)
+    EngineAnswer connected(EngineAnswer.Created created, EngineCall.ContainerRequest request)
             throws IOException {
+        String container = created.containerId();
         List<Map.Entry<String, Json>> rest = request.networks().isEmpty() || atOnce() ? List.of()
                 : endpoints(request).members().entrySet().stream().skip(1).toList();
         for (Map.Entry<String, Json> each : rest) {
@@ -230,7 +231,7 @@ public final class DockerNetworks implements AutoCloseable {
                 return connected.asRefusal();
             }
         }
-        return new EngineAnswer.Created(container);
+        return created;
     }
 
     /// Returns whether a create can name several networks in this version of the API.
