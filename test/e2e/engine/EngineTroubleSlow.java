@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,7 @@ import swarm.core.model.Mount;
 import swarm.core.model.Network;
 import swarm.http.Endpoint;
 import swarm.io.engine.Engine;
+import swarm.io.engine.LogFrame;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
@@ -118,6 +121,43 @@ class EngineTroubleSlow {
         engine.close();
         engine = new DockerEngine(endpoint(), Specs.LABEL, state.resolve("test"),
                 Path.of("s.sock"));
+    }
+
+    /// Returns a response with these lines of standard output.
+    private static String output(String... lines) {
+        return "HTTP/1.1 200 OK\r\n\r\n" + Stream.of(lines).map(line -> new String(
+                LogFrame.of(LogFrame.STDOUT, line).bytes(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+    }
+
+    private String followed(String tail) throws IOException {
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        engine.logs("one", new LogOptions(true, true, true, false, "", "", tail, false),
+                frame -> frames.write(frame.bytes()));
+        return Specs.shown(frames.toByteArray());
+    }
+
+    @Test
+    void followerGetsTheLastLineThatAnOldEngineLeavesOut() throws IOException {
+        String first = "2026-01-01T00:00:00.000000001Z a line\n";
+        String logs = "GET /containers/one/logs?stdout=true&stderr=true&follow=";
+        fake.json("GET /containers/one/json", 200, "{\"Id\":\"one\"}");
+        fake.answer(logs + "true&timestamps=true", output(first));
+        fake.answer(logs + "true&timestamps=false", output("a line\n"));
+        fake.answer(logs + "false", output(first, "2026-01-01T00:00:00.000000002Z a line\n"));
+        assertEquals("1a line\n1a line\n", followed("all"));
+    }
+
+    @Test
+    void followerGetsAllLinesOfAContainerThatStartsLater() throws IOException {
+        reopenWithVersion("1.47");
+        String container = "{\"Id\":\"one\",\"State\":{\"Status\":\"%s\"}}";
+        fake.once("GET /containers/one/json", 200, container.formatted("created"));
+        fake.json("GET /containers/one/json", 200, container.formatted("running"));
+        fake.answer("GET /containers/one/logs", output());
+        followed("0");
+        assertEquals(2, asked("/containers/one/json"), "the start is awaited");
+        assertTrue(fake.requests().getLast().contains("&tail=all "), fake.requests().getLast());
     }
 
     private EngineAnswer createWith(String device) {

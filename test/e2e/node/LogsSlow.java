@@ -4,6 +4,7 @@ import static e2e.node.LogsSlow.BOTH;
 import static e2e.node.LogsSlow.SAY;
 import static e2e.node.LogsSlow.copiers;
 import static e2e.node.LogsSlow.global;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -94,6 +95,25 @@ class LogsSlow {
             remove(cluster.node(1));
             Lab.await("the other's output", () -> cluster.node(0).swarm("service", "logs", "--raw",
                     "all").ok().out().contains("out-" + cluster.id(0)));
+        }
+    }
+
+    @Test
+    void followerGetsAllOfALaterTaskAndEndsWithTheTaskThatItFollows() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 0)) {
+            Lab lab = cluster.node(0);
+            global(cluster, SAY);
+            Lab.await("it has written",
+                    () -> lab.swarm("service", "logs", "all").ok().out().contains("out-"));
+            String query = "/logs" + BOTH + "&follow=1&tail=";
+            try (Followed service = new Followed(lab, true, "/services/all" + query + "0");
+                    Followed task =
+                            new Followed(lab, true, "/tasks/" + task(cluster, "all") + query)) {
+                kill(lab);
+                assertAll(() -> Lab.await("the next task's line", () -> service.count("out-") == 1),
+                        () -> Lab.await("the task's stream ends", () -> !task.reader.isAlive()));
+                assertEquals(List.of(1L, 0L), List.of(task.count("out-"), task.count("closed")));
+            }
         }
     }
 
@@ -190,10 +210,13 @@ class LogsSlow {
         }
 
         Followed(Lab lab, String service, boolean reads) throws IOException {
+            this(lab, reads, "/services/" + service + "/logs" + BOTH + "&follow=1");
+        }
+
+        Followed(Lab lab, boolean reads, String target) throws IOException {
             http = new HttpClient(Endpoint.unix(lab.host().substring("unix://".length())),
                     new Timeouts(PATIENCE_MS, PATIENCE_MS, PATIENCE_MS), 0);
-            call = http.send(new Request("GET", "/services/" + service + "/logs" + BOTH
-                    + "&follow=1", Headers.NONE), new byte[0]);
+            call = http.send(new Request("GET", target, Headers.NONE), new byte[0]);
             assertEquals(200, call.status());
             reader = Thread.ofVirtual().unstarted(this::read);
             if (reads) {

@@ -24,7 +24,6 @@ import swarm.core.model.LogOptions;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
-import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 import swarm.io.engine.LogFrame;
@@ -56,8 +55,9 @@ public final class ServiceLogs implements AutoCloseable {
     private final Route.LogTarget target;
     private final LogSubscriber client;
     private final ExecutorService copiers = Time.threads("logs-node-");
-    /// The tasks whose output was requested; each is requested once.
-    private final Set<TaskId> asked = new HashSet<>();
+    /// The containers whose output was requested; each is requested once. A task has another
+    /// container after its node has restarted it without a manager.
+    private final Set<AgentMessage.LogSource> asked = new HashSet<>();
     /// The reasons for missing output.
     private final Set<String> missing = new ConcurrentSkipListSet<>();
     /// Locked while a frame is written.
@@ -118,15 +118,25 @@ public final class ServiceLogs implements AutoCloseable {
         out.close();
     }
 
-    /// Looks for new tasks until the client disconnects or the followed object is deleted.
+    /// Looks for new containers until the client disconnects, the followed task has ended, or the
+    /// followed object is deleted. Departs: Docker applies `tail` to new containers too, and
+    /// follows a task after its end.
     private void follow(LogFrame.Sink sink) throws IOException {
+        LogOptions whole = target.options().withoutTail();
         while (!overWithin(FOLLOW_MS)) {
             if (!(read.get() instanceof ManagerOutput.ReadView now)) {
                 throw new IOException("this manager does not lead any more");
             }
+            List<Task> tasks;
             try {
-                add(now.view(), Lookup.logged(now.view(), target), target.options(), sink);
+                tasks = Lookup.logged(now.view(), target);
             } catch (ApiException deleted) {
+                return;
+            }
+            List<Task> ended = tasks.stream().filter(task -> task.state().terminal()).toList();
+            add(now.view(), ended, whole.withoutFollow(), sink);
+            add(now.view(), tasks, whole, sink);
+            if (target.task() && !ended.isEmpty()) {
                 return;
             }
         }
@@ -142,11 +152,10 @@ public final class ServiceLogs implements AutoCloseable {
         }
         Map<NodeId, List<AgentMessage.LogSource>> wanted = new TreeMap<>();
         for (Task task : tasks) {
-            if (task.nodeId().isPresent() && task.status().containerStatus().isPresent()
-                    && asked.add(task.id())) {
-                wanted.computeIfAbsent(task.nodeId().get(), _ -> new ArrayList<>())
-                        .add(new AgentMessage.LogSource(task.id(), task.serviceId(),
-                                task.status().containerStatus().get().containerId()));
+            AgentMessage.LogSource source =
+                    new AgentMessage.LogSource(task.id(), task.serviceId(), task.containerId());
+            if (task.nodeId().isPresent() && !task.containerId().isEmpty() && asked.add(source)) {
+                wanted.computeIfAbsent(task.nodeId().get(), _ -> new ArrayList<>()).add(source);
             }
         }
         wanted.forEach((node, theirs) -> {

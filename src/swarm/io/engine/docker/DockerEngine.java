@@ -15,7 +15,6 @@ import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Subnet;
-import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
 import swarm.http.Request;
@@ -23,7 +22,6 @@ import swarm.http.Timeouts;
 import swarm.io.engine.Engine;
 import swarm.io.engine.FileAccess;
 import swarm.io.engine.HostBoot;
-import swarm.io.engine.LineSplitter;
 import swarm.io.engine.LogFrame;
 import swarm.io.engine.TmpfsFiles;
 import swarm.json.Json;
@@ -107,38 +105,7 @@ public final class DockerEngine implements Engine {
 
     @Override public void logs(String containerId, LogOptions request, LogFrame.Sink sink)
             throws IOException {
-        EngineResponse container = api.ask(path(containerId) + "/json");
-        if (container.status() == 404) {
-            return;
-        }
-        if (container.status() != 200) {
-            throw new IOException(container.message());
-        }
-        boolean tty = container.object("Id").obj("Config").bool("Tty");
-        String query = "?stdout=" + request.stdout() + "&stderr=" + request.stderr() + "&follow="
-                + request.follow() + "&timestamps=" + request.timestamps() + "&since="
-                + Request.escaped(request.since()) + "&until="
-                + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
-        try (ClientResponse call = api.send(DockerApi.STREAM, "GET",
-                path(containerId) + "/logs" + query)) {
-            // 409: the container is being removed.
-            if (call.status() == 404 || call.status() == 409) {
-                return;
-            }
-            if (call.status() != 200) {
-                throw new IOException(EngineResponse.by(call).message());
-            }
-            if (tty) {
-                LineSplitter lines = new LineSplitter(sink, LogFrame.STDOUT);
-                call.body().transferTo(lines);
-                lines.end();
-                return;
-            }
-            for (var next = LogFrame.read(call.body()); next.isPresent();
-                    next = LogFrame.read(call.body())) {
-                sink.put(next.get());
-            }
-        }
+        new DockerLogs(api, path(containerId)).copy(request, sink);
     }
 
     /// Returns the engine if it is a Docker engine. The other kinds have no images and no networks.

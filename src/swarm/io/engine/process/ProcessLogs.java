@@ -80,7 +80,7 @@ final class ProcessLogs {
     private final class Source {
         private final String name;
         private final LineSplitter lines;
-        /// Number of bytes read or skipped. -1 before the file exists.
+        /// Number of bytes read or skipped. -1 before the first look at the file.
         private long at = -1;
 
         Source(String name, int stream) {
@@ -90,6 +90,7 @@ final class ProcessLogs {
 
         void copy() throws IOException {
             if (!Files.exists(task.file(name))) {
+                at = Math.max(at, 0);
                 return;
             }
             try (FileChannel file = FileChannel.open(task.file(name), StandardOpenOption.READ)) {

@@ -1,0 +1,138 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import swarm.core.model.LogOptions;
+import swarm.http.ClientResponse;
+import swarm.http.Request;
+import swarm.io.engine.LineSplitter;
+import swarm.io.engine.LogFrame;
+import swarm.json.Json;
+import swarm.runtime.Time;
+
+/// Copies the output of the container at an API `path`. A follower gets every line, although the
+/// engine ends its stream early in two cases:
+/// - The container has not started yet. So the start is awaited.
+/// - The container exits, and an engine before 23 has not read its last lines. So they are requested
+///   again, and recognised by their times. The output of a terminal has no frames to tell them by.
+///   (moby daemon/logger/loggerutils/logfile.go, `followLogs`)
+record DockerLogs(DockerApi api, String path) {
+    /// A start may wait for a task with the same data to stop. A container may also never start.
+    private static final long START_MS = 120_000;
+    private static final long POLL_MS = 200;
+    /// The API version of Docker 23.
+    private static final int COMPLETE_SINCE = 42;
+    /// More lines than the engine is behind when a container exits.
+    private static final String LAST_LINES = "10000";
+
+    void copy(LogOptions request, LogFrame.Sink sink) throws IOException {
+        Optional<Json.Obj> container = inspect();
+        if (container.isEmpty()) {
+            return;
+        }
+        LogOptions wanted = request;
+        if (request.follow() && awaitsStart(container.get())) {
+            awaitStart();
+            wanted = request.withoutTail();
+        }
+        boolean tty = container.get().obj("Config").bool("Tty");
+        if (wanted.follow() && !tty && !api.since(COMPLETE_SINCE)) {
+            followAndComplete(wanted, sink);
+        } else {
+            read(wanted, tty, sink);
+        }
+    }
+
+    private Optional<Json.Obj> inspect() throws IOException {
+        EngineResponse container = api.ask(path + "/json");
+        if (container.status() == 404) {
+            return Optional.empty();
+        }
+        if (container.status() != 200) {
+            throw new IOException(container.message());
+        }
+        return Optional.of(container.object("Id"));
+    }
+
+    private static boolean awaitsStart(Json.Obj container) {
+        return container.obj("State").str("Status").equals("created")
+                && container.obj("State").str("Error").isEmpty();
+    }
+
+    private void awaitStart() throws IOException {
+        long deadline = Time.now() + START_MS;
+        do {
+            Time.pause(POLL_MS);
+        } while (Time.now() < deadline && inspect().filter(DockerLogs::awaitsStart).isPresent());
+    }
+
+    private void followAndComplete(LogOptions request, LogFrame.Sink sink) throws IOException {
+        Instant begun = Time.wall();
+        // The time of the latest line of each stream. The streams are not in order with each other.
+        Map<Integer, Instant> latest = new TreeMap<>();
+        read(timed(request, true, request.tail()), false, frame -> {
+            latest.merge(frame.stream(), time(frame), BinaryOperator.maxBy(Instant::compareTo));
+            sink.put(asRequested(frame, request));
+        });
+        read(timed(request, false, LAST_LINES), false, frame -> {
+            if (time(frame).isAfter(latest.getOrDefault(frame.stream(), begun))) {
+                sink.put(asRequested(frame, request));
+            }
+        });
+    }
+
+    private static LogOptions timed(LogOptions request, boolean follow, String tail) {
+        return new LogOptions(request.stdout(), request.stderr(), follow, true, request.since(),
+                request.until(), tail, request.details());
+    }
+
+    /// Returns the time before the frame's line; the epoch if it has none, as in an error.
+    private static Instant time(LogFrame frame) {
+        return ImageOrigins.time(
+                new String(frame.line(), 0, timeLength(frame), StandardCharsets.ISO_8859_1));
+    }
+
+    private static int timeLength(LogFrame frame) {
+        return Math.max(0, new String(frame.line(), StandardCharsets.ISO_8859_1).indexOf(' '));
+    }
+
+    private static LogFrame asRequested(LogFrame frame, LogOptions request) {
+        if (request.timestamps() || time(frame).equals(Instant.EPOCH)) {
+            return frame;
+        }
+        return new LogFrame(frame.stream(),
+                Arrays.copyOfRange(frame.line(), timeLength(frame) + 1, frame.line().length));
+    }
+
+    private void read(LogOptions request, boolean tty, LogFrame.Sink sink) throws IOException {
+        String query = "?stdout=" + request.stdout() + "&stderr=" + request.stderr() + "&follow="
+                + request.follow() + "&timestamps=" + request.timestamps() + "&since="
+                + Request.escaped(request.since()) + "&until="
+                + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
+        try (ClientResponse call = api.send(DockerApi.STREAM, "GET", path + "/logs" + query)) {
+            // 409: the container is being removed.
+            if (call.status() == 404 || call.status() == 409) {
+                return;
+            }
+            if (call.status() != 200) {
+                throw new IOException(EngineResponse.by(call).message());
+            }
+            if (tty) {
+                LineSplitter lines = new LineSplitter(sink, LogFrame.STDOUT);
+                call.body().transferTo(lines);
+                lines.end();
+                return;
+            }
+            for (var next = LogFrame.read(call.body()); next.isPresent();
+                    next = LogFrame.read(call.body())) {
+                sink.put(next.get());
+            }
+        }
+    }
+}
