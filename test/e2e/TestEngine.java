@@ -14,10 +14,13 @@ import java.util.Map;
 ///
 /// If there is none (no root, no dockerd), the test is skipped with the reason.
 public final class TestEngine implements AutoCloseable {
+    /// A client that builds with BuildKit. Debian 12's needs no plugin for that, unlike later ones.
+    public static final String BUILDKIT = "DOCKER_BUILDKIT=1 /usr/bin/docker";
+
     private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
     private static final String BUILD = "d=$(mktemp -d); head -c %d /dev/urandom >$d/data; "
             + "printf 'FROM busybox:lab\\nCOPY data /data\\n' >$d/Dockerfile; "
-            + "DOCKER_BUILDKIT=0 docker -H %s build -q -t %s $d; rm -r $d";
+            + BUILDKIT + " -H %s build -q -t %s $d; rm -r $d";
     /// The engine that the tests of this run share; started for the first test that needs
     /// it, stopped with the JVM.
     private static TestEngine shared;

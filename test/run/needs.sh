@@ -12,9 +12,9 @@ export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 
 # Each word is a command or file to look for, and its package.
 build='make:make mvn:maven ip:iproute2 nsenter:util-linux'
-gate='git:git dockerd:docker.io docker:docker.io iptables:iptables nft:nftables curl:curl ps:procps
-    /usr/share/doc/busybox-static:busybox-static strace:strace openssl:openssl man:man-db zsh:zsh
-    docker-registry:docker-registry shellcheck:shellcheck /usr/lib/systemd/systemd:systemd
+gate='git:git dockerd:docker.io /usr/bin/docker:docker.io iptables:iptables nft:nftables curl:curl
+    ps:procps /usr/share/doc/busybox-static:busybox-static strace:strace openssl:openssl man:man-db
+    zsh:zsh docker-registry:docker-registry shellcheck:shellcheck /usr/lib/systemd/systemd:systemd
     /usr/lib/python3/dist-packages/docker/__init__.py:python3-docker faketime:faketime
     /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless'
 soak='chromium:chromium qemu-x86_64:qemu-user debootstrap:debootstrap

@@ -45,6 +45,7 @@ public final class SwarmNode implements AutoCloseable {
     private final Membership self;
     private final LeaderRouter router;
     private final NodeStreams streams;
+    private final BuildSweeps builds;
     private final NodeTraffic traffic;
     private final ManagerLink link;
     private final RoleReconciler roles;
@@ -58,6 +59,7 @@ public final class SwarmNode implements AutoCloseable {
                 this::onRival);
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
+        builds = new BuildSweeps(self, router);
         traffic = new NodeTraffic(self);
         link = new ManagerLink(new ManagerLink.Context(Ids.random(host.random()),
                 this::managers, self.credentials::dialer, addr -> manager()
@@ -82,6 +84,7 @@ public final class SwarmNode implements AutoCloseable {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.roles.start(joins);
         node.agent.start();
+        node.builds.start();
         return node;
     }
 
@@ -249,6 +252,7 @@ public final class SwarmNode implements AutoCloseable {
         agent.close();
         traffic.close();
         streams.close();
+        builds.close();
         router.close();
         if (manager().isPresent()) {
             manager().get().close();

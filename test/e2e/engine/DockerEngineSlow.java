@@ -1,5 +1,6 @@
 package e2e.engine;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -302,6 +304,18 @@ class DockerEngineSlow {
         done(new EngineCall.Start(terminal));
         Lab.await("it ends", () -> !inspected(terminal).alive());
         assertEquals("1a\r\n1b", logs(terminal, false));
+    }
+
+    /// Docker 20.10 leaves such a line out in most runs.
+    @Test
+    void followerFromBeforeTheStartGetsALastLineWithoutAnEnd() {
+        for (String name : List.of("one", "two", "three")) {
+            String id = created(Specs.request(name, "sh", "-c", "echo a; sleep 1; printf b"));
+            FutureTask<String> follower = new FutureTask<>(() -> logs(id, true));
+            Thread.ofVirtual().start(follower);
+            done(new EngineCall.Start(id));
+            assertEquals("1a\n1b", assertDoesNotThrow(() -> follower.get()));
+        }
     }
 
     /// A container that stops within the grace period is not killed; one that does not

@@ -7,7 +7,6 @@ import e2e.ApiClient;
 import e2e.Lab;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -16,8 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,14 +26,10 @@ import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
-import swarm.core.model.Mount;
 import swarm.core.model.Network;
 import swarm.http.Endpoint;
 import swarm.io.engine.Engine;
-import swarm.io.engine.LogFrame;
 import swarm.io.engine.docker.DockerEngine;
-import swarm.json.JsonException;
-import swarm.json.RecordCodec;
 
 /// An engine that is absent, hangs, closes the connection, sends invalid data or refuses. Each call
 /// returns an error in one line, and tells temporary errors from permanent ones.
@@ -86,78 +79,6 @@ class EngineTroubleSlow {
                 + "node lists its devices"), createWith("example.org/card=7"));
         fake.answer("GET /info", info.formatted("1.49"));
         assertEquals(created, createWith("example.org/card=7"), "an older engine has no list");
-    }
-
-    @Test
-    void optionThatLimitsAMountIsRefusedByAnEngineThatWouldIgnoreIt() throws JsonException {
-        fake.json("POST /containers/create", 201, "{\"Id\":\"c\"}");
-        String[][] cases = {
-                {"'VolumeOptions':{'Subpath':'a'}", "1.44", "1.45", "volume-subpath"},
-                {"'BindOptions':{'ReadOnlyForceRecursive':true}", "1.43", "1.44", "=readonly"},
-                {"'BindOptions':{'NonRecursive':true}", "1.39", "1.40", "=disabled"}};
-        for (String[] each : cases) {
-            EngineCall create = mounting("{'Source':'s','Target':'/t'," + each[0] + "}");
-            reopenWithVersion(each[1]);
-            EngineAnswer.Failed refused = failed(create);
-            assertEquals(EngineAnswer.Cause.REFUSED, refused.cause());
-            assertTrue(refused.message().matches("cannot mount /t: .* ignore .*" + each[3] + ".*"),
-                    refused.message());
-            reopenWithVersion(each[2]);
-            assertEquals(new EngineAnswer.Created("c"), engine.perform(create));
-        }
-        assertEquals(cases.length, asked("/containers/create"));
-    }
-
-    private static EngineCall mounting(String mount) throws JsonException {
-        Mount parsed = RecordCodec.fromBytes(Mount.class,
-                mount.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-        return new EngineCall.Create(Specs.request("one",
-                Specs.spec(List.of(), "", "true").expanded("", List.of(), List.of(parsed))));
-    }
-
-    private void reopenWithVersion(String version) {
-        fake.answer("GET /_ping", "HTTP/1.1 200 OK\r\nApi-Version: " + version
-                + "\r\nContent-Length: 0\r\n\r\n");
-        engine.close();
-        engine = new DockerEngine(endpoint(), Specs.LABEL, state.resolve("test"),
-                Path.of("s.sock"));
-    }
-
-    /// Returns a response with these lines of standard output.
-    private static String output(String... lines) {
-        return "HTTP/1.1 200 OK\r\n\r\n" + Stream.of(lines).map(line -> new String(
-                LogFrame.of(LogFrame.STDOUT, line).bytes(), StandardCharsets.UTF_8))
-                .collect(Collectors.joining());
-    }
-
-    private String followed(String tail) throws IOException {
-        ByteArrayOutputStream frames = new ByteArrayOutputStream();
-        engine.logs("one", new LogOptions(true, true, true, false, "", "", tail, false),
-                frame -> frames.write(frame.bytes()));
-        return Specs.shown(frames.toByteArray());
-    }
-
-    @Test
-    void followerGetsTheLastLineThatAnOldEngineLeavesOut() throws IOException {
-        String first = "2026-01-01T00:00:00.000000001Z a line\n";
-        String logs = "GET /containers/one/logs?stdout=true&stderr=true&follow=";
-        fake.json("GET /containers/one/json", 200, "{\"Id\":\"one\"}");
-        fake.answer(logs + "true&timestamps=true", output(first));
-        fake.answer(logs + "true&timestamps=false", output("a line\n"));
-        fake.answer(logs + "false", output(first, "2026-01-01T00:00:00.000000002Z a line\n"));
-        assertEquals("1a line\n1a line\n", followed("all"));
-    }
-
-    @Test
-    void followerGetsAllLinesOfAContainerThatStartsLater() throws IOException {
-        reopenWithVersion("1.47");
-        String container = "{\"Id\":\"one\",\"State\":{\"Status\":\"%s\"}}";
-        fake.once("GET /containers/one/json", 200, container.formatted("created"));
-        fake.json("GET /containers/one/json", 200, container.formatted("running"));
-        fake.answer("GET /containers/one/logs", output());
-        followed("0");
-        assertEquals(2, asked("/containers/one/json"), "the start is awaited");
-        assertTrue(fake.requests().getLast().contains("&tail=all "), fake.requests().getLast());
     }
 
     private EngineAnswer createWith(String device) {
@@ -403,7 +324,10 @@ class EngineTroubleSlow {
         fake.json("GET /info", 500, "{}");
         for (String[] pair : new String[][] {{"1.24", "/v1.24/info"}, {"1.99", "/v1.47/info"},
                 {"2.0", "/info"}, {"1.x", "/info"}}) {
-            reopenWithVersion(pair[0]);
+            fake.answer("GET /_ping", "HTTP/1.1 200 OK\r\nApi-Version: " + pair[0]
+                    + "\r\nContent-Length: 0\r\n\r\n");
+            engine.close();
+            engine = new DockerEngine(endpoint(), Specs.LABEL, Path.of("test"), Path.of("s.sock"));
             engine.perform(new EngineCall.Describe());
             assertTrue(fake.requests().getLast().startsWith("GET " + pair[1] + " "),
                     fake.requests().getLast());

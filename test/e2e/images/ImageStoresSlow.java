@@ -35,9 +35,7 @@ class ImageStoresSlow {
 
     @BeforeAll static void formSwarm() throws IOException {
         TestEngine.need("root".equals(System.getProperty("user.name")), "engines need root");
-        String containerd = Arrays.stream(System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "")
-                .split(" ")).filter(kind -> kind.endsWith("+containerd")).findFirst()
-                .orElse("trixie+containerd");
+        String containerd = containerdKind();
         String first = "127.0.0.1:" + Lab.freePort();
         for (int node = 0; node <= WORKER; node++) {
             ENGINES.add(TempDirectory.make("swe"));
@@ -59,6 +57,13 @@ class ImageStoresSlow {
         }
     }
 
+    /// Returns the kind of engine with the containerd store, for `engine.sh`.
+    static String containerdKind() {
+        return Arrays.stream(System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "").split(" "))
+                .filter(kind -> kind.endsWith("+containerd")).findFirst()
+                .orElse("trixie+containerd");
+    }
+
     @AfterAll static void close() throws IOException {
         for (Lab node : NODES) {
             node.close();
@@ -70,14 +75,14 @@ class ImageStoresSlow {
 
     /// Runs a line of the shell in which `docker` is the client of a node's engine.
     private static String sh(int node, String line) throws IOException {
-        return CommandResult.run(Map.of("DOCKER_BUILDKIT", "0", "DOCKER_HOST",
+        return CommandResult.run(Map.of("DOCKER_HOST",
                 "unix://" + ENGINES.get(node) + "/docker.sock"), List.of("sh", "-euc", line))
                 .ok().text();
     }
 
     private static void build(int node, String image, String version) throws IOException {
-        sh(node, "printf 'FROM busybox:lab\\nLABEL version=" + version + "' | docker build -t "
-                + image + " -");
+        sh(node, "printf 'FROM busybox:lab\\nLABEL version=" + version + "' | "
+                + TestEngine.BUILDKIT + " build -t " + image + " -");
     }
 
     private static CommandResult service(int node, String words) throws IOException {
@@ -122,14 +127,41 @@ class ImageStoresSlow {
         service(CLASSIC, "rm app");
     }
 
+    private static String idOf(int node, String image) throws IOException {
+        return sh(node, "docker images -q --no-trunc " + image);
+    }
+
+    /// No other node has a copy.
+    @Test
+    void aRebuildLeavesTheImageOfARestartAndOfARollbackUntilTheServiceIsRemoved()
+            throws IOException {
+        build(CONTAINERD, "kept", "1");
+        String first = idOf(CONTAINERD, "kept");
+        create(CONTAINERD, "kept", "--constraint node.hostname==node0 kept");
+        build(CONTAINERD, "kept", "2");
+        Lab.await("the first build runs", () -> versions(CONTAINERD, "kept").equals("1"));
+        sh(CONTAINERD, "docker rm -f $(docker ps -q -f name=^kept[.])");
+        Lab.await("it runs again", () -> versions(CONTAINERD, "kept").equals("1"));
+        service(CONTAINERD, "update -d --force kept");
+        build(CONTAINERD, "kept", "3");
+        Lab.await("the second build runs", () -> versions(CONTAINERD, "kept").equals("2"));
+        service(CONTAINERD, "rollback -d kept");
+        Lab.await("the first build is back", () -> versions(CONTAINERD, "kept").equals("1"));
+        service(CONTAINERD, "rm kept");
+        Lab.await("it is released", () -> !idOf(CONTAINERD, "").contains(first));
+        assertNotEquals("", idOf(CONTAINERD, "kept"), "the image with the user's tag stays");
+    }
+
     /// The engine drops the published port of a container in the host's network.
     @Test
     void statusWarnsOfAMissedVolumeAndADroppedSettingWithoutFailing() throws IOException {
-        sh(CLASSIC, "printf 'FROM busybox:lab\\nVOLUME /data' | docker build -t db -");
+        sh(CLASSIC, "printf 'FROM busybox:lab\\nVOLUME /data' | " + TestEngine.BUILDKIT
+                + " build -t db -");
         create(CLASSIC, "db", "--mount source=rows,target=/date --network host "
                 + "--publish mode=host,target=80 db");
         Lab.await("all tasks run", () -> service(CLASSIC, "ls -f name=db").out().contains("3/3"));
-        String status = NODES.get(CLASSIC).swarm("status", "--check", "--format", "json").ok().out();
+        String status =
+                NODES.get(CLASSIC).swarm("status", "--check", "--format", "json").ok().out();
         assertTrue(status.contains("(and 2 more): a volume is mounted at /date, but none at the "
                 + "image's VOLUME /data,"), status);
         assertTrue(status.contains("the engine warns: Published ports are discarded"), status);
@@ -167,7 +199,7 @@ class ImageStoresSlow {
         deploy(CLASSIC, image);
         assertNotEquals(recorded, spec("shop_web", "ContainerSpec.Image"));
 
-        sh(CLASSIC, "docker tag " + image + " " + image);
+        sh(CLASSIC, "docker tag " + image + " shop:again");
         deploy(CLASSIC, image);
         awaitEverywhere("shop_web", "2");
 
@@ -192,7 +224,7 @@ class ImageStoresSlow {
         build(CONTAINERD, "moved", "1");
         create(CONTAINERD, "moved", "--constraint node.role==worker moved");
         Lab.await("the worker runs it", () -> versions(WORKER, "moved").equals("1"));
-        sh(CONTAINERD, "docker rmi moved");
+        sh(CONTAINERD, "docker rmi -f $(docker images -q moved)");
         service(CLASSIC, "update -d --constraint-rm node.role==worker moved");
         awaitEverywhere("moved", "1");
         service(CLASSIC, "rm foreign moved");

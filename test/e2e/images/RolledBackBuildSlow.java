@@ -18,7 +18,7 @@ public class RolledBackBuildSlow {
 
     private static String build(String version) throws IOException {
         return CommandResult.run("sh", "-euc", "printf 'FROM busybox:lab\\nLABEL v=" + version
-                + "' | DOCKER_BUILDKIT=0 docker -H " + TestEngine.address() + " build -q -t "
+                + "' | " + TestEngine.BUILDKIT + " -H " + TestEngine.address() + " build -q -t "
                 + NAME + " -").ok().text();
     }
 
@@ -48,7 +48,7 @@ public class RolledBackBuildSlow {
                 lab.docker("stack", "deploy", "-c", file.toString(), "s").ok();
                 assertTrue(lab.docker("service", "inspect", "--pretty", "s_app").ok().out()
                         .contains(id), version);
-                lab.docker("rmi", NAME).ok();
+                lab.docker("rmi", "-f", id).ok();
             }
         }
     }

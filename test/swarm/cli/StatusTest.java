@@ -6,111 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import run.Recording;
 import swarm.core.model.Problem;
 import swarm.json.Json;
-import swarm.json.JsonException;
-import swarm.json.JsonView;
-import swarm.json.RecordCodec;
 
 /// `swarm status` for swarms in which one thing after the other is wrong. The screens are
 /// recordings in `golden/cli`.
-class StatusTest {
+class StatusTest extends StatusFixture {
     private static final int WIDTH = 80;
-    private static final String EARLIER = "2026-11-22T20:44:10Z";
-
-    private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
-    private final ArrayList<Json> nodes = new ArrayList<>();
-    private final ArrayList<Json> services = new ArrayList<>();
-    private final ArrayList<Json> tasks = new ArrayList<>();
-
-    /// Adds managers `node1`, `node2`, …, of which the first is the leader, and workers after them.
-    private void have(int managers, int workers) {
-        for (int at = 1; at <= managers + workers; at++) {
-            Json.Obj node = Json.obj().with("ID", "n" + at)
-                    .with("Spec", Json.obj().with("Availability", "active"))
-                    .with("Description", Json.obj().with("Hostname", "node" + at))
-                    .with("Status", Json.obj().with("State", "ready"));
-            nodes.add(at > managers ? node : node.with("ManagerStatus",
-                    Json.obj().with("Leader", at == 1).with("Reachability", "reachable")));
-        }
-    }
-
-    /// Adds a service with tasks on nodes, where `0` is none. Returns the index of its first task.
-    private int serve(String name, String mode, int desired, int... on) {
-        int first = tasks.size();
-        for (int at = 0; at < on.length; at++) {
-            tasks.add(Json.obj().with("ServiceID", name).with("Slot", mode.equals("Global") ? 0
-                    : at + 1).with("NodeID", on[at] == 0 ? "" : "n" + on[at])
-                    .with("DesiredState", "running").with("Status", Json.obj()
-                            .with("Timestamp", EARLIER).with("State", "running")));
-        }
-        services.add(Json.obj().with("ID", name).with("Spec", Json.obj().with("Name", name)
-                .with("Mode", Json.obj().with(mode, Json.obj())))
-                .with("ServiceStatus", Json.obj().with("RunningTasks", on.length)
-                        .with("DesiredTasks", desired)));
-        return first;
-    }
-
-    private void lose(int node, String state, String message) {
-        Json.Obj old = nodes.get(node - 1).asObj();
-        Problem.Kind kind = state.equals("down") ? Problem.Kind.NODE_DOWN
-                : state.equals("disconnected") ? Problem.Kind.ENGINE : Problem.Kind.OTHER;
-        Json.Obj lost = old.with("Status", typed(Json.obj().with("State", state)
-                .with("Message", message), kind.about("node" + node, message)));
-        nodes.set(node - 1, old.obj("ManagerStatus").isEmpty() ? lost : lost.with("ManagerStatus",
-                Json.obj().with("Reachability", "unreachable")));
-    }
-
-    /// Makes a task fail with an error; the service has one less that runs.
-    private void fail(int task, String state, String error, int exitCode) {
-        Json.Obj old = tasks.get(task).asObj();
-        tasks.set(task, old.with("Status", Json.obj().with("Timestamp", EARLIER)
-                .with("State", state).with("Err", error)
-                .with("ContainerStatus", Json.obj().with("ExitCode", exitCode))));
-        services.replaceAll(service -> {
-            Json.Obj status = service.asObj().obj("ServiceStatus");
-            return !service.asObj().str("ID").equals(old.str("ServiceID")) ? service
-                    : service.asObj().with("ServiceStatus", status.with("RunningTasks",
-                            status.num("RunningTasks") - 1));
-        });
-    }
-
-    private void script(String error, String query) {
-        Problem.Kind kind = query.isEmpty() ? Problem.Kind.PORTS : Problem.Kind.NO_LEADER;
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
-                .with("LocalNodeState", "active").with("ControlAvailable", true)
-                .with("Error", error), kind.ifAny(error).toArray(Problem[]::new))));
-        world.respondWith("GET /nodes" + query, 200, new Json.Arr(nodes));
-        world.respondWith("GET /tasks?summary=1" + query.replace('?', '&'), 200,
-                new Json.Arr(services.stream().map(this::summary).toList()));
-    }
-
-    /// Returns a service with its tasks, and with the number that run on each node.
-    private Json summary(Json service) {
-        List<Json> own = tasks.stream()
-                .filter(task -> task.asObj().str("ServiceID").equals(service.asObj().str("ID")))
-                .toList();
-        List<String> down = nodes.stream().map(Json::asObj)
-                .filter(node -> node.obj("Status").str("State").equals("down"))
-                .map(node -> node.str("ID")).toList();
-        Json.Obj running = Json.obj();
-        for (Json task : own) {
-            String node = task.asObj().str("NodeID");
-            if (task.asObj().obj("Status").str("State").equals("running") && !down.contains(node)) {
-                running = running.with(node, running.num(node) + 1);
-            }
-        }
-        return service.asObj().with("Tasks", new Json.Arr(own)).with("TasksByNode", running);
-    }
 
     private void assertShown(String recording) throws IOException {
         assertEquals(0, world.run("status"), world.err::toString);
@@ -153,17 +61,6 @@ class StatusTest {
                 task.obj("Status").with("Err", "old data is on node4 (path /srv/queue)")));
         script("", "");
         assertShown("data.txt");
-    }
-
-    /// Returns the object with these typed problems.
-    private static Json.Obj typed(Json.Obj owner, Problem... problems) {
-        return owner.with("Problems", new Json.Arr(Stream.of(problems)
-                .map(problem -> RecordCodec.toJson(problem, JsonView.API)).toList()));
-    }
-
-    private static void type(List<Json> list, int at, Problem... problems) {
-        Json.Obj old = list.get(at).asObj();
-        list.set(at, old.with("Status", typed(old.obj("Status"), problems)));
     }
 
     @Test
@@ -429,53 +326,6 @@ class StatusTest {
                 {"NodeID":"w","Manager":false,"Problems":[{"Kind":"ports","Cause":"no port",\
                 "Remedy":""}],"Nodes":[],"Services":[]}
                 """, world.out.toString());
-    }
-
-    @Test
-    void jsonLeavesNothingOut() throws JsonException {
-        have(3, 97);
-        lose(3, "down", "heartbeat failure");
-        lose(100, "down", "heartbeat failure");
-        fail(serve("app", "Replicated", 3, 1, 2, 2), "failed", "task: non-zero exit (1)", 1);
-        script("", "");
-        assertEquals(0, world.run("status", "--format", "json"));
-        Json.Obj all = Json.parse(world.out.toString().getBytes(StandardCharsets.UTF_8)).asObj();
-        assertEquals(List.of("manager_unreachable", "node_down", "tasks_fail"),
-                all.arr("Problems").stream().map(problem -> problem.asObj().str("Kind")).toList());
-        assertEquals(100, all.arr("Nodes").size());
-        assertEquals("""
-                {"ID":"n2","Hostname":"node2","State":"ready","Availability":"active",\
-                "Manager":"reachable","Version":"","RunningTasks":2}""",
-                all.arr("Nodes").get(1).text());
-        assertEquals("""
-                {"ID":"app","Name":"app","DesiredTasks":3,"RunningTasks":2,"CompletedTasks":0,\
-                "UpdateState":"","TasksByNode":{"n2":2}}""", all.arr("Services").getFirst().text());
-    }
-
-    @Test
-    void jsonHasEachProblemOfEachNodeWithItsSubject() throws JsonException {
-        have(5, 2);
-        lose(4, "down", "heartbeat failure");
-        lose(5, "down", "heartbeat failure");
-        for (int at : List.of(5, 6)) {
-            type(nodes, at, Problem.Kind.PORTS.of("no port"), Problem.Kind.TUNNEL.of("no tunnel"));
-        }
-        script("", "");
-        assertEquals(0, world.run("status", "--format", "json"));
-        List<Json.Obj> problems = Json.parse(world.out.toString().getBytes(StandardCharsets.UTF_8))
-                .asObj().arr("Problems").stream().map(Json::asObj).toList();
-        assertEquals(List.of("manager_unreachable node4", "manager_unreachable node5",
-                "ports node6", "tunnel node6", "ports node7", "tunnel node7"), problems.stream()
-                .map(problem -> problem.str("Kind") + " " + problem.str("Subject")).toList());
-        assertEquals("node7 is ready: no tunnel", problems.getLast().str("Cause"));
-    }
-
-    @Test
-    void adviceDoesNotHideAnotherProblemOfItsNodeFromTheCheck() {
-        have(1, 1);
-        type(nodes, 1, Problem.Kind.FLAPPING.of("was down"), Problem.Kind.PORTS.of("no port"));
-        script("", "");
-        assertEquals(1, world.run("status", "--check"));
     }
 
     @Test

@@ -54,6 +54,7 @@ public final class DockerImages {
     private final DockerApi api;
     private final ReceivedImages received;
     private final ImagePlatforms platforms;
+    private final ImageHolds holds;
     /// Held while an image arrives: a node gets one at a time.
     private final ReentrantLock turn = new ReentrantLock();
     /// Set with each membership in a swarm.
@@ -64,11 +65,16 @@ public final class DockerImages {
         this.api = api;
         this.received = new ReceivedImages(dir);
         this.platforms = new ImagePlatforms(api);
+        this.holds = new ImageHolds(api, received);
     }
 
     /// Returns where the engine's images come from.
     public ImageOrigins origins() {
         return new ImageOrigins(api, this, received);
+    }
+
+    public ImageHolds holds() {
+        return holds;
     }
 
     ReceivedImages received() {

@@ -19,17 +19,17 @@ import swarm.runtime.Time;
 /// Copies the output of the container at an API `path`. A follower gets every line, although the
 /// engine ends its stream early in two cases:
 /// - The container has not started yet. So the start is awaited.
-/// - The container exits, and an engine before 23 has not read its last lines. So they are requested
-///   again, and recognised by their times. The output of a terminal has no frames to tell them by.
-///   (moby daemon/logger/loggerutils/logfile.go, `followLogs`)
+/// - The container exits, and Docker 20.10 leaves out its last line, mostly one without a line end
+///   (moby issue 43860). So the last lines are requested again, and recognised by their times. That
+///   needs frames, which the output of a terminal lacks.
 record DockerLogs(DockerApi api, String path) {
     /// A start may wait for a task with the same data to stop. A container may also never start.
     private static final long START_MS = 120_000;
     private static final long POLL_MS = 200;
-    /// The API version of Docker 23.
-    private static final int COMPLETE_SINCE = 42;
+    /// The API version of Docker 26, the oldest that is known to send every line.
+    private static final int COMPLETE_SINCE = 45;
     /// More lines than the engine is behind when a container exits.
-    private static final String LAST_LINES = "10000";
+    private static final String LAST_LINES = "1000";
 
     void copy(LogOptions request, LogFrame.Sink sink) throws IOException {
         Optional<Json.Obj> container = inspect();

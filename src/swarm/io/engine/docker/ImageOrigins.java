@@ -41,12 +41,16 @@ public final class ImageOrigins {
         if (found.isEmpty() || received.hasId(found.get().str("Id"))) {
             return Optional.empty();
         }
-        Instant created = time(found.get().str("Created"));
-        Instant tagged = time(found.get().obj("Metadata").str("LastTagTime"));
-        Instant named = tagged.isAfter(Instant.EPOCH) ? tagged : created;
+        Instant named = received.namedAt(found.get().str("Id"), taggedAt(found.get()));
         return found.map(here -> new Own(here.str("Id"), named,
                 here.str("Os"), here.str("Architecture"), here.num("Size"),
                 here.arr("RepoDigests").stream().map(Json::asStr).toList()));
+    }
+
+    /// Returns when the engine last gave an image any tag.
+    static Instant taggedAt(Json.Obj image) {
+        Instant tagged = time(image.obj("Metadata").str("LastTagTime"));
+        return tagged.isAfter(Instant.EPOCH) ? tagged : time(image.str("Created"));
     }
 
     /// Whether an image was neither pulled nor pushed. The classic store lists no digest for such
@@ -63,9 +67,10 @@ public final class ImageOrigins {
         return received.time(digest);
     }
 
-    /// Records that an image was built here. The engine may drop it once another has its tag.
+    /// Records that an image was built here, and holds it: a service is about to name it.
     public void rememberBuild(String id) throws IOException {
         received.addBuild(id);
+        images.holds().hold(id);
     }
 
     /// Returns the ids that were last passed to [#rememberBuild].

@@ -20,7 +20,8 @@ import swarm.io.disk.Directories;
 /// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
 /// makes the node receive the image again. The file `builds` lists images that began here instead.
 /// `tags` has the origin of each copy that was received for a tag, and `versions` the versions of
-/// services that have got their image. These three files have their latest line first.
+/// services that have got their image. `held` and `tag-times` belong to [ImageHolds]. These files
+/// have their latest line first.
 record ReceivedImages(Path dir) {
     /// More than a manager builds between two deployments of one service.
     private static final int BUILDS_MAX = 1_000;
@@ -29,6 +30,8 @@ record ReceivedImages(Path dir) {
     static final int SERVICES_MAX = 10_000;
     private static final String TAGS = "tags";
     private static final String VERSIONS = "versions";
+    private static final String HELD = "held";
+    private static final String TAG_TIMES = "tag-times";
 
     /// An image by the digest in its service, and by its id in this node's engine.
     record Entry(String digest, String id) { }
@@ -70,6 +73,29 @@ record ReceivedImages(Path dir) {
         prepend(BUILDS, id, BUILDS_MAX);
     }
 
+    List<String> held() throws IOException {
+        return lines(HELD);
+    }
+
+    void addHeld(String id) throws IOException {
+        prepend(HELD, id, SERVICES_MAX);
+    }
+
+    synchronized void removeHeld(String id) throws IOException {
+        write(HELD, held().stream().filter(other -> !other.equals(id)));
+    }
+
+    /// Returns when the user last gave an image a tag, for the time that the engine shows.
+    Instant namedAt(String id, Instant shown) throws IOException {
+        String key = id + " " + shown + " ";
+        return lines(TAG_TIMES).stream().filter(line -> line.startsWith(key)).findFirst()
+                .map(line -> ImageOrigins.time(line.substring(key.length()))).orElse(shown);
+    }
+
+    void addNamedAt(String id, Instant shown, Instant namedAt) throws IOException {
+        prepend(TAG_TIMES, id + " " + shown + " " + namedAt, BUILDS_MAX);
+    }
+
     List<String> versions() throws IOException {
         return lines(VERSIONS);
     }
@@ -102,9 +128,13 @@ record ReceivedImages(Path dir) {
     }
 
     private synchronized void prepend(String list, String line, int linesMax) throws IOException {
-        replace(dir.resolve(list), Stream.concat(Stream.of(line), lines(list).stream()).distinct()
-                .limit(linesMax).collect(Collectors.joining("\n"))
-                .getBytes(StandardCharsets.ISO_8859_1));
+        write(list,
+                Stream.concat(Stream.of(line), lines(list).stream()).distinct().limit(linesMax));
+    }
+
+    private void write(String list, Stream<String> lines) throws IOException {
+        replace(dir.resolve(list),
+                lines.collect(Collectors.joining("\n")).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     void add(Entry entry, byte[] chain) throws IOException {

@@ -1,0 +1,67 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
+import swarm.core.api.Route;
+import swarm.core.store.View;
+import swarm.io.engine.docker.DockerEngine;
+import swarm.json.Json;
+import swarm.node.images.BuildKeeper;
+import swarm.runtime.Time;
+
+/// Runs the [BuildKeeper] on a thread of its own, while this node is a manager with a Docker
+/// engine. Any other node keeps its holds, because it does not know the services.
+final class BuildSweeps implements AutoCloseable {
+    /// Much longer than a client takes from its request for a digest to its write of the service.
+    private static final long PERIOD_MS = 10_000;
+
+    private final Membership self;
+    private final LeaderRouter router;
+    private final ExecutorService thread = Time.threads("builds-");
+
+    BuildSweeps(Membership self, LeaderRouter router) {
+        this.self = self;
+        this.router = router;
+    }
+
+    void start() {
+        DockerEngine.of(self.host.engine()).ifPresent(docker ->
+                thread.execute(() -> run(new BuildKeeper(docker.images(), this::latestView))));
+    }
+
+    private void run(BuildKeeper keeper) {
+        for (Time.pause(PERIOD_MS); !thread.isShutdown(); Time.pause(PERIOD_MS)) {
+            Optional<LocalManager> manager = self.manager();
+            try {
+                if (manager.isPresent()) {
+                    keeper.sweep(manager.get().view());
+                }
+            } catch (IOException e) {
+                self.host.log().warnRateLimited("cannot hold or release a built image", e);
+            }
+        }
+    }
+
+    /// Asks the leader for its index, as a backup does, and waits until this manager has it.
+    private Optional<View> latestView() {
+        ApiRequest request = ApiRequest.of("GET", "/swarm/backup", new TreeMap<>());
+        try {
+            ApiResponse index =
+                    router.answer(request, ((Route.Backup) ApiRouter.route(request)).index());
+            return self.manager().filter(_ -> index.status() == 200)
+                    .flatMap(manager -> manager.view(Json.parseOrNull(index.body()).asNum()));
+        } catch (IOException unanswered) {
+            return Optional.empty();
+        }
+    }
+
+    @Override public void close() {
+        thread.shutdownNow();
+        thread.close();
+    }
+}

@@ -1,0 +1,76 @@
+package swarm.node.images;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import swarm.core.model.ContainerSpec;
+import swarm.core.model.Service;
+import swarm.core.model.TaskSpec;
+import swarm.core.store.View;
+import swarm.io.engine.docker.DockerImages;
+
+/// Holds the builds of this manager that the swarm names, and releases the others. A build is named
+/// by the spec or the previous spec of a service, and by its tasks.
+///
+/// A release may delete the only copy of an image. So it needs a view with every acknowledged
+/// write, and happens only at the second sweep: a build is held before its service is written.
+public final class BuildKeeper {
+    private final DockerImages images;
+    /// Returns a view with every acknowledged write; empty if no leader answers.
+    private final Supplier<Optional<View>> latest;
+
+    /// The builds that were held and not named at the last sweep.
+    private Set<String> unused = new TreeSet<>();
+    /// The digests that the view with the index `namedAt` names. The index is -1 before the first.
+    private Set<String> named = new TreeSet<>();
+    private long namedAt = -1;
+
+    public BuildKeeper(DockerImages images, Supplier<Optional<View>> latest) {
+        this.images = images;
+        this.latest = latest;
+    }
+
+    /// Compares the holds with this manager's own view, which may be out of date.
+    public void sweep(View view) throws IOException {
+        List<String> builds = images.origins().rememberedBuilds();
+        if (builds.isEmpty()) {
+            return;
+        }
+        Set<String> held = new TreeSet<>(images.holds().held());
+        for (String build : builds) {
+            if (named(view).contains(build) && !held.contains(build)) {
+                images.holds().hold(build);
+            }
+        }
+        held.removeAll(named(view));
+        List<String> due = held.stream().filter(unused::contains).toList();
+        unused = held;
+        Optional<View> confirmed = due.isEmpty() ? Optional.empty() : latest.get();
+        for (String build : due) {
+            if (confirmed.isPresent() && !named(confirmed.get()).contains(build)) {
+                images.holds().release(build);
+            }
+        }
+    }
+
+    private Set<String> named(View view) {
+        if (view.index() != namedAt) {
+            namedAt = view.index();
+            named = new TreeSet<>();
+            for (Service service : view.services()) {
+                add(service.spec().taskTemplate());
+                service.previousSpec().ifPresent(previous -> add(previous.taskTemplate()));
+            }
+            view.tasks().forEach(task -> add(task.spec()));
+        }
+        return named;
+    }
+
+    private void add(TaskSpec spec) {
+        spec.containerSpec().map(ContainerSpec::image)
+                .ifPresent(image -> named.add(image.substring(image.indexOf('@') + 1)));
+    }
+}

@@ -1,0 +1,114 @@
+package e2e.images;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.TestEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sim.TestObjects;
+import swarm.core.model.ServiceId;
+import swarm.core.model.ServiceSpec;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.View;
+import swarm.http.Endpoint;
+import swarm.io.engine.docker.DockerEngine;
+import swarm.node.images.BuildKeeper;
+
+/// Which builds a manager holds in an engine with the containerd store, sweep by sweep.
+class BuildKeeperSlow {
+    private static TestEngine dockerd;
+
+    private final LeaderFixture leader = new LeaderFixture(List::of);
+    private DockerEngine engine;
+    private BuildKeeper keeper;
+    private Optional<View> latest = Optional.empty();
+    private String id;
+
+    @BeforeAll static void startDockerd() throws IOException {
+        dockerd = TestEngine.start(Map.of("SWARM_TEST_DOCKERD", ImageStoresSlow.containerdKind()));
+    }
+
+    @AfterAll static void stopDockerd() throws IOException {
+        if (dockerd != null) {
+            dockerd.close();
+        }
+    }
+
+    @BeforeEach void build(@TempDir Path state) throws IOException {
+        engine = new DockerEngine(Endpoint.parse(dockerd.host()), "test", state.resolve("test"),
+                Path.of("s.sock"));
+        keeper = new BuildKeeper(engine.images(), () -> latest);
+        id = dockerd.build("app", 1);
+    }
+
+    @AfterEach void close() {
+        engine.close();
+    }
+
+    private boolean exists() throws IOException {
+        return engine.images().inspect(id).isPresent();
+    }
+
+    private Instant namedAt() throws IOException {
+        return engine.images().origins().own("app").orElseThrow().namedAt();
+    }
+
+    @Test void holdDoesNotMakeABuildNewerButAFurtherTagOfTheUserDoes() throws IOException {
+        Instant built = namedAt();
+        engine.images().origins().rememberBuild(id);
+        assertEquals(built, namedAt());
+        dockerd.docker("tag", "app", "app:again").ok();
+        assertTrue(namedAt().isAfter(built));
+    }
+
+    @Test void buildIsReleasedOnlyOnceTheLatestViewHasNotNamedItEither() throws IOException {
+        View empty = leader.view;
+        engine.images().origins().rememberBuild(id);
+        dockerd.build("app", 1);
+        latest = Optional.of(empty);
+        keeper.sweep(empty);
+        assertTrue(exists(), "its service is about to be written");
+        latest = Optional.empty();
+        keeper.sweep(empty);
+        assertTrue(exists(), "no leader answers");
+        ServiceId service = leader.service("app", spec("app:latest@" + id));
+        latest = Optional.of(leader.view);
+        keeper.sweep(empty);
+        assertTrue(exists(), "this manager is behind");
+        leader.update(service, spec("other"));
+        latest = Optional.of(leader.view);
+        keeper.sweep(empty);
+        assertTrue(exists(), "a rollback needs it");
+        leader.remove(service);
+        latest = Optional.of(leader.view);
+        keeper.sweep(leader.view);
+        assertFalse(exists());
+    }
+
+    /// Release 0.7.0 has recorded its builds, but held none.
+    @Test void recordedBuildIsHeldOnceASpecNamesIt() throws IOException {
+        engine.images().origins().rememberBuild(id);
+        engine.images().holds().release(id);
+        leader.service("app", spec("app:latest@" + id));
+        keeper.sweep(leader.view);
+        dockerd.build("app", 1);
+        assertTrue(exists());
+    }
+
+    private static ServiceSpec spec(String image) {
+        ServiceSpec spec = LeaderFixture.spec("app", "");
+        return spec.withTemplate(spec.taskTemplate().withContainer(TestObjects.container(image)));
+    }
+}
