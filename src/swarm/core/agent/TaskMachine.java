@@ -10,7 +10,6 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
-import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -112,9 +111,7 @@ final class TaskMachine {
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
-        run.onRecorded(state());
-        run.onHealthRecorded(status);
-        run.onRestored(task);
+        run.onRestored(task, status);
     }
 
     /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
@@ -137,10 +134,7 @@ final class TaskMachine {
             moved = !forgotten
                     && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
         }
-        if (state() == TaskState.RUNNING && run.unhealthy() && !forgotten) {
-            explain(status.withProblem(
-                    Problem.Kind.UNHEALTHY.of("the container is unhealthy, and is being stopped")));
-        }
+        run.asUnhealthy(status).filter(_ -> !forgotten).ifPresent(this::explain);
         if (awaitsUnreportedChange()) {
             pollAt = Math.min(pollAt, now + POLL_MS);
         }
@@ -181,7 +175,7 @@ final class TaskMachine {
         switch (answer) {
             case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
-            case EngineAnswer.Created created -> onCreated(made, created);
+            case EngineAnswer.Created created -> run.onCreated(created);
             case EngineAnswer.Done _ -> onDone(made);
             case EngineAnswer.InProgress waits -> explainWait(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
@@ -189,13 +183,6 @@ final class TaskMachine {
         }
         if (!(answer instanceof EngineAnswer.Failed)) {
             backoff.succeeded();
-        }
-    }
-
-    private void onCreated(EngineCall made, EngineAnswer.Created created) {
-        observed.onCreated(created.containerId());
-        if (made instanceof EngineCall.Create(EngineCall.ContainerRequest request)) {
-            status = status.withWarnings(ContainerWarnings.of(request.spec().mounts(), created));
         }
     }
 
@@ -369,9 +356,7 @@ final class TaskMachine {
             status = assigned.status();
             observed.markStale();
         }
-        if (assigned.status().run() == status().run()) {
-            run.onHealthRecorded(assigned.status());
-        }
+        run.onHealthRecorded(assigned.status(), status().run());
     }
 
     /// Returns the container as last inspected; empty if there is none, or it was not inspected.

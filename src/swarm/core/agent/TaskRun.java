@@ -1,8 +1,10 @@
 package swarm.core.agent;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Problem;
@@ -24,6 +26,8 @@ final class TaskRun {
     private boolean hasImage;
     /// The container to create. Set once, when its image is present.
     private Optional<EngineCall.ContainerRequest> plan = Optional.empty();
+    /// The warnings about the container; empty unless this process of the agent has created it.
+    private List<Problem> warnings = List.of();
     /// Why the engine could not start the container; empty if it did not fail.
     private Optional<String> startError = Optional.empty();
     /// True once the health check has failed. The container is then stopped.
@@ -88,8 +92,10 @@ final class TaskRun {
         return task.canFinish() && mayHaveRun && !mayHaveBeenStopped;
     }
 
-    /// Takes an assignment on which an earlier process of the agent may have acted.
-    void onRestored(Task task) {
+    /// Takes an assignment on which an earlier process of the agent may have acted, and its status.
+    void onRestored(Task task, TaskStatus status) {
+        onRecorded(status.state());
+        onHealthRecorded(status, status.run());
         mayHaveBeenStopped = task.shouldStop();
     }
 
@@ -127,10 +133,25 @@ final class TaskRun {
         }
     }
 
-    /// Takes a status of this run that was saved or stored. A task that has lost its clients as
+    /// Returns the status that withdraws an unhealthy task from its clients while it is stopped.
+    Optional<TaskStatus> asUnhealthy(TaskStatus status) {
+        if (!unhealthy || status.state() != TaskState.RUNNING) {
+            return Optional.empty();
+        }
+        return Optional.of(status.withProblem(
+                Problem.Kind.UNHEALTHY.of("the container is unhealthy, and is being stopped")));
+    }
+
+    /// Takes a saved or stored status, if it is of this `run`. A task that has lost its clients as
     /// unhealthy does not get them back, so it must end even if its container has recovered.
-    void onHealthRecorded(TaskStatus status) {
-        unhealthy |= status.isUnhealthy();
+    void onHealthRecorded(TaskStatus status, long run) {
+        unhealthy |= status.run() == run && status.isUnhealthy();
+    }
+
+    void onCreated(EngineAnswer.Created created) {
+        container.onCreated(created.containerId());
+        warnings = ContainerWarnings.of(
+                plan.map(request -> request.spec().mounts()).orElse(List.of()), created);
     }
 
     void onImagePresent() {
@@ -163,7 +184,7 @@ final class TaskRun {
                     + "node's"));
         }
         boolean created = container.id().isPresent() && !container.ofOtherRun(status.run());
-        return when(created, status, TaskState.READY, now);
+        return when(created, status.withWarnings(warnings), TaskState.READY, now);
     }
 
     /// Without a health check, a container that has already ended counts as having run.
