@@ -111,8 +111,9 @@ class LogsSlow {
                             new Followed(lab, true, "/tasks/" + task(cluster, "all") + query)) {
                 kill(lab);
                 assertAll(() -> Lab.await("the next task's line", () -> service.count("out-") == 1),
-                        () -> Lab.await("the task's stream ends", () -> !task.reader.isAlive()));
-                assertEquals(List.of(1L, 0L), List.of(task.count("out-"), task.count("closed")));
+                        () -> Lab.await("the task's stream ends", () -> !task.reader.isAlive()),
+                        () -> assertEquals(0, task.count("closed"), "it ends by itself"),
+                        () -> assertEquals(1, task.count("out-")));
             }
         }
     }
