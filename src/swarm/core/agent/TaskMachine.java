@@ -111,8 +111,7 @@ final class TaskMachine {
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
         this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
-        run.onRecorded(state());
-        run.onRestored(task);
+        run.onRestored(task, status);
     }
 
     /// Takes every step that needs no engine call. If `alone`, an ended task may begin a new run.
@@ -135,6 +134,7 @@ final class TaskMachine {
             moved = !forgotten
                     && (step(now, wallClock) || planContainer(platform, held, wallClock, now));
         }
+        run.asUnhealthy(status).filter(_ -> !forgotten).ifPresent(this::explain);
         if (awaitsUnreportedChange()) {
             pollAt = Math.min(pollAt, now + POLL_MS);
         }
@@ -175,9 +175,9 @@ final class TaskMachine {
         switch (answer) {
             case EngineAnswer.Failed failed -> onFailure(made, failed, now, wallClock);
             case EngineAnswer.Inspected inspected -> onSeen(inspected.container(), wallClock);
-            case EngineAnswer.Created created -> observed.onCreated(created.containerId());
+            case EngineAnswer.Created created -> run.onCreated(created);
             case EngineAnswer.Done _ -> onDone(made);
-            case EngineAnswer.InProgress waits -> explain(waits.message());
+            case EngineAnswer.InProgress waits -> explainWait(waits.message());
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
                     EngineAnswer.Volumes _ -> { }
         }
@@ -356,6 +356,7 @@ final class TaskMachine {
             status = assigned.status();
             observed.markStale();
         }
+        run.onHealthRecorded(assigned.status(), status().run());
     }
 
     /// Returns the container as last inspected; empty if there is none, or it was not inspected.
@@ -578,9 +579,13 @@ final class TaskMachine {
         moves.add(next);
     }
 
-    /// Reports what the task waits for.
-    private void explain(String err) {
-        TaskStatus next = status.withErr(err);
+    /// Reports what a task that is being prepared waits for.
+    void explainWait(String why) {
+        explain(status.withErr(why));
+    }
+
+    /// Reports a status with the present state, if it adds to the last one.
+    private void explain(TaskStatus next) {
         if (next.explains(status)) {
             status = next;
             moves.add(next);

@@ -3,6 +3,7 @@ package swarm.core.model;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Something that is wrong with a node, a task or the swarm. Decisions look at the `kind`; `cause`
 /// and `remedy` are for people, and may be reworded. `subject` is the host name of the node that
@@ -72,6 +73,13 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// say so. `%2$s` is its service.
         OUT_OF_MEMORY("Raise its limit with `swarm service update --limit-memory SIZE %2$s`, or "
                 + "free memory on its node."),
+        /// The task is still RUNNING, but gets no clients, and its container is being stopped.
+        UNHEALTHY,
+        /// The engine has created the task's container with a warning.
+        ENGINE_WARNING("See the warnings of `docker info` there."),
+        /// The task mounts a volume, but not where its image keeps data.
+        VOLUME_TARGET("If the target is wrong, copy the data out of the container before you "
+                + "correct it. Otherwise mount a volume or a tmpfs at that path too."),
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
@@ -172,9 +180,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Whether nothing has failed, so that no monitor should alert.
     public boolean advice() {
-        return is(Kind.OLD_CONTENT) || is(Kind.DATA_STRAY) || is(Kind.ONLY_MANAGER)
-                || is(Kind.EVEN_MANAGERS) || is(Kind.MISPLACED) || is(Kind.FLAPPING)
-                || is(Kind.VOLUME_NOTICE);
+        return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
+                Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
+                Kind.VOLUME_TARGET).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

@@ -3,6 +3,7 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -53,6 +54,7 @@ public final class DockerImages {
     private final DockerApi api;
     private final ReceivedImages received;
     private final ImagePlatforms platforms;
+    private final ImageHolds holds;
     /// Held while an image arrives: a node gets one at a time.
     private final ReentrantLock turn = new ReentrantLock();
     /// Set with each membership in a swarm.
@@ -63,11 +65,16 @@ public final class DockerImages {
         this.api = api;
         this.received = new ReceivedImages(dir);
         this.platforms = new ImagePlatforms(api);
+        this.holds = new ImageHolds(api, received);
     }
 
     /// Returns where the engine's images come from.
     public ImageOrigins origins() {
         return new ImageOrigins(api, this, received);
+    }
+
+    public ImageHolds holds() {
+        return holds;
     }
 
     ReceivedImages received() {
@@ -96,6 +103,12 @@ public final class DockerImages {
     public Optional<Json.Obj> inspect(String image) throws IOException {
         EngineResponse found = find(image);
         return found.status() == 200 ? Optional.of(found.object("Id")) : Optional.empty();
+    }
+
+    /// Returns the paths of an image's VOLUME instructions.
+    List<String> volumes(String image) throws IOException {
+        return inspect(image).map(found -> List.copyOf(
+                found.obj("Config").obj("Volumes").members().keySet())).orElse(List.of());
     }
 
     /// Returns the digest with which another node can verify the image: the one in its name,
