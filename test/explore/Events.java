@@ -71,9 +71,7 @@ final class Events {
     private static Container report(Container task, World w) {
         Container known = task.at(task.trueStage());
         new Promises(w).onReport(known);
-        for (int i = 0; i < task.restarts(); i++) {
-            w.slot = w.slot.onAgentRestart();
-        }
+        w.addAttempts(task.restarts());
         w.homeWaitOver &= !(task.isAlive() && task.node().equals(w.home()));
         return known.withRestarts(0);
     }
@@ -139,7 +137,7 @@ final class Events {
                 w -> w.homeWaitOver = true);
         add(Kind.TIME, "the updater releases restarts", w -> w.held, w -> w.held = false);
         add(Kind.EXIT, "an attempt leaves the window", w -> w.ledger.failures > 0, w -> {
-            w.slot = w.slot.onAttemptExpired();
+            w.addAttempts(-1);
             w.ledger.failures--;
         });
         add(Kind.AGENT, "the agent restarts the task", Events::agentMayRestart,
@@ -178,7 +176,7 @@ final class Events {
             w.slot = w.slot.onTurn(turn);
             if (!w.candidate.isNew()) {
                 w.ledger.otherWork = Ledger.Work.DUE;
-                w.dropped = Container.NONE;
+                w.dropped = w.dropped.isNew() ? Container.NONE : w.dropped;
             }
         });
     }

@@ -61,7 +61,8 @@ final class Promises {
         check(world.state(node).keepsTasks() && isAllowed(node, policy),
                 "a program starts on a node that may not have it");
         check((candidate.isNew() ? ledger.otherWork : ledger.work) == Work.DUE, "work is repeated");
-        check(!candidate.isNew() || !hasSucceeded(world.dropped), "an update's work is repeated");
+        check(candidate.isNew() != world.dropped.isNew() || !hasSucceeded(world.dropped),
+                "the work of a dropped task is repeated");
         check(candidate.isNew() || !ledger.delayed, "a restart delay is cut short");
         check(candidate.isNew() || !world.held, "a version restarts during its rollback");
         check(candidate.is(Stage.PREPARED) || !policy.runsOnce() && !candidate.isNew(),
@@ -155,6 +156,8 @@ final class Promises {
         assumeWritten(current);
         if (current.stage().endedByItself()) {
             countEnd();
+        } else if (current.is(Stage.INTERRUPTED) && setup.global() && !setup.job()) {
+            ledger.work = Work.DUE;
         } else if (current.stage().mayRun() && !isCancelled()) {
             if (!mustLeaveNode()) {
                 checkSuccessor();
@@ -196,13 +199,15 @@ final class Promises {
     }
 
     private void checkSuccessor() {
-        if (hasSucceeded(candidate)) {
-            return;
-        }
         NodeState state = world.state(current.node());
         boolean misplaced = isMovedAway() || mayBeInterrupted() && (isExcluded() || isAway());
         boolean displaced = state.isLost() || state.isDrained() && !setup.job();
         boolean asked = candidate.isNew() || world.slot.hasTurn() && mayBeInterrupted();
+        if (hasSucceeded(candidate)) {
+            check(!candidate.isNew() || misplaced || displaced,
+                    "a program stops for a version that has only exited");
+            return;
+        }
         check(asked || misplaced || displaced, "a healthy program is replaced without a cause");
         check(candidate.node() != null && world.state(candidate.node()).keepsTasks(),
                 "a program stops for one that has no node");
@@ -267,7 +272,7 @@ final class Promises {
             return !current.exists() || !world.state(current.node()).keepsTasks() || isExcluded()
                     || isAway();
         }
-        return candidate.isNew() && !hasSucceeded(candidate)
+        return candidate.isNew() && (!hasSucceeded(candidate) || current.exists())
                 && (candidate.stage().endedByItself() || ledger.otherWork == Work.OVER);
     }
 

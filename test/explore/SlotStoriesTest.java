@@ -86,7 +86,7 @@ class SlotStoriesTest {
     void updateThatCompletesDuringAGapIsNotRepeated() {
         running("pinned on-failure start-first").then("update").untilStart()
                 .then("node1 is down", "the candidate exits with 0").expect(V1, Wait.FOR_HOME)
-                .then("node1 is back").expect(NOTHING, Wait.COMPLETED).expectStarts(2);
+                .then("node1 is back").expect(V1, Wait.NONE).expectStarts(2);
     }
 
     @Test

@@ -45,7 +45,7 @@ final class World {
     Container candidate = Container.NONE;
     /// The last current task of a vacant slot, if it has exited by itself.
     Container former = Container.NONE;
-    /// A candidate of the present update that was dropped before its exit with 0 was known.
+    /// A candidate that was dropped before its exit with 0 was known.
     Container dropped = Container.NONE;
     /// For each node, the stage of a task that was shut down. It runs until it reports its end.
     List<Stage> leftovers;
@@ -129,6 +129,12 @@ final class World {
         return List.copyOf(next);
     }
 
+    /// Counts restarts of an agent, or with a negative number attempts that leave their window.
+    void addAttempts(long count) {
+        slot = new StoredSlot(slot.version(), slot.turn(), slot.current(), slot.candidate(),
+                slot.phase(), slot.attempts() + count, slot.home());
+    }
+
     Action action() {
         return planner(slot).decide();
     }
@@ -147,12 +153,12 @@ final class World {
             }
         }
         Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
-        Optional<TaskId> lateResult = stored.changesVersion() && dropped.is(Stage.COMPLETE)
-                ? Optional.of(DROPPED) : Optional.empty();
+        boolean isLate = dropped.is(Stage.COMPLETE) && dropped.isNew() == stored.changesVersion();
+        Optional<TaskId> lateResult = isLate ? Optional.of(DROPPED) : Optional.empty();
         return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
-                own, stored.changesVersion() ? other : own, current.facts(), candidate.facts(),
-                former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(), lateResult, stopping,
-                nodes, homeWaitOver);
+                own, stored.changesVersion() ? other : own, Optional.empty(), current.facts(),
+                candidate.facts(), former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(),
+                lateResult, stopping, nodes, homeWaitOver);
     }
 
     /// Takes the planner's next step, as the leader would. A start has the given result.
@@ -178,7 +184,7 @@ final class World {
                 && !CANDIDATE.equals(nextCandidate)) {
             promises.onCandidateShutDown();
             shutDown(candidate);
-            if (candidate.isNew() && candidate.program() == Program.EXIT_0 && !dropped.exists()) {
+            if (candidate.program() == Program.EXIT_0 && !dropped.exists()) {
                 dropped = candidate;
             }
         }
@@ -190,7 +196,9 @@ final class World {
         slot = renamed(next);
         current = task(nextCurrent, next);
         candidate = task(nextCandidate, next);
-        if (!next.changesVersion() || DROPPED.equals(nextCandidate)) {
+        boolean isOvertaken = dropped.isNew() ? !next.changesVersion()
+                : CANDIDATE.equals(nextCurrent) || step == Step.RESET || next.phase().isFinished();
+        if (isOvertaken || DROPPED.equals(nextCandidate)) {
             dropped = Container.NONE;
         }
         if (!next.version().equals(OWN)) {

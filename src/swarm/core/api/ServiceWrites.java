@@ -116,7 +116,7 @@ final class ServiceWrites {
                     "renaming services is not supported");
             refuseIf(back && old.previousSpec().isEmpty(), FAILED_PRECONDITION,
                     "service " + old.key() + " does not have a previous spec");
-            GrpcCode.checkSequence(old.version().equals(version));
+            GrpcCode.checkSequence(old.hadSpecAt(version));
             ServiceValidation.check(latestView, Optional.of(old),
                     back ? old.previousSpec().get() : spec);
             Service next = back ? rolledBack(old, latestView, moment.wallClock())

@@ -1,6 +1,7 @@
 package swarm.core.model;
 
 import java.util.Optional;
+import swarm.json.Since;
 
 /// The decisions about one slot of `service`, as its [SlotRecord] stores them.
 ///
@@ -12,11 +13,16 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
 
     /// The spec in which the slot restarts. It is that of `task`, the last current task, which is
     /// therefore never deleted as history. `placement` is set if a later `version` has kept the
-    /// task.
-    public record OwnSpec(Version version, Optional<TaskId> task, Optional<Placement> placement) {
+    /// task. The spec is `unproved` from its first start until one of its tasks has served.
+    public record OwnSpec(Version version, Optional<TaskId> task, Optional<Placement> placement,
+            @Since(7) boolean unproved) {
         /// Returns the spec of a slot that has had no current task.
         public static OwnSpec of(Version version) {
-            return new OwnSpec(version, Optional.empty(), Optional.empty());
+            return new OwnSpec(version, Optional.empty(), Optional.empty(), false);
+        }
+
+        public OwnSpec withUnproved(boolean next) {
+            return new OwnSpec(version, task, placement, next);
         }
     }
 
@@ -52,10 +58,6 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
             Optional<NodeId> beforeUpdate, HomeWait waited) {
         public static final HomeState NONE =
                 new HomeState(false, Optional.empty(), Optional.empty(), HomeWait.NOT_OVER);
-
-        public HomeState withBeforeUpdate(Optional<NodeId> former) {
-            return new HomeState(moved, claimant, former, waited);
-        }
 
         public HomeState withWaited(HomeWait next) {
             return new HomeState(moved, claimant, beforeUpdate, next);

@@ -16,12 +16,15 @@ import swarm.json.WriteEmpty;
 ///
 /// `formerDigests` has the digests of the last images that the service has given up, oldest first,
 /// with spaces between them. It is one string, so that managers of 0.5.0 store it too.
+///
+/// `specWrittenAt` is the version of the last write that was more than progress. It is
+/// [Version#NONE] if that is `version`.
 public record Service(@JsonName("ID") ServiceId id, Version version, Instant createdAt,
         Instant updatedAt, ServiceSpec spec, Optional<ServiceSpec> previousSpec,
         Endpoint endpoint, Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
         @Internal Version specVersion,
-        @JsonName("RolledBackImage") @Internal @Since(4) String formerDigests)
-        implements StoredObject {
+        @JsonName("RolledBackImage") @Internal @Since(4) String formerDigests,
+        @Internal @Since(7) Version specWrittenAt) implements StoredObject {
     /// Adds at most 1.5 kB to a service.
     private static final int FORMER_DIGESTS_MAX = 20;
 
@@ -31,7 +34,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
             Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
             Version specVersion) {
         this(id, version, createdAt, updatedAt, spec, previousSpec, endpoint, updateStatus,
-                jobStatus, specVersion, "");
+                jobStatus, specVersion, "", Version.NONE);
     }
 
     /// The published ports in force, the spec that asked for them, and an address on each of the
@@ -64,7 +67,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     @Override public Service withMeta(Version version, Instant createdAt, Instant updatedAt) {
         Version made = specVersion.equals(Version.NONE) ? version : specVersion;
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                updateStatus, jobStatus, made, formerDigests);
+                updateStatus, jobStatus, made, formerDigests, specWrittenAt);
     }
 
     /// Returns the service's virtual address on a network, without the prefix length.
@@ -141,7 +144,24 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     /// Returns a copy with another update status.
     public Service withUpdateStatus(UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                Optional.of(status), jobStatus, specVersion, formerDigests);
+                Optional.of(status), jobStatus, specVersion, formerDigests, specWrittenAt);
+    }
+
+    /// Returns a copy for a write that leaves the spec alone, and so refuses no client's update.
+    public Service asProgress() {
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
+                updateStatus, jobStatus, specVersion, formerDigests, lastSpecWrite());
+    }
+
+    /// Returns whether a client that has read this version of the service knows its present spec.
+    ///
+    /// Departs: Docker demands the newest version, which each step of an update changes.
+    public boolean hadSpecAt(Version read) {
+        return lastSpecWrite().index() <= read.index() && read.index() <= version.index();
+    }
+
+    private Version lastSpecWrite() {
+        return specWrittenAt.equals(Version.NONE) ? version : specWrittenAt;
     }
 
     /// Returns a copy that runs once more if it is a job.
@@ -149,21 +169,21 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
                 updateStatus, jobStatus.map(job -> new JobStatus(
                         new Version(job.jobIteration().index() + 1), now)), specVersion,
-                formerDigests);
+                formerDigests, specWrittenAt);
     }
 
     /// Returns a copy with these numbers for the ports that its spec asks for.
     public Service withPorts(List<PortConfig> ports) {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec,
                 ports.isEmpty() ? Endpoint.NONE : new Endpoint(spec.endpoint(), ports, List.of()),
-                updateStatus, jobStatus, specVersion, formerDigests);
+                updateStatus, jobStatus, specVersion, formerDigests, specWrittenAt);
     }
 
     /// The same with these addresses on its networks.
     public Service withVirtualIps(List<VirtualIp> addresses) {
         return addresses.isEmpty() ? this : new Service(id, version, createdAt, updatedAt, spec,
                 previousSpec, new Endpoint(spec.endpoint(), endpoint.ports(), addresses),
-                updateStatus, jobStatus, specVersion, formerDigests);
+                updateStatus, jobStatus, specVersion, formerDigests, specWrittenAt);
     }
 
     /// Returns a copy with a new spec; the current spec becomes the previous one. If neither the
@@ -174,20 +194,20 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 && spec.endpoint().equals(this.spec.endpoint());
         return new Service(id, version, createdAt, updatedAt, spec, Optional.of(this.spec),
                 Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE,
-                digestsBefore(spec));
+                digestsBefore(spec), Version.NONE);
     }
 
     /// Returns a copy that a rollback takes to another spec.
     public Service withPreviousSpec(Optional<ServiceSpec> previous) {
         return new Service(id, version, createdAt, updatedAt, spec, previous, endpoint,
-                updateStatus, jobStatus, specVersion, formerDigests);
+                updateStatus, jobStatus, specVersion, formerDigests, specWrittenAt);
     }
 
     /// Returns a copy with a former spec and no previous spec.
     public Service rolledBack(ServiceSpec former, UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),
                 Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE,
-                digestsBefore(former));
+                digestsBefore(former), Version.NONE);
     }
 
     /// Returns whether the service has the image with this digest, or is known to have had it.

@@ -2,9 +2,20 @@ package swarm.core.model;
 
 import java.time.Instant;
 import java.util.Optional;
+import swarm.json.Since;
 
 /// How far one slot has come in the update to `specVersion`, or in its step of a rebalance.
-public record UpdateProgress(Version specVersion, Stage stage, Optional<Failure> failure) {
+/// A turn has `yielded` once the slot was down and had no node: the other slots need not wait.
+public record UpdateProgress(Version specVersion, Stage stage, Optional<Failure> failure,
+        @Since(7) boolean yielded) {
+    public UpdateProgress(Version specVersion, Stage stage, Optional<Failure> failure) {
+        this(specVersion, stage, failure, false);
+    }
+
+    public UpdateProgress asYielded() {
+        return new UpdateProgress(specVersion, stage, failure, true);
+    }
+
     public enum Stage {
         /// The slot has its turn, and the new task has not taken over.
         TURN,

@@ -17,6 +17,7 @@ import swarm.core.model.UpdateConfig;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.UpdateStatus.State;
+import swarm.core.slots.ReleaseStep;
 import swarm.core.slots.SlotState;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Transaction;
@@ -24,6 +25,7 @@ import swarm.core.store.View;
 
 /// Gives the outdated slots of one service their turns, `parallelism` at a time. Too many failures
 /// pause the update or roll it back. It is complete when the last new task has been monitored.
+/// That is final: a slot whose node returns later gets its turn, and the status stays.
 ///
 /// All progress is stored in the slots. This class only counts them, and reads those that changed.
 /// It is replaced whenever the service changes.
@@ -61,19 +63,42 @@ final class RollingUpdate {
         if (dirty.hasDirty()) {
             return List.of();
         }
-        if (!service.isUpdating()) {
+        if (service.updateStatus().isEmpty()) {
             return begin(view, now);
         }
-        if (count(UpdateState.DONE) + count(UpdateState.GIVEN_UP) < states.size()) {
+        if (hasOpenSlots() || !service.isUpdating()) {
             return giveTurns(view);
         }
-        return count(UpdateState.GIVEN_UP) == 0 ? complete(now) : pause(cause(), now);
+        if (count(UpdateState.GIVEN_UP) > 0) {
+            return pause(cause(), now);
+        }
+        return awaitsFirstNode() ? List.of() : complete(now);
+    }
+
+    /// Returns whether a change of a slot may give this update something to do.
+    boolean isActive() {
+        return service.isUpdating() || hasOpenSlots();
+    }
+
+    /// Returns the number of slots that take part in the update.
+    private int concerned() {
+        return states.size() - count(UpdateState.AWAY) - count(UpdateState.UP_TO_DATE);
+    }
+
+    private boolean hasOpenSlots() {
+        return count(UpdateState.DONE) + count(UpdateState.GIVEN_UP) < concerned();
+    }
+
+    /// Returns whether no node of a global service has been able to try the version.
+    private boolean awaitsFirstNode() {
+        return count(UpdateState.AWAY) > 0 && count(UpdateState.AWAY) == states.size();
     }
 
     private SlotState read(Slot id, View view) {
-        SlotState slot = SlotState.of(service, id, view);
-        set(id, UpdateState.of(slot));
-        if (slot.failure().isPresent() && states.containsKey(id)) {
+        SlotState slot = new ReleaseStep(SlotState.of(service, id, view)).anticipated();
+        UpdateState state = UpdateState.of(slot);
+        set(id, state);
+        if (slot.failure().isPresent() && state.takesPart()) {
             failures.put(id, slot.failure().get().task());
         } else {
             failures.remove(id);
@@ -100,13 +125,11 @@ final class RollingUpdate {
     /// An update with nothing to replace gets no status, except for a global service without
     /// tasks: it is reported complete, because clients could not tell from its tasks.
     private List<Transaction> begin(View view, Instant now) {
-        if (count(UpdateState.DONE) < states.size()) {
-            // A node may have missed the rollback of a global service.
-            State state = service.isRolledBack() ? State.ROLLBACK_STARTED : State.UPDATING;
-            return status(new UpdateStatus(state, Optional.of(now), Optional.empty(),
-                    name() + " in progress"));
+        if (count(UpdateState.DONE) < concerned() || awaitsFirstNode()) {
+            return status(new UpdateStatus(State.UPDATING, Optional.of(now), Optional.empty(),
+                    "update in progress"));
         }
-        if (!service.isGlobal() || service.updateStatus().isPresent()) {
+        if (!service.isGlobal()) {
             return List.of();
         }
         boolean hasTask = view.tasksOf(service.id()).stream().filter(Task::wanted)
@@ -145,7 +168,7 @@ final class RollingUpdate {
     private boolean tooManyFailures() {
         UpdateConfig config = service.updateConfig();
         return config.actionOrPause() != UpdateConfig.FailureAction.CONTINUE && !failures.isEmpty()
-                && (double) failures.size() / states.size() > config.maxFailureRatio();
+                && (double) failures.size() / concerned() > config.maxFailureRatio();
     }
 
     /// Applies the service's failure action. A rollback is never rolled back itself.
@@ -188,6 +211,6 @@ final class RollingUpdate {
     }
 
     private List<Transaction> status(UpdateStatus status) {
-        return List.of(Transaction.update(service.withUpdateStatus(status)));
+        return List.of(Transaction.update(service.withUpdateStatus(status).asProgress()));
     }
 }

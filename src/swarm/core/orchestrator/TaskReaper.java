@@ -25,7 +25,7 @@ import swarm.core.store.View;
 /// Deletes tasks from the store. Tasks with desired state REMOVE are deleted once they have
 /// stopped. Of the others, the oldest ended tasks of a slot beyond the history limit are deleted.
 /// History is only for people. A task with a role is not history, nor is the one that has the
-/// slot's own spec.
+/// slot's own spec, nor one whose late result keeps its work from running again.
 ///
 /// Departs: Docker keeps every task that was shut down on a node that is down, until the node is
 /// back or removed. Here a slot keeps two; otherwise tasks would pile up while nodes disconnect and
@@ -144,8 +144,10 @@ public final class TaskReaper implements ControlLoop {
     private static List<Task> excess(Service service, Slot slot, View view) {
         SlotState state = SlotState.of(service, slot, view);
         List<Task> all = state.tasks();
-        List<Task> old = all.stream().filter(task -> dead(task, view) && !isNeeded(task, state))
-                .toList();
+        List<Task> old = new ArrayList<>(all);
+        old.removeIf(task -> !dead(task, view) || isNeeded(task, state));
+        state.lateResult(state.roles().own().version()).ifPresent(old::remove);
+        state.lateResult(service.specVersion()).ifPresent(old::remove);
         List<Task> gone = new ArrayList<>(old.reversed().stream()
                 .filter(TaskReaper::unreported).skip(UNREPORTED_MAX).toList());
         long limit = limit(service, view);

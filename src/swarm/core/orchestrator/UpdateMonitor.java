@@ -1,8 +1,10 @@
 package swarm.core.orchestrator;
 
 import java.util.Optional;
+import swarm.core.model.Roles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateProgress.Stage;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
@@ -29,6 +31,17 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
             case MONITOR_AFTER_FAILURE -> afterFailure(retryMs(), Stage.DONE);
             case DONE -> slot;
         };
+    }
+
+    /// Lets the update go on without a slot that is down for lack of a node. A blocked candidate
+    /// only waits for the end of the task that its turn has stopped.
+    static SlotState yieldTurn(SlotState slot) {
+        boolean hasTurn = slot.roles().isAt(Stage.TURN) && slot.record().transfer().isEmpty();
+        if (!hasTurn || slot.isServed() || !slot.lacksNode() || slot.fit() == Roles.Fit.BLOCKED) {
+            return slot;
+        }
+        return slot.withRoles(
+                slot.roles().withProgress(slot.roles().progress().map(UpdateProgress::asYielded)));
     }
 
     private boolean rebalanceIsStuck() {

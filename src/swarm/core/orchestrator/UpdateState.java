@@ -16,10 +16,15 @@ enum UpdateState {
     FAILED_BEFORE,
     /// It counts against the update's parallelism.
     BUSY,
+    /// The update is not complete without it, but may go on to other slots.
     MONITORED,
     /// It stays outdated, because the restart policy allows no further new task.
     GIVEN_UP,
     DONE,
+    /// A global slot that cannot try the version, because its node takes no tasks.
+    AWAY,
+    /// A global slot in which the version has run, and which is not monitored.
+    UP_TO_DATE,
     /// The update has nothing to do with it.
     UNCONCERNED;
 
@@ -27,15 +32,28 @@ enum UpdateState {
         return compareTo(BUSY) < 0;
     }
 
+    boolean takesPart() {
+        return compareTo(AWAY) < 0;
+    }
+
     static UpdateState of(SlotState slot) {
-        if (!isOpen(slot) || slot.record().transfer().isPresent()) {
+        boolean isGlobal = slot.service().isGlobal();
+        if (!isGlobal && !slot.isLive() || slot.record().transfer().isPresent()) {
             return UNCONCERNED;
         }
+        if (isGlobal && !isOpen(slot)) {
+            return whileClosed(slot);
+        }
         if (slot.roles().progress().isEmpty()) {
-            return slot.isOutdated() ? beforeTurn(slot) : UNCONCERNED;
+            if (slot.isOutdated()) {
+                return beforeTurn(slot);
+            }
+            return isGlobal && slot.last().isPresent() ? UP_TO_DATE : UNCONCERNED;
         }
         return switch (slot.roles().progress().get().stage()) {
-            case TURN, DELAY, DELAY_AFTER_FAILURE -> BUSY;
+            case TURN -> slot.hasYielded() && slot.lacksNode() ? MONITORED : BUSY;
+            case DELAY -> !slot.isServed() && slot.lacksNode() ? MONITORED : BUSY;
+            case DELAY_AFTER_FAILURE -> BUSY;
             case MONITOR -> slot.isServed() || slot.lacksNode() ? MONITORED : BUSY;
             case MONITOR_AFTER_FAILURE -> MONITORED;
             case DONE -> slot.isOutdated() ? afterFailure(slot) : DONE;
@@ -44,11 +62,16 @@ enum UpdateState {
 
     /// A node that accepts no tasks keeps its global ones until it does.
     private static boolean isOpen(SlotState slot) {
-        if (!slot.service().isGlobal()) {
-            return slot.isLive();
-        }
         return slot.slot().node().flatMap(slot.view()::node).filter(Node::schedulableAsHome)
                 .filter(slot.service().spec().taskTemplate()::allows).isPresent();
+    }
+
+    private static UpdateState whileClosed(SlotState slot) {
+        boolean hasRun = slot.last().isPresent() && !slot.roles().own().unproved();
+        if (!slot.isOutdated() && hasRun) {
+            return UP_TO_DATE;
+        }
+        return slot.isOutdated() || slot.roles().progress().isPresent() ? AWAY : UNCONCERNED;
     }
 
     private static UpdateState beforeTurn(SlotState slot) {
@@ -72,7 +95,8 @@ enum UpdateState {
         boolean usedUp =
                 policy.attempts() > 0 && slot.failure().orElseThrow().count() > policy.attempts();
         boolean runsOnce = policy.conditionOrAny() == RestartPolicy.Condition.NONE;
-        if (usedUp || runsOnce) {
+        boolean workIsDone = slot.lateResult(slot.service().specVersion()).isPresent();
+        if (usedUp || runsOnce || workIsDone) {
             return GIVEN_UP;
         }
         // Each further turn would drop the task with which the slot recovers in its own version.

@@ -84,7 +84,7 @@ public final class Updater implements ControlLoop {
                 touched.add(id);
                 return wanted;
             }
-            if (!service.get().isUpdating()) {
+            if (!updates.get(id).isActive()) {
                 updates.remove(id);
             }
         }

@@ -32,12 +32,23 @@ public sealed interface Action {
         SUPERSEDE,
         /// Stops both tasks, and begins again in the next version. The home stays.
         RESET,
+        /// Takes the service's version with no turn, because the slot's own is not worth keeping.
+        BEGIN_AGAIN,
+        /// Takes the service's version and keeps the task, which that version would create too.
+        RENUMBER,
+        /// Gives up a turn that has not failed. The updater may give it again.
+        WITHDRAW_TURN,
         /// Makes the current task's node the home.
         ADOPT_HOME,
         /// Restores the home that the slot had before its last update.
         RESTORE_HOME,
         /// Deletes a home in which nothing was written.
-        RELEASE_HOME
+        RELEASE_HOME;
+
+        /// Returns whether the step is one of [Planner#releaseStep], which change no task.
+        public boolean concernsRelease() {
+            return this == BEGIN_AGAIN || this == RENUMBER || this == WITHDRAW_TURN;
+        }
     }
 
     /// Each wait but the first is a cause to show in `service ps` and `status`.

@@ -5,19 +5,21 @@ import java.util.Map;
 import java.util.Optional;
 import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
+import swarm.core.model.Version;
 
 /// The leader's knowledge about a slot, besides the [StoredSlot]. Elapsed time is given as a fact.
 ///
 /// - `own`, `next`: the policies of the slot's version and of its next version.
+/// - `release`: the service's version, if the slot has another. Empty for a job.
 /// - `former`: in a slot without a current task, the last one of its version, once that has ended.
-/// - `lateResult`: a dropped candidate of the turn's version that exited with 0 before its stop.
+/// - `lateResult`: a dropped candidate of the next version that exited with 0 before its stop.
 /// - `stopping`: also has the tasks that a removed service has left in a slot of the same name.
 /// - `nodes`: those that the slot and its tasks name, and any that the scheduler asks about.
 /// - `homeWaitOver`: the home has been down for the slot's data wait, or has had no task of the
 ///   slot and could not start one of the slot's own version. It ends when the home is back, or
 ///   runs a task of the slot.
-public record Facts(Service service, Policy own, Policy next, Task current, Task candidate,
-        Task former, Optional<TaskId> lateResult, List<Task> stopping,
+public record Facts(Service service, Policy own, Policy next, Optional<Release> release,
+        Task current, Task candidate, Task former, Optional<TaskId> lateResult, List<Task> stopping,
         Map<NodeId, NodeState> nodes, boolean homeWaitOver) {
 
     /// The service's present demands. A global slot has a `fixedNode`. It `holdsRestarts` of a
@@ -28,6 +30,23 @@ public record Facts(Service service, Policy own, Policy next, Task current, Task
         boolean isGlobal() {
             return fixedNode.isPresent();
         }
+    }
+
+    /// A version that the slot has yet to take. It `keepsTask` if it would create a task like the
+    /// slot's last one. The slot's turn is `paused` with its update. It has `yielded` if the update
+    /// went on to other slots while this one was down and had no node.
+    public record Release(Version version, Policy policy, boolean isRollback, boolean keepsTask,
+            Standing ownStanding, boolean paused, boolean yielded) { }
+
+    /// What the slot knows of its own version.
+    public enum Standing {
+        /// No task of it was started.
+        UNTRIED,
+        /// No task of it has run for the monitoring time, or has exited with 0.
+        UNPROVED,
+        SERVED,
+        /// It needs a secret, config or network that was removed.
+        UNUSABLE
     }
 
     /// The task in a role. It has a node in every stage after BLOCKED.
@@ -73,6 +92,10 @@ public record Facts(Service service, Policy own, Policy next, Task current, Task
         FAILED,
         /// The host has ended the program, as in a reboot.
         INTERRUPTED;
+
+        boolean isBeforeStart() {
+            return compareTo(STARTING) < 0;
+        }
 
         public boolean isRunning() {
             return this == RUNNING || this == PROVED;

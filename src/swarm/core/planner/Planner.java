@@ -8,6 +8,7 @@ import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Action.Wait;
 import swarm.core.planner.Facts.NodeState;
+import swarm.core.planner.Facts.Release;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Facts.Task;
 
@@ -17,7 +18,8 @@ import swarm.core.planner.Facts.Task;
 /// another task, the slot gets one `candidate`, which is placed, prepared, started and promoted. A
 /// candidate that no longer fits is dropped. An update, a rollback or a rebalance gives the slot a
 /// turn. The turn's version, `next`, becomes the slot's own only with the promotion, so a turn that
-/// is returned leaves the old version. Without a turn, `next` is `own`.
+/// is returned leaves the old version. Without a turn, `next` is `own`. A slot needs no turn for a
+/// release that replaces no task, or if its own version has never worked.
 ///
 /// After STOP another task follows at once, and after RESTART with a delay. RETRY replaces a failed
 /// candidate, also with a delay. COMPLETE, GIVE_UP, ABANDON and SUPERSEDE finish the slot: only
@@ -61,6 +63,10 @@ public final class Planner {
 
     /// Returns the action of the first rule that fits. After a step the caller asks again.
     public Action decide() {
+        Optional<Step> forRelease = releaseStep();
+        if (forRelease.isPresent()) {
+            return forRelease.get();
+        }
         if (firstStartHasFailed()) {
             return Step.RELEASE_HOME;
         }
@@ -82,10 +88,7 @@ public final class Planner {
         if (formerEndedBeforeItsStop()) {
             return former.is(Stage.COMPLETE) ? Step.COMPLETE : Step.GIVE_UP;
         }
-        if (current.is(Stage.INTERRUPTED)) {
-            return stopCurrent();
-        }
-        if (currentIsEvicted()) {
+        if (current.is(Stage.INTERRUPTED) || currentIsEvicted()) {
             boolean returnsWithNode = service.isGlobal() && !service.isJob();
             return returnsWithNode ? Step.STOP : stopCurrent();
         }
@@ -99,6 +102,54 @@ public final class Planner {
             return Step.DROP;
         }
         return reason() == Reason.NONE ? rest() : advanceCandidate();
+    }
+
+    // The release
+
+    /// Returns the step that the service's version demands of the slot before any other.
+    public Optional<Step> releaseStep() {
+        if (facts.release().isEmpty()) {
+            return Optional.empty();
+        }
+        Release release = facts.release().get();
+        boolean stoppedForTurn = slot.phase() == Roles.Phase.SUPERSEDED;
+        if (release.keepsTask() && !stoppedForTurn && !rollbackLeadsAway(release)) {
+            return Optional.of(Step.RENUMBER);
+        }
+        if (!ownVersionIsWorthKeeping(release)) {
+            return Optional.of(Step.BEGIN_AGAIN);
+        }
+        return turnIsWithdrawn(release) ? Optional.of(Step.WITHDRAW_TURN) : Optional.empty();
+    }
+
+    private boolean rollbackLeadsAway(Release release) {
+        Optional<NodeId> origin = slot.home().flatMap(Home::beforeUpdate);
+        Task last = current.exists() ? current : former;
+        return release.isRollback() && origin.isPresent() && !origin.equals(last.placement())
+                && !isBarred(origin.get(), release.policy());
+    }
+
+    /// A version that has had no time to prove itself stays until one of its tasks fails.
+    private boolean ownVersionIsWorthKeeping(Release release) {
+        boolean needsTask = !current.exists() && !slot.isFinished();
+        return switch (release.ownStanding()) {
+            case UNTRIED -> false;
+            case UNPROVED -> !needsTask || slot.hasTurn() || !former.stage().endedByItself();
+            case SERVED -> true;
+            case UNUSABLE -> !needsTask;
+        };
+    }
+
+    /// A paused update stops no further task, however late a new one is prepared. Nor does a turn
+    /// that has yielded, because other slots have theirs by now.
+    private boolean turnIsWithdrawn(Release release) {
+        if (!candidate.stage().isBeforeStart()) {
+            return false;
+        }
+        if (release.paused()) {
+            return current.exists() || release.yielded();
+        }
+        return release.yielded() && current.stage().isRunning() && !stateOf(current).isLost();
     }
 
     // The current task
@@ -190,13 +241,14 @@ public final class Planner {
 
     // The candidate
 
-    /// Beside a current task, a candidate must first run, or do the slot's work.
+    /// Beside a current task, a candidate must first run, or do the slot's work. An update needs
+    /// more than an exit with 0 to end a task that could stay.
     private boolean candidateTakesOver() {
         if (candidateHas(slot.version()) && hasDoneTheWork(candidate, own)) {
             return true;
         }
         if (candidateHas(slot.nextVersion()) && hasDoneTheWork(candidate, next)) {
-            return true;
+            return !current.exists() || reason() != Reason.TURN;
         }
         if (!candidateFits() || turnHasFailed()) {
             return false;
@@ -290,7 +342,13 @@ public final class Planner {
         if (isDelayed()) {
             return Wait.FOR_RESTART_DELAY;
         }
-        return current.exists() ? Step.RETRY : Step.PROMOTE;
+        return current.exists() && !currentIsLostUnproved() ? Step.RETRY : Step.PROMOTE;
+    }
+
+    /// Such a task must not keep the slot in a version that has only failed.
+    private boolean currentIsLostUnproved() {
+        return stateOf(current).isLost() && facts.release()
+                .filter(release -> release.ownStanding() == Facts.Standing.UNPROVED).isPresent();
     }
 
     private boolean isDelayed() {
@@ -322,8 +380,8 @@ public final class Planner {
         return candidate.is(Stage.BLOCKED) ? Wait.FOR_OLD_TASK : Step.START;
     }
 
-    /// The result of an update's task may arrive after it was dropped. RECALL makes it the
-    /// candidate again, so that it is promoted and the update does not run twice.
+    /// The result of a candidate may arrive after it was dropped. RECALL makes it the candidate
+    /// again, so that its work does not run twice.
     private boolean droppedCandidateHasDoneTheWork() {
         return facts.lateResult().isPresent() && next.restart() != Condition.ANY;
     }

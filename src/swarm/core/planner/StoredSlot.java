@@ -7,7 +7,8 @@ import swarm.core.model.TaskId;
 import swarm.core.model.Version;
 
 /// The stored state of one replica. Only the [Transition] gives roles to tasks. The methods `onX`
-/// are the changes that others may make.
+/// are the changes that others may make. Others also count the restarts that an agent reports, and
+/// the attempts that leave their window.
 ///
 /// - `version`: the spec of the current task, and of its restarts.
 /// - `current`: the task that does the work.
@@ -64,16 +65,6 @@ public record StoredSlot(Version version, Turn turn, Optional<TaskId> current,
 
     public StoredSlot onDelayOver() {
         return phase == Phase.DELAYED ? withPhase(Phase.OPEN) : this;
-    }
-
-    /// Counts a restart of the current task that its agent reports, under a limit.
-    public StoredSlot onAgentRestart() {
-        return withAttempts(attempts + 1);
-    }
-
-    /// Handles an attempt that leaves the policy's window. A finished slot stays finished.
-    public StoredSlot onAttemptExpired() {
-        return withAttempts(attempts - 1);
     }
 
     StoredSlot withVersion(Version next) {

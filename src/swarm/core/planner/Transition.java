@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import swarm.core.model.NodeId;
 import swarm.core.model.Roles.Phase;
 import swarm.core.model.TaskId;
+import swarm.core.model.Version;
 import swarm.core.planner.StoredSlot.Candidate;
 
 /// Applies a step of the [Planner] to a slot, under the facts from which it was decided. `newId`
@@ -26,6 +27,9 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
             case ABANDON -> stop(slot).withPhase(Phase.ABANDONED);
             case SUPERSEDE -> stop(slot).withPhase(Phase.SUPERSEDED);
             case RESET -> endTurn(stop(drop(slot))).withPhase(Phase.OPEN).withAttempts(0);
+            case BEGIN_AGAIN -> takeRelease(slot).withPhase(Phase.OPEN).withAttempts(0);
+            case RENUMBER -> takeRelease(slot);
+            case WITHDRAW_TURN -> slot.onTurn(new Turn.None());
             case ADOPT_HOME -> settle(slot, facts.current().node());
             case RESTORE_HOME -> settle(slot, home(slot).beforeUpdate().orElseThrow());
             case RELEASE_HOME -> slot.withHome(Optional.empty());
@@ -61,18 +65,27 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         return candidate.version().equals(slot.nextVersion()) ? endTurn(filled) : filled;
     }
 
-    /// Each version has its own attempts, and makes the move of the version before it final.
+    /// Each version has its own attempts.
     private StoredSlot endTurn(StoredSlot slot) {
-        StoredSlot ended = slot.onTurn(new Turn.None());
         if (!slot.changesVersion()) {
-            return ended;
+            return slot.onTurn(new Turn.None());
         }
-        StoredSlot updated = ended.withVersion(slot.nextVersion()).withAttempts(0);
+        return takeVersion(slot, slot.nextVersion(), facts.next()).withAttempts(0);
+    }
+
+    private StoredSlot takeRelease(StoredSlot slot) {
+        Facts.Release release = facts.release().orElseThrow();
+        return takeVersion(slot, release.version(), release.policy());
+    }
+
+    /// Each version makes the move of the version before it final.
+    private StoredSlot takeVersion(StoredSlot slot, Version version, Policy policy) {
+        StoredSlot updated = slot.onTurn(new Turn.None()).withVersion(version);
         if (slot.home().isEmpty()) {
             return updated;
         }
         NodeId node = home(slot).node();
-        boolean movedByUpdate = facts.next().excludes(node) && !facts.own().excludes(node);
+        boolean movedByUpdate = policy.excludes(node) && !facts.own().excludes(node);
         Optional<NodeId> former = movedByUpdate ? Optional.of(node) : Optional.empty();
         return with(updated, home(slot).withBeforeUpdate(former));
     }

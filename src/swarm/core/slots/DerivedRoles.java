@@ -157,7 +157,8 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
     }
 
     private static Roles.OwnSpec specOf(Task task) {
-        return new Roles.OwnSpec(task.specVersion(), Optional.of(task.id()), Optional.empty());
+        return new Roles.OwnSpec(task.specVersion(), Optional.of(task.id()), Optional.empty(),
+                task.jobIteration().isEmpty() && !task.hasRun());
     }
 
     private static Roles.Candidate asCandidate(Task task) {

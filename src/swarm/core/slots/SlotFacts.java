@@ -92,11 +92,36 @@ public final class SlotFacts {
         Facts.Service demands = new Facts.Service(wanted, service.isJob(), slot.slot().node(),
                 startsFirst(), holdsRestarts());
         return new Facts(demands, policy(own, data(own), states.keySet()),
-                policy(next, nextData(), states.keySet()),
+                policy(next, nextData(), states.keySet()), release(states.keySet()),
                 slot.current().map(this::inRole).orElse(Facts.Task.ABSENT),
                 slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT), former(),
-                lateResult(), stopping.stream().map(this::asStopping).toList(), states,
+                slot.lateResult(next.specVersion()).map(Task::id),
+                stopping.stream().map(this::asStopping).toList(), states,
                 slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
+    }
+
+    private Optional<Facts.Release> release(Collection<NodeId> named) {
+        if (!slot.isOutdated() || service.isJob()) {
+            return Optional.empty();
+        }
+        Task sample = slot.nextTask();
+        boolean keepsTask =
+                slot.last().filter(last -> !NewTask.isOutdated(last, service, slot.view()))
+                        .isPresent();
+        boolean paused = service.updatePaused() && slot.roles().isAt(UpdateProgress.Stage.TURN);
+        return Optional.of(new Facts.Release(service.specVersion(),
+                policy(sample, data(sample), named), service.isRolledBack(), keepsTask, standing(),
+                paused, slot.hasYielded()));
+    }
+
+    private Facts.Standing standing() {
+        if (slot.last().isEmpty()) {
+            return Facts.Standing.UNTRIED;
+        }
+        if (NewTask.removedNeed(own.spec(), service, slot.view()).isPresent()) {
+            return Facts.Standing.UNUSABLE;
+        }
+        return slot.roles().own().unproved() ? Facts.Standing.UNPROVED : Facts.Standing.SERVED;
     }
 
     private Turn turn() {
@@ -146,16 +171,6 @@ public final class SlotFacts {
             return Facts.Task.ABSENT;
         }
         return inRole(last.get());
-    }
-
-    /// A task of a version that the slot has not reached can only have been a candidate.
-    private Optional<TaskId> lateResult() {
-        if (next.specVersion().equals(own.specVersion())) {
-            return Optional.empty();
-        }
-        return slot.tasks().stream().filter(task -> task.state() == TaskState.COMPLETE
-                && task.specVersion().equals(next.specVersion()) && !slot.hasRole(task))
-                .map(Task::id).findFirst();
     }
 
     private Stage stage(Task task) {

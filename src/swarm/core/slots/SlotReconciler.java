@@ -79,6 +79,8 @@ public final class SlotReconciler {
         slot = new SlotHome(slot).write(before.home(), after.home(), step);
         if (step == Step.RETURN_TURN) {
             slot = slot.withFailure(candidate.or(slot::last).orElseThrow().id());
+        } else if (step.concernsRelease()) {
+            slot = new ReleaseStep(slot).after(step);
         } else if (step == Step.RESET) {
             slot = slot.withTransfer(Optional.empty());
             slot = slot.withRoles(slot.roles().withOwn(Roles.OwnSpec.of(after.version())));
@@ -93,8 +95,10 @@ public final class SlotReconciler {
         long counted = roles.restarts().counted();
         if (after.current().isPresent() && !after.current().equals(before.current())) {
             counted = slot.candidate().orElseThrow().status().attempts();
-            roles = roles.withOwn(
-                    new Roles.OwnSpec(after.version(), after.current(), Optional.empty()));
+            boolean isFirst = slot.last().isEmpty() || !after.version().equals(before.version());
+            boolean unproved = isFirst && !slot.service().isJob() || roles.own().unproved();
+            roles = roles.withOwn(new Roles.OwnSpec(after.version(), after.current(),
+                    Optional.empty(), unproved));
         }
         Roles.Fit fit =
                 after.candidate().equals(before.candidate()) ? slot.fit() : Roles.Fit.UNKNOWN;

@@ -15,6 +15,7 @@ import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateStatus;
+import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
@@ -23,7 +24,7 @@ import swarm.core.store.View;
 public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord record,
         Roles roles, View view) {
 
-    /// Reads a slot, and applies the changes of its service that are not stored in it yet.
+    /// Reads a slot, with its progress in the service's present update.
     public static SlotState of(Service service, Slot slot, View view) {
         List<Task> tasks = view.tasksIn(slot).stream()
                 .filter(task -> task.desiredState() != TaskState.REMOVE).toList();
@@ -33,7 +34,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         Roles roles = record.roles()
                 .filter(stored -> stored.service().equals(service.id()) && !tasks.isEmpty())
                 .orElseGet(() -> new DerivedRoles(service, tasks, record, view).roles());
-        return SpecChange.apply(new SlotState(service, slot, tasks, record, roles, view));
+        return PresentProgress.of(new SlotState(service, slot, tasks, record, roles, view));
     }
 
     /// Returns the change that stores the record; empty if it is stored already.
@@ -53,14 +54,22 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return stored.get().equals(next) ? Optional.empty() : Optional.of(new Change.Update(next));
     }
 
-    /// Most slots of a large deployment have only their first task. They need no record.
+    /// Most slots of a large deployment have only their first task. They need no record. Only the
+    /// leader's timers then know that a task which runs has yet to prove itself.
     private boolean rolesAreEvident(SlotRecord next) {
         if (tasks.isEmpty()) {
             return true;
         }
         boolean onlyFirstTask = next.home().isEmpty() && next.transfer().isEmpty()
                 && tasks.size() == 1 && tasks.getFirst().wanted();
-        return onlyFirstTask && roles.equals(DerivedRoles.ofOnly(tasks.getFirst()));
+        if (!onlyFirstTask) {
+            return false;
+        }
+        Roles evident = DerivedRoles.ofOnly(tasks.getFirst());
+        if (view.slotRecord(record.key()).isEmpty()) {
+            evident = evident.withOwn(evident.own().withUnproved(roles.own().unproved()));
+        }
+        return roles.equals(evident);
     }
 
     public Optional<Task> current() {
@@ -144,6 +153,23 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return roles.progress().flatMap(UpdateProgress::failure);
     }
 
+    public boolean hasYielded() {
+        return roles.progress().filter(UpdateProgress::yielded).isPresent();
+    }
+
+    /// Returns a dropped candidate that has done the work of a version after all. In the slot's own
+    /// version, that is one which is newer than the last current task.
+    public Optional<Task> lateResult(Version version) {
+        boolean isOwn = version.equals(roles.own().version());
+        if (isOwn && (finished() || last().isEmpty())) {
+            return Optional.empty();
+        }
+        return tasks.stream()
+                .filter(task -> task.state() == TaskState.COMPLETE && task.canFinish())
+                .filter(task -> task.specVersion().equals(version) && !hasRole(task))
+                .filter(task -> !isOwn || Task.BY_AGE.compare(task, last().get()) > 0).findFirst();
+    }
+
     /// Returns a task like those of the service's present spec.
     public Task nextTask() {
         return NewTask.sample(slot, service, view);
@@ -152,10 +178,11 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     /// Returns a task like those of the slot's own version. A registry login may have expired, so
     /// the same program gets the present one.
     public Task ownTask() {
-        if (!isOutdated() || last().isEmpty()) {
+        Optional<Task> model = last().or(this::candidate);
+        if (!isOutdated() || model.isEmpty()) {
             return nextTask();
         }
-        Task last = last().get();
+        Task last = model.get();
         TaskSpec spec =
                 last.spec().withPlacement(roles.own().placement().or(last.spec()::placement));
         if (spec.runsSameAs(service.spec().taskTemplate())) {

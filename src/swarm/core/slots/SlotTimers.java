@@ -58,6 +58,11 @@ public final class SlotTimers {
         }
     }
 
+    /// Returns whether a timer ran at the previous check.
+    public boolean ran(String condition) {
+        return earlier.containsKey(condition);
+    }
+
     public boolean isEmpty() {
         return running.isEmpty();
     }

@@ -96,8 +96,7 @@ final class SharedParts {
         return new Service(before.id(), service.version(), service.createdAt(),
                 service.updatedAt(), among(service.spec(), before.spec(), older), previous,
                 service.endpoint(), service.updateStatus(), service.jobStatus(),
-                service.specVersion(),
-                service.formerDigests());
+                service.specVersion(), service.formerDigests(), service.specWrittenAt());
     }
 
     /// Returns the first of two known values that equals `value`; otherwise `value`.

@@ -21,10 +21,10 @@ import swarm.core.store.View;
 import swarm.core.volumes.HomeLoop;
 
 /// Leaders with all control loops, in the order in which a leader runs them.
-final class LeaderFixtures {
+public final class LeaderFixtures {
     private LeaderFixtures() { }
 
-    static LeaderFixture all() {
+    public static LeaderFixture all() {
         return new LeaderFixture(() -> {
             RestartRate rate = new RestartRate();
             return List.of(new HomeLoop(), new ConstraintEnforcer(), new ReplicatedLoop(rate),
@@ -35,7 +35,7 @@ final class LeaderFixtures {
     }
 
     /// Answers a request of a client. The body has single quotes.
-    static ApiResponse ask(LeaderFixture leader, String method, String target, String body) {
+    public static ApiResponse ask(LeaderFixture leader, String method, String target, String body) {
         QuorumStatus quorum = new QuorumStatus(new NodeId(""), Optional.empty(), new TreeMap<>(),
                 "", leader.wallClock());
         return new MemoryApi(leader.view, quorum, leader.moment(), leader::write)

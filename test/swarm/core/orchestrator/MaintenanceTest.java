@@ -174,6 +174,7 @@ final class MaintenanceTest {
 
     @Test void databaseThatCrashesRestartsAsItWasIfItsNewReservationDoesNotFitItsNode() {
         DataFixture db = new DataFixture("", "");
+        db.run(6_000);
         db.leader.service("other", 1, onNode("n9", 3));
         db.leader.update(DB, spec(1, "i", memory(2), ""));
         assertTrue(db.pending().status().problem().orElseThrow().remedy().contains("rollback db"));

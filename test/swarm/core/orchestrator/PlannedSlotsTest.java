@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
@@ -17,18 +15,11 @@ import swarm.core.scheduler.LeaderFixture;
 import swarm.json.Json;
 
 /// Stories in which a slot must know its version, the roles of its tasks, and whose turn it is.
-/// They observe only what a client can. The service `app` begins on `n1`.
-final class PlannedSlotsTest {
+final class PlannedSlotsTest extends AppStories {
     private static final String NEVER_RESTARTED = "'Condition':'none'";
     private static final String LONG_DELAY = "'Delay':40000000000";
     private static final String START_FIRST = "'Order':'start-first'";
     private static final String PAUSE = "'FailureAction':'pause'";
-
-    private final LeaderFixture leader = LeaderFixtures.all();
-    private final NodeId n1 = leader.node("n1");
-    private ServiceId app;
-    /// The image that no node can pull.
-    private String missingImage = "missing";
 
     @Test void finishedWorkIsNotRepeatedAfterAFailedRebalance() {
         start(2, "'Condition':'on-failure'", PAUSE);
@@ -63,7 +54,7 @@ final class PlannedSlotsTest {
 
     @Test void anUpdateWhoseTaskCompletesDuringAGapIsNotRepeated() {
         endTheNewTaskDuringAGap("on-failure", TaskState.COMPLETE);
-        assertEquals(List.of(), images());
+        assertEquals(List.of("old"), images());
         assertEquals("paused", updateState());
         rollBack();
         run(60);
@@ -73,14 +64,15 @@ final class PlannedSlotsTest {
         assertEquals(List.of("new"), images());
     }
 
-    @Test void aVersionThatExitsAtOnceBesideTheOldTaskReachesNoFurtherReplica() {
+    /// With a health check, such a task is never reported as running.
+    @Test void aVersionThatExitsAtOnceBesideTheOldTaskEndsNoReplica() {
         start(3, "'Condition':'on-failure'", START_FIRST);
         deploy("new");
         leader.report(newest(), TaskState.READY);
         leader.report(newest(), TaskState.COMPLETE);
         run(60);
         assertEquals("paused", updateState());
-        assertEquals(List.of("old", "old"), images());
+        assertEquals(List.of("old", "old", "old"), images());
     }
 
     @Test void anUpdateWhoseTaskFailsDuringAGapIsTriedAgain() {
@@ -419,80 +411,5 @@ final class PlannedSlotsTest {
         run(30);
         leader.rejecting.clear();
         assertEquals(before, running());
-    }
-
-    private void start(int replicas, String restart, String update) {
-        create(replicas, "", restart, update);
-        run(1);
-        assertEquals(replicas, running().size());
-    }
-
-    private void create(int replicas, String mount, String restart, String update) {
-        app = new ServiceId(ask("POST", "/services/create", """
-                {'Name':'app','Mode':{'Replicated':{'Replicas':%d}},'TaskTemplate':{
-                'ContainerSpec':{'Image':'old','Mounts':[%s]},'RestartPolicy':{%s}},
-                'UpdateConfig':{'Parallelism':1,%s}}""".formatted(replicas, mount, restart, update))
-                .str("ID"));
-    }
-
-    private void deploy(String image) {
-        change("\"Image\":\"[^\"]*\"", "\"Image\":\"" + image + "\"");
-    }
-
-    private void rollBack() {
-        Json.Obj service = ask("GET", "/services/app", "");
-        ask("POST", "/services/app/update?rollback=previous&version="
-                + service.obj("Version").num("Index"), service.obj("Spec").text());
-    }
-
-    /// Updates the service, with a pattern replaced in the JSON of its spec.
-    private void change(String pattern, String replacement) {
-        Json.Obj service = ask("GET", "/services/app", "");
-        ask("POST", "/services/app/update?version=" + service.obj("Version").num("Index"),
-                service.obj("Spec").text().replaceFirst(pattern, replacement));
-    }
-
-    private Json.Obj ask(String method, String target, String body) {
-        ApiResponse answer = LeaderFixtures.ask(leader, method, target, body);
-        assertTrue(answer.status() < 300, answer::message);
-        return Json.parseOrNull(answer.body()).asObj();
-    }
-
-    private void crashAll() {
-        running().forEach(task -> leader.report(task, TaskState.FAILED));
-    }
-
-    private void run(int seconds) {
-        for (int i = 0; i < seconds; i++) {
-            while (!unpullable().isEmpty()) {
-                leader.report(unpullable().getFirst(), TaskState.REJECTED);
-            }
-            leader.runAgents(missingImage);
-            leader.pass(1_000);
-        }
-    }
-
-    private List<Task> unpullable() {
-        return leader.desired(app).stream().filter(task -> task.state() == TaskState.ASSIGNED
-                && task.spec().container().image().equals(missingImage)).toList();
-    }
-
-    /// Returns the tasks that run on nodes that are up, by slot.
-    private List<Task> running() {
-        return leader.tasks(app).stream().filter(task -> task.state() == TaskState.RUNNING
-                        && !leader.view.nodeOf(task).orElseThrow().down())
-                .sorted(Comparator.comparing(Task::slot)).toList();
-    }
-
-    private List<String> images() {
-        return running().stream().map(task -> task.spec().container().image()).toList();
-    }
-
-    private Task newest() {
-        return leader.tasks(app).stream().max(Task.BY_AGE).orElseThrow();
-    }
-
-    private String updateState() {
-        return ask("GET", "/services/app", "").obj("UpdateStatus").str("State");
     }
 }

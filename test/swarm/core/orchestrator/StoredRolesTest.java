@@ -99,6 +99,7 @@ final class StoredRolesTest {
         DataFixture db = new DataFixture(stateless(1, "i", "", DataFixture.START_FIRST));
         String here = "'Placement':{'Constraints':['node.id==n9']}";
         db.leader.configure(0, false);
+        db.run(6_000);
         db.leader.update(DB, stateless(1, "i", here, DataFixture.START_FIRST));
         db.leader.update(DB, stateless(1, "bad", "", DataFixture.START_FIRST));
         db.run(1_000);

@@ -36,6 +36,7 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.json.JsonException;
+import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.json.Since;
 
@@ -136,10 +137,21 @@ public final class LeaderFixture {
         for (ControlLoop loop : loops) {
             List<Transaction> wanted = loop.decide(view, moment());
             if (!wanted.isEmpty()) {
-                return wanted;
+                return release == Since.RELEASE ? wanted
+                        : wanted.stream().map(this::readable).toList();
             }
         }
         return List.of();
+    }
+
+    /// Returns a transaction without the fields that an older manager cannot read.
+    private Transaction readable(Transaction whole) {
+        try {
+            return RecordCodec.fromBytes(Transaction.class,
+                    RecordCodec.toBytes(Transaction.class, whole, JsonView.node(release)));
+        } catch (JsonException e) {
+            throw new AssertionError(whole.toString(), e);
+        }
     }
 
     /// Lets time pass and runs the loops at every deadline.

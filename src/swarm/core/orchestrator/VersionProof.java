@@ -1,0 +1,40 @@
+package swarm.core.orchestrator;
+
+import swarm.core.model.Roles;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.slots.SlotTimers;
+
+/// Stores in a slot that its version has served: a task has run for the service's monitoring time,
+/// or has exited with 0.
+///
+/// A slot with only its first task has no record, so a timer remembers that this task is young. A
+/// new leader trusts such a task if it has been running.
+final class VersionProof {
+    private static final long NANOS_PER_MS = 1_000_000;
+    /// A longer monitoring time does not make a version that runs any less worth keeping.
+    private static final long PROOF_MAX_MS = 30_000;
+
+    private VersionProof() { }
+
+    static SlotState apply(SlotState slot, SlotTimers timers) {
+        if (slot.current().isEmpty()) {
+            return slot;
+        }
+        Task task = slot.current().get();
+        Roles.OwnSpec own = slot.roles().own();
+        String young = "young " + task.id();
+        if (!own.unproved() && !timers.ran(young)) {
+            return slot;
+        }
+        long proofMs =
+                Math.min(slot.service().updateConfig().monitorNs() / NANOS_PER_MS, PROOF_MAX_MS);
+        boolean served = task.state() == TaskState.COMPLETE || slot.isServed()
+                && timers.passed("serves " + task.id() + " " + task.status().run(), proofMs);
+        if (!served) {
+            timers.start(young, () -> 0);
+        }
+        return slot.withRoles(slot.roles().withOwn(own.withUnproved(!served)));
+    }
+}
