@@ -100,19 +100,11 @@ public record Step(String remark, int host, String command, String printed) {
     public String perform(Run run) throws IOException {
         long deadline = System.nanoTime() + Duration.ofSeconds(Lab.PATIENCE_S).toNanos();
         String lines = printed(run.once());
-        while ((looks() || isOutOfSequence(lines)) && !matches(lines)
-                && System.nanoTime() < deadline) {
+        while (looks() && !matches(lines) && System.nanoTime() < deadline) {
             Lab.pause(POLL);
             lines = printed(run.once());
         }
         return lines;
-    }
-
-    /// As in Docker, an update is refused if the leader has changed the status of the last one
-    /// between the client's read and its write. Nothing was done, so a user repeats it.
-    private boolean isOutOfSequence(String lines) {
-        return command.startsWith("docker service update ")
-                && lines.contains("update out of sequence");
     }
 
     /// The output of a command in the format of a session.
