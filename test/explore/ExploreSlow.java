@@ -13,6 +13,13 @@ class ExploreSlow {
     }
 
     @Test
+    void releasesKeepTheirPromises() {
+        assertEquals("", Explore.firstStory(List.of("releases-0"), "global", _ -> { }));
+        assertEquals("",
+                Explore.firstStory(List.of("releases-1"), "one-per-node rollback", _ -> { }));
+    }
+
+    @Test
     void pinnedSlotKeepsItsPromisesUnderAnyMaintenance() {
         assertEquals("", Explore.firstStory(List.of("hosts"), "pinned any", _ -> { }));
     }
