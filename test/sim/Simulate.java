@@ -1,5 +1,6 @@
 package sim;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import run.Argument;
@@ -17,6 +18,8 @@ import sim.worlds.World;
 public final class Simulate {
     private static final int TAIL_LINES = 120;
     private static final int FAILURES_MAX = 5;
+    /// A race between two reports decides fewer than one in this many seeds of maintenance.
+    private static final long SEEDS_PER_REPLAY = 250;
     private static final long COUNT_MAX = 1_000_000_000;
 
     /// The worlds: raft alone, the whole swarm, a swarm whose managers are forced to begin new
@@ -52,12 +55,13 @@ public final class Simulate {
     private static int failures(String name, long first, long count) {
         System.out.println(count + " seeds of the " + name + " world from " + first);
         int failed = 0;
+        List<String> summaries = new ArrayList<>();
         for (long i = 0; i < count && failed < FAILURES_MAX; i++) {
             long seed = first + i;
             boolean holds = switch (name) {
-                case "maintenance" -> play(seed, MaintenanceWorld::run);
-                case "volumes" -> play(seed, VolumeWorld::run);
-                case "slow" -> play(seed, SlowWorld::run);
+                case "maintenance" -> play(seed, MaintenanceWorld::run, summaries);
+                case "volumes" -> play(seed, VolumeWorld::run, summaries);
+                case "slow" -> play(seed, SlowWorld::run, summaries);
                 default -> run(name, seed);
             };
             if (!holds) {
@@ -65,12 +69,18 @@ public final class Simulate {
                 failed++;
             }
         }
+        long replays = summaries.stream().filter(MaintenanceWorld::wasPlayedAgain).count();
+        if (replays > 1 + count / SEEDS_PER_REPLAY) {
+            System.out.println(replays + " seeds were played again, too many to be races");
+            failed++;
+        }
         return failed;
     }
 
-    private static boolean play(long seed, LongFunction<String> script) {
+    private static boolean play(long seed, LongFunction<String> script, List<String> summaries) {
         try {
-            System.out.println("seed " + seed + ": " + script.apply(seed));
+            summaries.add(script.apply(seed));
+            System.out.println("seed " + seed + ": " + summaries.getLast());
             return true;
         } catch (Violation e) {
             System.out.print("seed " + seed + " FAILED: ");

@@ -22,6 +22,8 @@ public final class ExpectedSlot {
     Runs runs = Runs.MUST;
     /// The host with its local data; empty before its first start, and without such data.
     public Optional<SimHost> home = Optional.empty();
+    /// The numbers of the hosts of which one is its home, while it is not known which.
+    final TreeSet<Integer> possibleHomes = new TreeSet<>();
     /// The bounds of the failures that count as attempts. They differ where the manual leaves
     /// open whether the count begins again.
     int failuresMin;
@@ -84,6 +86,35 @@ public final class ExpectedSlot {
         return home.filter(its -> its != host).isPresent();
     }
 
+    public boolean hasHome() {
+        return home.isPresent() || !possibleHomes.isEmpty();
+    }
+
+    public void settleOn(SimHost host) {
+        home = Optional.of(host);
+        possibleHomes.clear();
+    }
+
+    /// The slot's next start shows whether it has kept its home, or has a new one on this host.
+    public void mayHaveMovedTo(SimHost host) {
+        home.ifPresent(old -> possibleHomes.add(old.number));
+        possibleHomes.add(host.number);
+        home = Optional.empty();
+    }
+
+    /// Returns whether a slot whose home is not known may have it on this host.
+    boolean mayBeAtHomeOn(SimHost host) {
+        return possibleHomes.isEmpty() || possibleHomes.contains(host.number);
+    }
+
+    public void inheritHome(ExpectedSlot removed) {
+        if (removed.home.isEmpty() && home.filter(removed::mayBeAtHomeOn).isPresent()) {
+            return;
+        }
+        home = removed.home;
+        possibleHomes.addAll(removed.possibleHomes);
+    }
+
     /// As in Docker, the restart delay does not apply on a host that the slot has to leave.
     void onFailure(long nowMs, boolean skipsDelay) {
         long attempts = service.restartPolicy().num("MaxAttempts");
@@ -139,8 +170,14 @@ public final class ExpectedSlot {
         startFrom = 0;
         if (!service.restarts() && nextMayStart && nextHost.equals(Optional.of(host))) {
             mayStayOutdated |= updated;
-            mayFinish();
+            if (!returnsWithHost()) {
+                mayFinish();
+            }
         }
+    }
+
+    boolean returnsWithHost() {
+        return service.global() && !service.job();
     }
 
     /// The slot's wait is for the task that does its work. It is not for one that the user has

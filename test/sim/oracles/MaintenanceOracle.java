@@ -133,7 +133,9 @@ public final class MaintenanceOracle {
         for (Allowance allowance : exceptions) {
             Optional<SimHost> host = Optional.of(allowance.host);
             for (ExpectedSlot slot : slots) {
-                boolean atHome = slot.runs != Runs.NEVER && slot.home.equals(host);
+                boolean isHome = slot.home.equals(host)
+                        || slot.possibleHomes.contains(allowance.host.number);
+                boolean atHome = slot.runs != Runs.NEVER && isHome;
                 if (atHome || slot.nextHost.equals(host)) {
                     allowance.exception.accept(slot);
                 }
@@ -168,7 +170,7 @@ public final class MaintenanceOracle {
                     .filter(host -> task.nodeId().equals(Optional.of(host.node))).findFirst();
             slot.nextMayStart = task.desiredState().after(TaskState.READY);
             if (slot.nextMayStart && slot.home.isEmpty() && slot.service.local()) {
-                slot.home = slot.nextHost;
+                slot.nextHost.filter(slot::mayBeAtHomeOn).ifPresent(slot::settleOn);
             }
             renewExceptions();
         });
@@ -228,12 +230,12 @@ public final class MaintenanceOracle {
         Violation.unless(slot.runs != Runs.NEVER || endIsUnknown || !run.current(),
                 run + " runs again after it has finished");
         Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
-        if (slot.isAwayOn(run.host)) {
+        if (slot.isAwayOn(run.host) || !slot.mayBeAtHomeOn(run.host)) {
             Violation.unless(slot.excluded || world.ms() < slot.mayLeaveUntil,
                     run + " starts without its data");
             slot.mayLeaveUntil = Workload.FOREVER;
         } else if (slot.service.local()) {
-            slot.home = Optional.of(run.host);
+            slot.settleOn(run.host);
         }
         if (slot.nextHost.equals(Optional.of(run.host))) {
             slot.nextHost = Optional.empty();
@@ -309,7 +311,7 @@ public final class MaintenanceOracle {
     }
 
     /// A task with the restart condition `none` is not repeated when it has lost its host. Only a
-    /// global service may return with the host.
+    /// global service returns with the host.
     private void onInterruption(Run run) {
         ExpectedSlot slot = run.slot;
         if (!slot.service.restarts() && run.current() && slot.isAwayOn(run.host)) {
@@ -327,15 +329,11 @@ public final class MaintenanceOracle {
             return;
         }
         slot.mayStayOutdated |= slot.updated;
-        if (returnsWithHost(slot) || slot.replaced.contains(run.container.name())) {
+        if (slot.replaced.contains(run.container.name())) {
             slot.mayFinish();
-        } else {
+        } else if (!slot.returnsWithHost()) {
             slot.runs = Runs.NEVER;
         }
-    }
-
-    private static boolean returnsWithHost(ExpectedSlot slot) {
-        return slot.service.global() && !slot.service.job();
     }
 
     private void end(Run run, String verb) {
@@ -390,14 +388,17 @@ public final class MaintenanceOracle {
     /// and has ended, its next start shows which of them counts. The program of a service
     /// that ends by itself never runs for long enough to change a known home.
     public void onRest() {
-        events.stream().map(Event::run).filter(run -> run.slot.isAwayOn(run.host))
+        events.stream().map(Event::run)
+                .filter(run -> run.slot.isAwayOn(run.host) || !run.slot.mayBeAtHomeOn(run.host))
                 .filter(run -> run.slot.service.job() || !run.slot.service.ends())
-                .forEach(run -> run.slot.home = Optional.empty());
+                .forEach(run -> run.slot.mayHaveMovedTo(run.host));
         slots.stream().filter(slot -> slot.runs == Runs.MAY)
                 .forEach(slot -> slot.runs = Runs.NEVER);
         for (Run run : running.values()) {
             run.slot.runs = Runs.MUST;
-            run.slot.home = Optional.of(run.host).filter(_ -> run.slot.service.local());
+            if (run.slot.service.local()) {
+                run.slot.settleOn(run.host);
+            }
         }
         slots.removeIf(slot -> slot.service.removed);
         slots.forEach(ExpectedSlot::onRest);

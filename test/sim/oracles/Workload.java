@@ -118,6 +118,11 @@ public final class Workload {
                         .anyMatch(port -> port.asObj().str("PublishMode").equals("host"));
     }
 
+    /// Whether this many hosts have room for a new task. With start-first it needs a free one.
+    public boolean canUpdateOn(int hosts) {
+        return !onePerHost() || !startsFirst() || slots(hosts) < hosts;
+    }
+
     public List<String> constraints() {
         return spec.obj("TaskTemplate").obj("Placement").arr("Constraints").stream()
                 .map(Json::asStr).toList();

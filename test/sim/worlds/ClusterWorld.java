@@ -30,8 +30,11 @@ import swarm.core.store.Store;
 public final class ClusterWorld extends World {
     /// After a heal everything is at rest within this time: a node is given up, its tasks are
     /// placed again, restarts wait for their delay, and updates replace one task after the other.
+    private static final long PATIENCE_US = 120 * SECOND_US;
     /// Two tasks of the [DataUser] may need 70 s each to stop: one serves until the other is gone.
-    private static final long PATIENCE_US = 190 * SECOND_US;
+    /// Only such a stop extends the patience, to a short time after its end.
+    private static final long SLOW_PATIENCE_US = 190 * SECOND_US;
+    private static final long AFTER_SLOW_STOP_US = 20 * SECOND_US;
 
     /// Each seed that is a multiple of this has a site.
     public static final long SITE_EVERY = 10;
@@ -191,13 +194,25 @@ public final class ClusterWorld extends World {
     void awaitRest(String since) {
         long began = time.nowUs();
         String reason = whyNotAtRest();
+        long patienceUs = PATIENCE_US;
         while (!reason.isEmpty()) {
-            Violation.unless(time.nowUs() - began < PATIENCE_US,
-                    "not at rest " + PATIENCE_US / SECOND_US + " s after " + since + ": " + reason);
+            long waitedUs = time.nowUs() - began;
+            if (hosts.stream().anyMatch(ClusterWorld::stopsSlowly)) {
+                patienceUs = Math.clamp(waitedUs + AFTER_SLOW_STOP_US, PATIENCE_US,
+                        SLOW_PATIENCE_US);
+            }
+            Violation.unless(waitedUs < patienceUs,
+                    "not at rest " + waitedUs / SECOND_US + " s after " + since + ": " + reason);
             time.runFor(100_000);
             reason = whyNotAtRest();
         }
         timeline.add(time.nowUs(), new MemberId(0), "rest");
         oracle.checkAtRest();
+    }
+
+    private static boolean stopsSlowly(SimHost host) {
+        return host.engine.running("slow.").stream()
+                .flatMap(name -> host.engine.byNameOrId(name).stream())
+                .anyMatch(container -> container.stopping);
     }
 }

@@ -98,7 +98,7 @@ public final class DataUser {
 
     /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
     /// But an update keeps the healthy task there, and a rollback insists on the data there, until
-    /// the user has mended the host.
+    /// the user has mended the host. The user learns of that host only from a task's error.
     private void rejectLater() {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
@@ -117,7 +117,9 @@ public final class DataUser {
         boolean rollsBack = view.serviceNamed("cache").filter(Service::rollingBack).isPresent();
         boolean isHome = view.slotRecordsOn(host.node).stream()
                 .anyMatch(slot -> slot.serviceName().equals("cache"));
-        return rollsBack && isHome || !host.engine.running("cache.").isEmpty();
+        boolean isReported = view.tasksOn(host.node).stream().anyMatch(task ->
+                task.serviceName().equals("cache") && !task.status().err().isEmpty());
+        return rollsBack && isHome && isReported || !host.engine.running("cache.").isEmpty();
     }
 
     /// Ends the containers of `rows` that have run on an empty volume for a moment.

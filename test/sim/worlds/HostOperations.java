@@ -21,6 +21,8 @@ final class HostOperations {
     /// How long a host is away: just below and above the waits of [Workload#waitMs].
     private static final List<Integer> AWAY_MS =
             List.of(900, 900, 6_400, 6_400, 6_400, 12_400, 12_400, 25_400, 50_400, 50_400, 130_400);
+    /// Stands for an absence that lasts until the user is done, and may outlast every wait.
+    private static final long LONG_MS = 900_000;
     /// The managers may miss a host for this much longer than it is away.
     private static final long RECONNECT_MS = 2_000;
     /// A silent node is down after three and a half heartbeats. A wait for data begins then.
@@ -57,6 +59,24 @@ final class HostOperations {
         perform(host, false);
     }
 
+    /// Keeps a host drained, disconnected or switched off until `action` is done.
+    void keepAway(SimHost host, Runnable action) {
+        Kind kind = world.any(List.of(Kind.DRAIN, Kind.GAP, Kind.POWER));
+        world.log("long " + kind + " host " + host.number);
+        alone = false;
+        for (SimHost each : concernedHosts(kind, host)) {
+            oracle.allow(each, slot -> slot.disturbed = true);
+        }
+        suspendDeadlines();
+        meanwhile = Optional.of(action);
+        switch (kind) {
+            case GAP -> gap(host, LONG_MS);
+            case POWER -> reboot(host, false, LONG_MS);
+            default -> drain(List.of(host), LONG_MS, () -> stayAway(LONG_MS));
+        }
+        world.log("end of " + kind);
+    }
+
     private void act() {
         meanwhile.ifPresent(action -> {
             action.run();
@@ -70,6 +90,11 @@ final class HostOperations {
     /// election, and so differs a little between the worlds.
     private void stayAway(long ms) {
         long backAt = cluster.ms() + ms;
+        if (ms == LONG_MS) {
+            world.pass(world.any(List.of(12_400, 12_400, 12_400, 140_400)));
+            act();
+            return;
+        }
         if (ms > 2 * MaintenanceOracle.REACTION_MS + DOWN_MS) {
             long lateMs = ms - 2_000 > DOWN_MS + ELECTION_MS ? ms - 2_000 : 2_200;
             world.pass(world.any(List.of(2_200L, lateMs)));

@@ -21,8 +21,9 @@ import swarm.core.store.View;
 import swarm.json.Json;
 
 /// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
-/// [ServiceOperations], one of the [HostOperations], or both at once; then the swarm must come to
-/// rest. With so few faults the [MaintenanceOracle] can demand a reason for every stop.
+/// [ServiceOperations], one of the [HostOperations], both at once, or several releases during one
+/// absence of a host; then the swarm must come to rest.
+/// With so few faults the [MaintenanceOracle] can demand a reason for every stop.
 ///
 /// A seed is played in two worlds. The second keeps less history, or has wrong wall clocks that
 /// jump, or both. It may also have [FailedOperations] between the steps. It must start and stop the
@@ -35,6 +36,7 @@ public final class MaintenanceWorld {
     private static final long QUIET_MS = 10_000;
     static final long PATIENCE_MS = 200_000;
     private static final long CLOCK_ERROR_MAX_MS = 600_000;
+    private static final String PLAYED_AGAIN = ", played again after a race";
 
     /// The differences between the worlds of one seed, none of which may change a decision.
     record Variant(boolean shortHistory, boolean wrongClocks, boolean failedOperations) { }
@@ -95,7 +97,12 @@ public final class MaintenanceWorld {
         }
         Comparison second = compare(seed, ClusterWorld::steadyAndFaster);
         Violation.unless(second.agrees, first.text);
-        return second.text + ", played again after a race";
+        return second.text + PLAYED_AGAIN;
+    }
+
+    /// Returns whether a summary is that of a second try. A batch may have only a few of them.
+    public static boolean wasPlayedAgain(String summary) {
+        return summary.endsWith(PLAYED_AGAIN);
     }
 
     /// Whether two worlds agree, with a summary or the story of their difference.
@@ -201,11 +208,15 @@ public final class MaintenanceWorld {
                 () -> jumping.setWallClock(errorMs));
         Workload service = any(oracle.services.stream().filter(its -> !its.removed).toList());
         List<Runnable> ends = new ArrayList<>();
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(8)) {
             case 0 -> hosts.perform(hostOf(service), true);
             case 1 -> ends.add(services.begin(service, false));
             case 2, 3 ->
                 hosts.performAround(hostOf(service), () -> ends.add(services.begin(service, true)));
+            case 4 -> {
+                SimHost host = hostOf(service);
+                hosts.keepAway(host, () -> services.releaseWithout(service, host));
+            }
             default -> {
                 ends.add(services.begin(service, false));
                 pass(any(List.of(0, 450, 1_650, 3_650)));

@@ -37,8 +37,8 @@ final class ServiceOperations {
     private final RandomGenerator random;
     private final List<Kind> kinds;
     private final RandomSpecs specs;
-    /// The homes that removed services have left, by the names of service and slot.
-    private final TreeMap<String, TreeMap<String, SimHost>> homes = new TreeMap<>();
+    /// The slots of removed services, whose homes remain, by the names of service and slot.
+    private final TreeMap<String, TreeMap<String, ExpectedSlot>> homes = new TreeMap<>();
 
     ServiceOperations(MaintenanceWorld world, RandomGenerator random) {
         this.world = world;
@@ -101,6 +101,26 @@ final class ServiceOperations {
         return end;
     }
 
+    /// Sends two or three specs while a host is away, and judges the last before the host returns.
+    void releaseWithout(Workload service, SimHost away) {
+        for (int left = random.nextInt(1, 3); left > 0; left--) {
+            update(service, specs.changed(service.spec), _ -> true);
+            hesitate();
+        }
+        update(service, specs.changed(service.spec), _ -> true);
+        if (service.canUpdateOn(world.cluster.hosts().size() - 1)) {
+            await(() -> world.runsOf(service).stream().allMatch(run -> run.host() == away
+                    || run.current() || run.slot().mayStayOutdated && world.isPaused(service)),
+                    "the release does not reach all other hosts");
+        }
+        hesitate();
+        boolean hasRun = oracle.events.stream()
+                .anyMatch(event -> event.run().slot().service == service && event.run().current());
+        boolean isShown = world.updateState(service).equals("completed");
+        Violation.unless(hasRun || !isShown || service.slots(1) == 0,
+                "the update of " + service.name() + " is completed, and has not run");
+    }
+
     private boolean suits(Kind kind, Workload service) {
         boolean runs = !world.runsOf(service).isEmpty();
         // After a paused update, a rollback may lead to the spec before that one.
@@ -157,10 +177,8 @@ final class ServiceOperations {
         operator.update(service.path(), "", _ -> spec);
         return () -> {
             hesitate();
-            // An update cannot fail while a global service has no node, and reaches all slots.
-            if (service.global() && world.updateState(service).equals("completed")) {
-                oracle.slotsOf(service).forEach(slot -> slot.onUpdate(true));
-            }
+            Violation.unless(!world.updateState(service).equals("completed"),
+                    "an update is completed that no node can have run");
             world.rollBack(service);
         };
     }
@@ -266,16 +284,15 @@ final class ServiceOperations {
         // A slot that has been away for long may have a new home, which no rest has shown yet.
         world.runsOf(old).stream()
                 .filter(run -> run.slot().mayStayAway && run.slot().isAwayOn(run.host()))
-                .forEach(run -> run.slot().home = Optional.empty());
+                .forEach(run -> run.slot().mayHaveMovedTo(run.host()));
         remove(old);
-        TreeMap<String, SimHost> known = homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());
-        for (ExpectedSlot slot : oracle.slotsOf(old)) {
-            slot.home.ifPresentOrElse(home -> known.put(slot.name, home),
-                    () -> known.remove(slot.name));
-        }
+        TreeMap<String, ExpectedSlot> known =
+                homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());
+        oracle.slotsOf(old).stream().filter(ExpectedSlot::hasHome)
+                .forEach(slot -> known.put(slot.name, slot));
         Workload service = create(old.name(), old.data);
         if (service.local()) {
-            known.forEach((name, home) -> oracle.slot(service, name).home = Optional.of(home));
+            known.forEach((name, slot) -> oracle.slot(service, name).inheritHome(slot));
         }
     }
 
@@ -284,7 +301,7 @@ final class ServiceOperations {
         oracle.allowReplacement(slot, _ -> true);
         slot.moved = true;
         slot.onUpdate(false);
-        slot.home = Optional.of(to);
+        slot.settleOn(to);
         operator.ask("POST", slot.service.path() + "/move?slot=" + slot.number() + "&node="
                 + to.node.text(), Json.obj());
     }
