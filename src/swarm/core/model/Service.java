@@ -17,14 +17,14 @@ import swarm.json.WriteEmpty;
 /// `formerDigests` has the digests of the last images that the service has given up, oldest first,
 /// with spaces between them. It is one string, so that managers of 0.5.0 store it too.
 ///
-/// `specWrittenAt` is the version of the last write that was more than progress. It is
-/// [Version#NONE] if that is `version`.
+/// `specWrittenAt` is the version of the last write that was more than progress. It is empty if
+/// that is `version`.
 public record Service(@JsonName("ID") ServiceId id, Version version, Instant createdAt,
         Instant updatedAt, ServiceSpec spec, Optional<ServiceSpec> previousSpec,
         Endpoint endpoint, Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
         @Internal Version specVersion,
         @JsonName("RolledBackImage") @Internal @Since(4) String formerDigests,
-        @Internal @Since(7) Version specWrittenAt) implements StoredObject {
+        @Internal @Since(7) Optional<Version> specWrittenAt) implements StoredObject {
     /// Adds at most 1.5 kB to a service.
     private static final int FORMER_DIGESTS_MAX = 20;
 
@@ -34,7 +34,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
             Optional<UpdateStatus> updateStatus, Optional<JobStatus> jobStatus,
             Version specVersion) {
         this(id, version, createdAt, updatedAt, spec, previousSpec, endpoint, updateStatus,
-                jobStatus, specVersion, "", Version.NONE);
+                jobStatus, specVersion, "", Optional.empty());
     }
 
     /// The published ports in force, the spec that asked for them, and an address on each of the
@@ -150,7 +150,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     /// Returns a copy for a write that leaves the spec alone, and so refuses no client's update.
     public Service asProgress() {
         return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
-                updateStatus, jobStatus, specVersion, formerDigests, lastSpecWrite());
+                updateStatus, jobStatus, specVersion, formerDigests, Optional.of(lastSpecWrite()));
     }
 
     /// Returns whether a client that has read this version of the service knows its present spec.
@@ -161,7 +161,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     }
 
     private Version lastSpecWrite() {
-        return specWrittenAt.equals(Version.NONE) ? version : specWrittenAt;
+        return specWrittenAt.orElse(version);
     }
 
     /// Returns a copy that runs once more if it is a job.
@@ -194,7 +194,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 && spec.endpoint().equals(this.spec.endpoint());
         return new Service(id, version, createdAt, updatedAt, spec, Optional.of(this.spec),
                 Endpoint.of(spec), status, jobStatus, same ? specVersion : Version.NONE,
-                digestsBefore(spec), Version.NONE);
+                digestsBefore(spec), Optional.empty());
     }
 
     /// Returns a copy that a rollback takes to another spec.
@@ -207,7 +207,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     public Service rolledBack(ServiceSpec former, UpdateStatus status) {
         return new Service(id, version, createdAt, updatedAt, former, Optional.empty(),
                 Endpoint.of(former), Optional.of(status), jobStatus, Version.NONE,
-                digestsBefore(former), Version.NONE);
+                digestsBefore(former), Optional.empty());
     }
 
     /// Returns whether the service has the image with this digest, or is known to have had it.

@@ -53,7 +53,7 @@ class ImageChoiceTest {
             throws JsonException {
         return new Service(new ServiceId("web"), Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 stored(digest), previous, Service.Endpoint.NONE, Optional.empty(), Optional.empty(),
-                Version.NONE, former, Version.NONE);
+                Version.NONE, former, Optional.empty());
     }
 
     private static Json.Obj sent(String command, String digest) throws JsonException {

@@ -103,6 +103,7 @@ final class ReleaseStoriesTest extends AppStories {
         deploy("new");
         run(30);
         assertEquals(List.of("new", "new"), images());
+        assertTrue(leader.view.release() <= leader.release);
     }
 
     @Test void aReturningNodeDoesNotUndoACompletedUpdate() {
