@@ -9,6 +9,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotFacts;
+import swarm.core.slots.ReleaseStep;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
@@ -65,7 +66,8 @@ final class ShownTask {
         if (task.shouldStop() || task.specVersion().equals(service.get().specVersion())) {
             return true;
         }
-        SlotState slot = SlotState.of(service.get(), Slot.of(task), view);
+        SlotState slot =
+                new ReleaseStep(SlotState.of(service.get(), Slot.of(task), view)).anticipated();
         boolean isCurrent = slot.roles().current().equals(Optional.of(task.id()));
         return !(isCurrent && slot.isOutdated());
     }

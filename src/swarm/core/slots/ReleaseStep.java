@@ -10,7 +10,7 @@ import swarm.core.planner.Action.Step;
 
 /// Gives a slot the spec and the progress that follow from the planner's step for a release.
 public record ReleaseStep(SlotState slot) {
-    /// Returns the slot as it is after the step that is due, if any. So the updater sees the same
+    /// Returns the slot as it is after the step that is due, if any. So a reader sees the same
     /// slot whether or not the step is stored yet.
     public SlotState anticipated() {
         if (!slot.isOutdated()) {
