@@ -83,7 +83,10 @@ public final class SlotReconciler {
             slot = new ReleaseStep(slot).after(step);
         } else if (step == Step.RESET) {
             slot = slot.withTransfer(Optional.empty());
-            slot = slot.withRoles(slot.roles().withOwn(Roles.OwnSpec.of(after.version())));
+            // A slot without tasks forgets its wait, so one with history must do so too.
+            Roles.HomeState home = slot.roles().home().withWaited(Roles.HomeWait.NOT_OVER);
+            slot = slot.withRoles(
+                    slot.roles().withOwn(Roles.OwnSpec.of(after.version())).withHome(home));
         } else if (before.hasTurn() && !after.hasTurn()) {
             slot = slot.withStage(UpdateProgress.Stage.DELAY);
         }
