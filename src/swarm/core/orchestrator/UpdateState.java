@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import swarm.core.model.Node;
 import swarm.core.model.RestartPolicy;
+import swarm.core.model.Task;
 import swarm.core.slots.SlotState;
 
 /// What one slot means for its service's update. The first five wait for a turn, in this order.
@@ -67,6 +68,9 @@ enum UpdateState {
     }
 
     private static UpdateState whileClosed(SlotState slot) {
+        if (slot.isOutdated() && slot.failure().isPresent() && afterFailure(slot) == GIVEN_UP) {
+            return GIVEN_UP;
+        }
         boolean hasRun = slot.last().isPresent() && !slot.roles().own().unproved();
         if (!slot.isOutdated() && hasRun) {
             return UP_TO_DATE;
@@ -96,11 +100,20 @@ enum UpdateState {
                 policy.attempts() > 0 && slot.failure().orElseThrow().count() > policy.attempts();
         boolean runsOnce = policy.conditionOrAny() == RestartPolicy.Condition.NONE;
         boolean workIsDone = slot.lateResult(slot.service().specVersion()).isPresent();
-        if (usedUp || runsOnce || workIsDone) {
+        if ((usedUp || runsOnce) && !triesAfterCompletion(slot) || workIsDone) {
             return GIVEN_UP;
         }
         // Each further turn would drop the task with which the slot recovers in its own version.
         boolean recovers = slot.candidate().filter(task -> !task.state().terminal()).isPresent();
         return recovers && !slot.lacksNode() ? MONITORED : FAILED_BEFORE;
+    }
+
+    /// A completed update cannot pause to show an old version. So a slot whose node has returned
+    /// keeps trying, unless the new program itself has failed.
+    private static boolean triesAfterCompletion(SlotState slot) {
+        Task newest = slot.tasks().getLast();
+        boolean isFailedTry = newest.id().equals(slot.failure().orElseThrow().task());
+        boolean programFailed = isFailedTry && newest.hasRun() && newest.endedByItself();
+        return !slot.service().isUpdating() && !programFailed;
     }
 }

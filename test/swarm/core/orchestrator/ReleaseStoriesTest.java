@@ -87,11 +87,12 @@ final class ReleaseStoriesTest extends AppStories {
 
     @Test void aVersionThatHasServedIsKeptHoweverOftenItFailsLater() {
         start(2, "", PAUSES);
+        deploy("good");
         run(10);
         deploy("missing");
         for (int i = 0; i < 3; i++) {
             run(6);
-            assertEquals(List.of("old", "old"), images());
+            assertEquals(List.of("good", "good"), images());
             crashAll();
         }
     }
@@ -107,8 +108,28 @@ final class ReleaseStoriesTest extends AppStories {
     }
 
     @Test void aReturningNodeDoesNotUndoACompletedUpdate() {
+        rejectOnAReturningNode("any");
+    }
+
+    @Test void aReturningNodeGetsATaskThatRunsOnceAfterARejection() {
+        rejectOnAReturningNode("none");
+    }
+
+    @Test void aSlotThatHasGivenUpPausesTheUpdateAlsoWhileItsNodeIsDown() {
         NodeId n2 = leader.node("n2");
-        createAs(GLOBAL, "'RestartPolicy':{}", ROLLS_BACK);
+        createAs(GLOBAL, "'RestartPolicy':{'Condition':'none'}", "'FailureAction':'continue'");
+        run(10);
+        leader.rejecting.add(n2);
+        deploy("new");
+        run(2);
+        leader.setStatus(n2, Node.State.DOWN);
+        run(20);
+        assertEquals("paused", updateState());
+    }
+
+    private void rejectOnAReturningNode(String condition) {
+        NodeId n2 = leader.node("n2");
+        createAs(GLOBAL, "'RestartPolicy':{'Condition':'" + condition + "'}", ROLLS_BACK);
         run(10);
         leader.setStatus(n2, Node.State.DOWN);
         deploy("new");
