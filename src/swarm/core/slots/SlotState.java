@@ -62,14 +62,12 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         }
         boolean onlyFirstTask = next.home().isEmpty() && next.transfer().isEmpty()
                 && tasks.size() == 1 && tasks.getFirst().wanted();
-        if (!onlyFirstTask) {
+        boolean awaitsProof = roles.own().unproved() && view.slotRecord(record.key()).isPresent();
+        if (!onlyFirstTask || awaitsProof) {
             return false;
         }
         Roles evident = DerivedRoles.ofOnly(tasks.getFirst());
-        if (view.slotRecord(record.key()).isEmpty()) {
-            evident = evident.withOwn(evident.own().withUnproved(roles.own().unproved()));
-        }
-        return roles.equals(evident);
+        return roles.equals(evident.withOwn(evident.own().withUnproved(roles.own().unproved())));
     }
 
     public Optional<Task> current() {
