@@ -98,6 +98,10 @@ final class LargeSiteCostSlow {
 
     /// Returns the bytes for a creation, an update and a replaced task, less those of a quiet site.
     private List<Long> costs(int number) {
+        // Each new task is checked once more after its monitoring time. Settling takes a second.
+        for (int second = 0; second < 6; second++) {
+            site.settle();
+        }
         long idle = site.measure(() -> { }).bytes();
         return Stream.<Runnable>of(() -> site.deploy(1), () -> site.update(number, "second"),
                 () -> site.fail("s5" + number)).map(event -> site.measure(event).bytes() - idle)
