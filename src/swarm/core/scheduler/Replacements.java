@@ -146,11 +146,19 @@ final class Replacements {
         Problem problem = Problem.Kind.DATA_AWAITED.about(record.hostname(),
                 Phrases.dataAwaited(data) + ": " + obstacle + "; " + outlook(next),
                 SlotRecord.name(next.task()));
-        if (!fitsWithoutTurn(next, record.home())) {
+        if (fitsWithoutTurn(next, record.home())) {
+            return problem.withRemedy("Run `swarm service rollback " + next.task().serviceName()
+                    + "`, or make the update fit.");
+        }
+        boolean isExcluded = next.slot().view().node(record.node())
+                .filter(home -> home.schedulableAsHome() && !next.task().spec().allows(home))
+                .isPresent();
+        if (!isExcluded) {
             return problem;
         }
-        return problem.withRemedy("Run `swarm service rollback " + next.task().serviceName()
-                + "`, or make the update fit.");
+        return problem.withRemedy("Make " + record.hostname() + " meet the constraints, or change "
+                + "them. To move now, without the data, run `swarm service move "
+                + SlotRecord.name(next.task()) + " NODE`.");
     }
 
     private static String outlook(Replacement next) {
