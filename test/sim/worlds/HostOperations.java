@@ -97,7 +97,12 @@ final class HostOperations {
         }
         if (ms > 2 * MaintenanceOracle.REACTION_MS + DOWN_MS) {
             long lateMs = ms - 2_000 > DOWN_MS + ELECTION_MS ? ms - 2_000 : 2_200;
+            long electedBy = cluster.ms() + ELECTION_MS;
             world.pass(world.any(List.of(2_200L, lateMs)));
+            // After a split vote the user could only pick the manager that is cut off.
+            while (cluster.leader().isEmpty() && cluster.ms() < electedBy) {
+                world.pass(100);
+            }
             act();
         }
         world.pass(backAt - cluster.ms());
