@@ -56,6 +56,7 @@ class ForceSlow {
             cluster.start(1);
             awaitOver(cluster, 1);
             assertEquals(1, cluster.node(1).swarm("leave").status());
+            cluster.unhurried();
             for (int back = 1; back < 3; back++) {
                 cluster.node(back).swarm("leave", "--force").ok();
                 cluster.join(back, cluster.token("manager")).ok();
