@@ -55,6 +55,20 @@ class EngineTroubleSlow {
         fake.close();
     }
 
+    /// An engine answers nothing about a container while it starts that container.
+    @Test
+    void followerOfLogsOutwaitsASlowStart() throws IOException {
+        fake.answer("GET /_ping", "HTTP/1.1 200 OK\r\nApi-Version: 1.47\r\n\r\n");
+        fake.json("GET /containers/one/json", 200, "{\"Id\":\"one\",\"Config\":{\"Tty\":true}}");
+        fake.answer("GET /containers/one/logs", "HTTP/1.1 200 OK\r\n\r\nfirst\n");
+        engine.perform(new EngineCall.ListVolumes());
+        fake.delay = Duration.ofSeconds(11);
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        engine.logs("one", new LogOptions(true, true, true, false, "", "", "all", false),
+                frame -> lines.write(frame.line()));
+        assertEquals("first\n", lines.toString());
+    }
+
     @Test
     void missingEngineIsNamed() throws IOException {
         fake.close();

@@ -1,5 +1,6 @@
 package e2e.engine;
 
+import e2e.Lab;
 import e2e.TempDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -29,6 +31,9 @@ final class FakeEngine implements AutoCloseable {
     private final List<SocketChannel> connections = new CopyOnWriteArrayList<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, String> answers = new ConcurrentSkipListMap<>();
+
+    /// How long each response is held back.
+    volatile Duration delay = Duration.ZERO;
 
     FakeEngine() throws IOException {
         socket = TempDirectory.make("swf").resolve("docker.sock");
@@ -103,6 +108,7 @@ final class FakeEngine implements AutoCloseable {
                     .map(Map.Entry::getValue).reduce((_, last) -> last)
                     .orElse("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\n{}");
             answers.remove(line);
+            Lab.pause(delay);
             boolean hangs = bytes.endsWith(HANG);
             ByteBuffer rest = ByteBuffer.wrap(bytes.replace(HANG, "")
                     .getBytes(StandardCharsets.UTF_8));

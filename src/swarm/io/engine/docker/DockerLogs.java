@@ -11,6 +11,7 @@ import java.util.function.BinaryOperator;
 import swarm.core.model.LogOptions;
 import swarm.http.ClientResponse;
 import swarm.http.Request;
+import swarm.http.Timeouts;
 import swarm.io.engine.LineSplitter;
 import swarm.io.engine.LogFrame;
 import swarm.json.Json;
@@ -26,13 +27,15 @@ record DockerLogs(DockerApi api, String path) {
     /// A start may wait for a task with the same data to stop. A container may also never start.
     private static final long START_MS = 120_000;
     private static final long POLL_MS = 200;
+    /// An engine answers nothing about a container while it starts that container.
+    private static final Timeouts PATIENT = new Timeouts(2_000, START_MS, 0);
     /// The API version of Docker 26, the oldest that is known to send every line.
     private static final int COMPLETE_SINCE = 45;
     /// More lines than the engine is behind when a container exits.
     private static final String LAST_LINES = "1000";
 
     void copy(LogOptions request, LogFrame.Sink sink) throws IOException {
-        Optional<Json.Obj> container = inspect();
+        Optional<Json.Obj> container = inspect(patience(request));
         if (container.isEmpty()) {
             return;
         }
@@ -49,8 +52,12 @@ record DockerLogs(DockerApi api, String path) {
         }
     }
 
-    private Optional<Json.Obj> inspect() throws IOException {
-        EngineResponse container = api.ask(path + "/json");
+    private static Timeouts patience(LogOptions request) {
+        return request.follow() ? PATIENT : DockerApi.STREAM;
+    }
+
+    private Optional<Json.Obj> inspect(Timeouts patience) throws IOException {
+        EngineResponse container = api.call(patience, "GET", path + "/json");
         if (container.status() == 404) {
             return Optional.empty();
         }
@@ -69,7 +76,8 @@ record DockerLogs(DockerApi api, String path) {
         long deadline = Time.now() + START_MS;
         do {
             Time.pause(POLL_MS);
-        } while (Time.now() < deadline && inspect().filter(DockerLogs::awaitsStart).isPresent());
+        } while (Time.now() < deadline
+                && inspect(PATIENT).filter(DockerLogs::awaitsStart).isPresent());
     }
 
     private void followAndComplete(LogOptions request, LogFrame.Sink sink) throws IOException {
@@ -115,7 +123,7 @@ record DockerLogs(DockerApi api, String path) {
                 + request.follow() + "&timestamps=" + request.timestamps() + "&since="
                 + Request.escaped(request.since()) + "&until="
                 + Request.escaped(request.until()) + "&tail=" + Request.escaped(request.tail());
-        try (ClientResponse call = api.send(DockerApi.STREAM, "GET", path + "/logs" + query)) {
+        try (ClientResponse call = api.send(patience(request), "GET", path + "/logs" + query)) {
             // 409: the container is being removed.
             if (call.status() == 404 || call.status() == 409) {
                 return;
