@@ -190,7 +190,9 @@ class OldStateSlow {
             Json.Obj now = client.read("/tasks/" + task.asObj().str("ID")).ok().json().asObj();
             assertSame(task.asObj(), now, "ServiceID", "Slot", "NodeID", "Spec",
                     "NetworksAttachments", "GenericResources", "JobIteration");
-            assertSame(task.asObj(), now.with("Status", now.obj("Status").without("Wait")), more);
+            boolean hadWait = task.asObj().obj("Status").find("Wait").isPresent();
+            Json.Obj status = hadWait ? now.obj("Status") : now.obj("Status").without("Wait");
+            assertSame(task.asObj(), now.with("Status", status), more);
         }
     }
 
