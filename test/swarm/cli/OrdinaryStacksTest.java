@@ -26,6 +26,10 @@ final class OrdinaryStacksTest {
             on c db rows; new dump JOB rows:ro; new dump2 JOB rows
             c c c | c c c
 
+            two backup jobs of one program at once
+            on c db rows; new dump JOB --replicas=2 --max-concurrent=2 rows
+            c ca | c cc
+
             a backup job beside a stray copy
             on c db rows; fill a rows; new dump JOB rows
             c c | c c

@@ -42,12 +42,21 @@ final class VolumeRemediesTest {
         List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
         site.create("db", WRITE);
         String choice = "waiting for a choice: volume rows is on a, c; choose with "
-                + "`swarm service move db.1 a` or `swarm service move db.1 c`";
+                + "`swarm service move db.1 a` or `swarm service move db.1 c`; if the data does "
+                + "not matter, run `swarm service update --label-add swarm.data=none db`";
         assertTrue(site.type("service ps db").contains(choice));
         assertEquals(List.of("db.1: " + choice + ". "), site.problems());
         site.type("service move db.1 " + host);
         assertEquals(host, site.hosts("db"));
         assertEquals(List.of(), site.problems());
+    }
+
+    @Test void pinnedReplicasWithACacheAreToldHowToRunOnFewerNodes() {
+        VolumeSite site = new VolumeSite(true);
+        site.create("web", "--replicas 5 " + WRITE);
+        assertEquals(3, site.hosts("web").length());
+        site.follow("does not matter, run `");
+        assertEquals(5, site.hosts("web").length());
     }
 
     @Test void pinnedReaderOfVolumesOnTwoNodesWaitsForAConstraint() {

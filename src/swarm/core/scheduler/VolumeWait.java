@@ -31,8 +31,7 @@ record VolumeWait(VolumeChoice choice, View view) {
             return problem;
         }
         return problem.withRemedy("Make " + host(node) + " available. To run anywhere, without "
-                + "the data, run `swarm service update --label-add " + Storage.LABEL + "="
-                + Storage.NONE.word() + " " + task.serviceName() + "`.");
+                + "the data, run " + unpin() + ".");
     }
 
     /// Several nodes have the task's volumes, or no free node has them all.
@@ -57,9 +56,14 @@ record VolumeWait(VolumeChoice choice, View view) {
     private Problem question(String cause, List<Node> nodes) {
         String commands = nodes.stream().map(VolumeWait::host).distinct().sorted().limit(HOSTS_MAX)
                 .map(this::command).collect(Collectors.joining(" or "));
-        return Problem.Kind.DATA_AWAITED
-                .about(host(nodes.getFirst()), "waiting for a choice: " + cause + commands)
+        return Problem.Kind.DATA_AWAITED.about(host(nodes.getFirst()), "waiting for a choice: "
+                + cause + commands + "; if the data does not matter, run " + unpin())
                 .withRemedy("");
+    }
+
+    private String unpin() {
+        return "`swarm service update --label-add " + Storage.LABEL + "=" + Storage.NONE.word()
+                + " " + choice.task().serviceName() + "`";
     }
 
     private String command(String host) {

@@ -13,6 +13,7 @@ import swarm.core.model.ServiceMode;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.VolumeUse;
+import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 
 /// The nodes for a task that does not return to a home of its own. Each of its volumes offers the
@@ -21,7 +22,8 @@ import swarm.core.store.View;
 /// - Without pinning, the task prefers a node with its offers. A writer is offered only the copies
 ///   that have no other writer.
 /// - A `pinned` task needs a node with all its offers. It must keep off the nodes that are `taken`
-///   by a writer of the same program, or by a container that is not a task.
+///   by a writer of the same program, or by a container that is not a task. A job that visits
+///   the volume of a service needs only the offers.
 ///
 /// Departs: Docker places a task without regard to volumes.
 public record VolumeChoice(Task task, Service service, List<List<Copy>> offers,
@@ -29,12 +31,13 @@ public record VolumeChoice(Task task, Service service, List<List<Copy>> offers,
     /// Chooses for a pending task of a service. `allowed` are the nodes of its placement.
     public static VolumeChoice of(Task task, Service service, Predicate<Node> allowed, View view) {
         boolean pinned = Storage.isPinned(task, service, view.settings());
+        boolean visits = service.isJob() && SlotStorage.of(task, service, view) != Storage.LOCAL;
         List<List<Copy>> offers = new ArrayList<>();
         TreeSet<NodeId> taken = new TreeSet<>();
         for (VolumeUse use : byImportance(task, service)) {
             List<Copy> offer = new ArrayList<>(Copy.current(use.name(), view));
             offer.removeIf(copy -> !allowed.test(copy.node()) || copy.isOfPlugin());
-            if (pinned && use.writes()) {
+            if (pinned && use.writes() && !visits) {
                 Copy.all(use.name(), view).stream()
                         .filter(copy -> copy.hasWriterLike(task) || copy.isBusyFor(task))
                         .forEach(copy -> taken.add(copy.node().id()));
