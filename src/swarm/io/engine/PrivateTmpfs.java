@@ -5,6 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import swarm.io.disk.Directories;
 import swarm.runtime.Subprocess;
 
 /// The tmpfs that the daemon mounts in its state directory, where containers do not see it. It is
@@ -42,9 +43,11 @@ final class PrivateTmpfs {
     /// Mounts the tmpfs on an existing directory, unless that is on one already.
     static void mount(Path dir) throws IOException {
         if (!isTmpfs(dir)) {
-            Subprocess.run("", TIMEOUT_S, "mount", "-t", "tmpfs", "-o", "nodev,nosuid,mode=700",
-                    SOURCE, dir.toString())
+            Subprocess.run("", TIMEOUT_S, "mount", "-t", "tmpfs", "-o", "nodev,nosuid", SOURCE,
+                    dir.toString())
                     .orFail("cannot mount a tmpfs for secrets and configs on " + dir);
+            // As an option of the mount, the mode would show in containers, unlike in Docker.
+            Files.setPosixFilePermissions(dir, Directories.OWNER_ONLY.value());
         }
     }
 
