@@ -78,6 +78,10 @@ public final class ExpectedSlot {
         return Long.parseLong(name.substring(name.indexOf('.') + 1));
     }
 
+    boolean isScaledAway() {
+        return !service.job() && number() > service.slots(0);
+    }
+
     boolean displaced() {
         return !givenUp.isEmpty();
     }
@@ -100,6 +104,14 @@ public final class ExpectedSlot {
         home.ifPresent(old -> possibleHomes.add(old.number));
         possibleHomes.add(host.number);
         home = Optional.empty();
+    }
+
+    /// A slot that was scaled away has no claim to a volume that another replica has taken since.
+    void yieldHome(SimHost host) {
+        if (home.equals(Optional.of(host)) || possibleHomes.contains(host.number)) {
+            home = Optional.empty();
+            possibleHomes.clear();
+        }
     }
 
     /// Returns whether a slot whose home is not known may have it on this host.

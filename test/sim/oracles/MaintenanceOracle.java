@@ -214,6 +214,19 @@ public final class MaintenanceOracle {
         return slotOf(id, container.name()).map(slot -> new Run(slot, host, container));
     }
 
+    /// Returns the slot of a task that asks the user to choose a copy of its volume. That is right
+    /// only for a pinned job or single replica without a home, whose volume is on several hosts.
+    public ExpectedSlot onQuestion(Task task) {
+        ExpectedSlot slot = slotOf(task.serviceId().text(), task.containerName()).orElseThrow();
+        Workload service = slot.service;
+        long copies = world.hosts().stream()
+                .filter(host -> host.engine.volumes().names().contains(service.name())).count();
+        boolean isSingle = service.job() || service.slots(0) == 1;
+        Violation.unless(service.pinned(pinVolumes) && isSingle && !slot.hasHome() && copies > 1,
+                slot.name + " waits for a choice without a reason");
+        return slot;
+    }
+
     private Optional<ExpectedSlot> slotOf(String serviceId, String containerName) {
         return services.stream().filter(service -> service.id.equals(serviceId)).findFirst()
                 .map(service -> slot(service, containerName.replaceFirst("\\.[^.]*$", "")));
@@ -236,6 +249,10 @@ public final class MaintenanceOracle {
             slot.mayLeaveUntil = Workload.FOREVER;
         } else if (slot.service.local()) {
             slot.settleOn(run.host);
+        }
+        if (slot.service.hasOneVolume()) {
+            slotsOf(slot.service).stream().filter(other -> other != slot && other.isScaledAway())
+                    .forEach(other -> other.yieldHome(run.host));
         }
         if (slot.nextHost.equals(Optional.of(run.host))) {
             slot.nextHost = Optional.empty();

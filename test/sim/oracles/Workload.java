@@ -133,6 +133,12 @@ public final class Workload {
         return !global() && (data == Data.VOLUME || data == Data.BIND);
     }
 
+    /// Whether all slots mount a local volume of the same name.
+    boolean hasOneVolume() {
+        return local() && data == Data.VOLUME
+                && container().arr("Mounts").getFirst().asObj().str("Source").equals(name());
+    }
+
     /// Whether each slot has data of its own.
     public boolean hasDataBySlot() {
         return local() || container().arr("Mounts").stream()

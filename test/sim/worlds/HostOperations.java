@@ -112,7 +112,8 @@ final class HostOperations {
         Kind kind = world.any(kinds);
         int awayMs = world.any(AWAY_MS);
         int shortMs = Math.min(awayMs, 6_400);
-        world.log(kind + " host " + host.number);
+        boolean leads = cluster.leader().filter(leader -> leader.host == host).isPresent();
+        world.log(kind + " host " + host.number + (leads ? ", the leader" : ""));
         alone = atRest;
         for (SimHost each : concernedHosts(kind, host)) {
             oracle.allow(each, slot -> slot.disturbed = true);

@@ -270,10 +270,19 @@ public final class MaintenanceWorld {
         Optional<String> reason;
         do {
             pass(POLL_MS - cluster.ms() % POLL_MS);
+            answerQuestion();
             reason = oracle.whyNotAtRest(this::isPaused).or(() -> whyNotQuiet(beganMs));
         } while (reason.isPresent() && cluster.ms() < beganMs + PATIENCE_MS);
         Violation.unless(reason.isEmpty(), "not at rest: " + reason.orElse(""));
         oracle.services.forEach(service -> service.paused = !service.removed && isPaused(service));
+    }
+
+    /// One answer may settle the other questions, so the user gives one at a time.
+    private void answerQuestion() {
+        oracle.services.stream().filter(service -> !service.removed)
+                .flatMap(service -> latest.tasksOf(new ServiceId(service.id)).stream())
+                .filter(task -> task.wanted() && task.status().err().contains("for a choice"))
+                .min(Comparator.comparing(Task::containerName)).ifPresent(services::choose);
     }
 
     private Optional<String> whyNotQuiet(long sinceMs) {

@@ -7,18 +7,23 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import sim.SimHost;
 import sim.oracles.ExpectedSlot;
 import sim.oracles.MaintenanceOracle;
 import sim.oracles.UpdateOracle;
 import sim.oracles.Violation;
 import sim.oracles.Workload;
+import swarm.core.model.Task;
 import swarm.json.Json;
 
 /// What the user of a [MaintenanceWorld] does with services. Each operation first tells the oracle
 /// what it allows. A spec that cannot run is rolled back at the end of its step.
 final class ServiceOperations {
     private static final long GIB = 1L << 30;
+    private static final Pattern OFFER =
+            Pattern.compile("waiting for a choice: .*?`swarm service move \\S+ host(\\d+)`");
 
     enum Kind {
         UPDATE, ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, OUTGROW_HOME, EXCLUDE_HOST, SCALE, RELABEL,
@@ -288,11 +293,22 @@ final class ServiceOperations {
         remove(old);
         TreeMap<String, ExpectedSlot> known =
                 homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());
-        oracle.slotsOf(old).stream().filter(ExpectedSlot::hasHome)
-                .forEach(slot -> known.put(slot.name, slot));
+        if (old.local()) {
+            oracle.slotsOf(old).forEach(slot -> known.put(slot.name, slot));
+        }
         Workload service = create(old.name(), old.data);
         if (service.local()) {
             known.forEach((name, slot) -> oracle.slot(service, name).inheritHome(slot));
+        }
+    }
+
+    /// Answers a task that waits for a choice with the first command that it offers.
+    void choose(Task task) {
+        Matcher offer = OFFER.matcher(task.status().err());
+        if (offer.find()) {
+            int number = Integer.parseInt(offer.group(1));
+            move(oracle.onQuestion(task), world.cluster.hosts().stream()
+                    .filter(host -> host.number == number).findFirst().orElseThrow());
         }
     }
 
@@ -302,7 +318,9 @@ final class ServiceOperations {
         slot.moved = true;
         slot.onUpdate(false);
         slot.settleOn(to);
-        operator.ask("POST", slot.service.path() + "/move?slot=" + slot.number() + "&node="
+        // Clients count the slots of a job from 0.
+        long number = slot.number() - (slot.service.job() ? 1 : 0);
+        operator.ask("POST", slot.service.path() + "/move?slot=" + number + "&node="
                 + to.node.text(), Json.obj());
     }
 

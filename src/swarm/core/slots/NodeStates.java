@@ -11,6 +11,8 @@ import swarm.core.model.RestartPolicy;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateProgress;
 import swarm.core.planner.Facts.NodeState;
 
 /// The nodes as one slot sees them. `next` is a sample of its next task.
@@ -76,7 +78,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         if (node.drained()) {
             return hasCurrent(node) && !drainIsOver(node) ? NodeState.DRAINING : NodeState.DRAINED;
         }
-        if (isUnstableAndReplaced(node)) {
+        if (isBackTooLate(node)) {
             return NodeState.DOWN;
         }
         // A global task is created also without an engine, so that it can show the cause.
@@ -91,12 +93,21 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
         return node.down() || !node.reports() && slot.storage(next).hasData() && !runsSlot;
     }
 
-    /// A node that comes and goes must not cancel a started replacement with each return.
-    private boolean isUnstableAndReplaced(Node node) {
-        boolean unstable = node.status().state() == Node.State.UNKNOWN;
-        boolean startedElsewhere =
-                slot.startedCandidate().filter(task -> !isOn(node, task)).isPresent();
-        return unstable && hasCurrent(node) && startedElsewhere && !slot.storage(next).hasData();
+    /// A node that is back has yet to report whether its task has survived. So it does not cancel a
+    /// replacement whose container has started. A node that comes and goes does not cancel one that
+    /// is allowed to start either.
+    private boolean isBackTooLate(Node node) {
+        Optional<Task> replacement = slot.startedCandidate().filter(task -> !isOn(node, task));
+        if (!hasCurrent(node) || replacement.isEmpty() || slot.storage(next).hasData()) {
+            return false;
+        }
+        return node.status().state() == Node.State.UNKNOWN || runsWithoutTurn(replacement.get());
+    }
+
+    private boolean runsWithoutTurn(Task candidate) {
+        boolean runs = !candidate.state().before(TaskState.STARTING) && candidate.occupiesNode();
+        return runs && !slot.roles().isAt(UpdateProgress.Stage.TURN)
+                && candidate.specVersion().equals(slot.roles().own().version());
     }
 
     /// A task that is never repeated gets the whole wait. After `service move` there is none for a

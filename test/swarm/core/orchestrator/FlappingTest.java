@@ -83,6 +83,22 @@ final class FlappingTest {
         assertEquals(before.subList(0, REPLICAS), leader.tasks(web), "all stand-ins are gone");
     }
 
+    /// The node is Ready before it has reported that the reboot has ended its task.
+    @Test void returnOfANodeKeepsAReplacementWhoseContainerHasStarted() {
+        NodeId reboots = leader.node("n1");
+        ServiceId web = leader.service("web", 1, LeaderFixtures.template("i", ""));
+        leader.runAgents();
+        leader.node("n2");
+        leader.setStatus(reboots, Node.State.DOWN);
+        Task old = leader.tasks(web).getFirst();
+        Task replacement = leader.tasks(web).getLast();
+        leader.report(replacement, TaskState.STARTING);
+        leader.setStatus(reboots, Node.State.READY);
+        leader.report(old, TaskState.FAILED);
+        assertEquals(List.of(replacement.id()),
+                leader.desired(web).stream().map(Task::id).toList());
+    }
+
     /// Otherwise that node would get the replacements for all other nodes, and might
     /// be the next to disconnect.
     @Test void firstStableNodeGetsNoReplacementsForReachableNodes() {

@@ -177,7 +177,6 @@ final class ReleaseStoriesTest extends AppStories {
         leader.setStatus(n1, Node.State.DOWN);
         Task standIn = newest();
         assertEquals(n2, standIn.nodeId().orElseThrow());
-        leader.report(standIn, TaskState.STARTING);
         leader.setStatus(n1, Node.State.READY);
         assertTrue(leader.current(standIn).shouldStop());
         leader.report(standIn, TaskState.COMPLETE);
