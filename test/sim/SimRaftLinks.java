@@ -25,6 +25,7 @@ public final class SimRaftLinks {
 
     SimRaftLinks(SimManager manager) {
         this.manager = manager;
+        setMembers(manager.manager.configuration());
     }
 
     /// The connection to one member.
@@ -141,7 +142,7 @@ public final class SimRaftLinks {
         manager.put(new ManagerInput.Linked(from.member, Since.RELEASE));
         connection.onEndAtListener = () -> put(new RaftInput.ConnectionClosed(from.member));
         Optional.ofNullable(links.get(from.member)).ifPresent(link -> {
-            link.policy.onCalled();
+            link.policy.onCalled(from.host.life());
             manager.host.later(0, link::dialWhenDue);
         });
     }
@@ -165,17 +166,21 @@ public final class SimRaftLinks {
                 .map(ManagerAddress::addr).findFirst());
     }
 
-    /// Opens connections to new members, and closes those to removed ones.
     void onEvent(RaftEvent event) {
-        if (event instanceof RaftEvent.ConfigurationChanged(long _, Configuration members)) {
-            RaftPeers peers = RaftPeers.of(manager.member, members, links.keySet());
-            peers.open().forEach(member -> links.computeIfAbsent(member, Link::new));
-            for (MemberId member : peers.close()) {
-                links.remove(member).connection.ifPresent(connection -> {
-                    connection.onEndAtListener = () -> { };
-                    connection.close(true);
-                });
-            }
+        if (event instanceof RaftEvent.ConfigurationChanged changed) {
+            setMembers(changed.configuration());
+        }
+    }
+
+    /// Opens connections to new members, and closes those to removed ones.
+    private void setMembers(Configuration members) {
+        RaftPeers peers = RaftPeers.of(manager.member, members, links.keySet());
+        peers.open().forEach(member -> links.computeIfAbsent(member, Link::new));
+        for (MemberId member : peers.close()) {
+            links.remove(member).connection.ifPresent(connection -> {
+                connection.onEndAtListener = () -> { };
+                connection.close(true);
+            });
         }
     }
 }

@@ -92,6 +92,7 @@ final class ManagerLoop implements AutoCloseable {
     }
 
     void start() {
+        context.raft().setMembers(manager.configuration());
         thread.start();
     }
 

@@ -55,6 +55,10 @@ public final class RaftLinkPolicy {
     private boolean refused;
     /// Whether the other end has opened a link to this member since the last dial began.
     private boolean called;
+    /// The process of the member that last opened a link to this one; 0 before the first.
+    private long caller;
+    /// Whether the member may have restarted since the link was opened or acknowledged.
+    private boolean outdated;
 
     public RaftLinkPolicy(Supplier<NodeTimeouts> settings) {
         this.settings = settings;
@@ -83,9 +87,12 @@ public final class RaftLinkPolicy {
         return timeouts;
     }
 
-    /// Handles a link from the member. The member is running, so the next dial need not wait.
-    public void onCalled() {
+    /// Handles a link from the member's process `boot`. The member is running, so the next dial
+    /// need not wait.
+    public void onCalled(long boot) {
         called = true;
+        outdated |= caller != boot;
+        caller = boot;
     }
 
     public void onOpened(long now) {
@@ -94,6 +101,7 @@ public final class RaftLinkPolicy {
         retry.succeeded();
         unacknowledgedSince = NEVER;
         refused = false;
+        outdated = false;
         doublings = silenced ? Math.min(doublings + 1, DOUBLINGS_MAX) : doublings;
         silenced = false;
     }
@@ -124,6 +132,7 @@ public final class RaftLinkPolicy {
     }
 
     public void onAcknowledged() {
+        outdated = false;
         unacknowledgedSince = NEVER;
     }
 
@@ -132,13 +141,14 @@ public final class RaftLinkPolicy {
     }
 
     /// Returns whether the link stays open. It does not when acknowledgements have stopped, even
-    /// while a send is blocked.
+    /// while a send is blocked. Nor does an idle link to a member that has restarted: a power cut
+    /// closes no link, and the first vote on it would be lost.
     public boolean check(long now) {
         if (now - openedAt > STABLE_MS && unacknowledgedSince == NEVER) {
             doublings = 0;
         }
         silenced = unacknowledgedSince <= now - (replyMs() << doublings) && !idle(now);
-        return !silenced;
+        return !silenced && !(outdated && idle(now));
     }
 
     /// Returns the longest time until the next call of `check`. While no acknowledgement is

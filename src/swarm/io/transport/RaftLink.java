@@ -41,8 +41,8 @@ final class RaftLink implements AutoCloseable {
     }
 
     /// Handles a link that the member has opened to this one.
-    synchronized void onCalled() {
-        policy.onCalled();
+    synchronized void onCalled(long boot) {
+        policy.onCalled(boot);
         notifyAll();
     }
 

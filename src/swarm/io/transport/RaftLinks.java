@@ -150,7 +150,7 @@ public final class RaftLinks implements AutoCloseable {
         }
         announced.put(from, raftHello.addr());
         manager.accept(new ManagerInput.Linked(from, link.release()));
-        Optional.ofNullable(links.get(from)).ifPresent(RaftLink::onCalled);
+        Optional.ofNullable(links.get(from)).ifPresent(own -> own.onCalled(raftHello.boot()));
         if (takeAll(link, from, raftHello.boot())) {
             tell(new RaftInput.ConnectionClosed(from));
         }

@@ -25,10 +25,22 @@ final class RaftLinkPolicyTest {
 
     @Test void linkFromTheMemberEndsOneWait() {
         delayAfterFailure();
-        policy.onCalled();
+        policy.onCalled(1);
         assertTrue(policy.dialAt() <= now);
         policy.beginDial();
         assertEquals(100, delayAfterFailure());
+    }
+
+    @Test void idleLinkIsReplacedOnceWhenTheMemberHasRestarted() {
+        policy.onCalled(1);
+        policy.onOpened(now);
+        policy.onCalled(1);
+        assertTrue(policy.check(now + 60_000));
+        policy.onCalled(2);
+        assertFalse(policy.check(now + 60_000));
+        policy.onOpened(now + 60_000);
+        policy.onCalled(2);
+        assertTrue(policy.check(now + 120_000));
     }
 
     @Test void refusalDelaysDialsUntilALinkOpens() {
