@@ -22,7 +22,7 @@ class ArgumentsSoak {
     @CsvSource(delimiter = '|', value = {
         "sim | N=abc | a whole number from 1 to 1000000000",
         "sim | N=-1 | a whole number from 1 to 1000000000",
-        "sim | WORLD=nosuch | one of raft, cluster, split, maintenance, volumes",
+        "sim | WORLD=nosuch | one of raft, cluster, split, maintenance, volumes, slow",
         "sim | N=0 | a whole number from 1 to 1000000000",
         "sim | SEED=1e3 | a whole number from 0 to 999999999999999999",
         "crashes | N=0 | a whole number from 1 to 1000000",

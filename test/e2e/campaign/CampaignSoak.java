@@ -15,7 +15,7 @@ class CampaignSoak {
     @Test
     void simulatorRunsTheSeedAskedFor() throws IOException {
         List<String> lines = make("sim", "SEED=5", "N=1").ok().lines();
-        assertEquals(11, lines.size(), lines.toString());
+        assertEquals(13, lines.size(), lines.toString());
         assertEquals("1 seeds of the raft world from 5", lines.get(0));
         assertTrue(lines.get(1).startsWith("seed 5: events "), lines.get(1));
         assertEquals("1 seeds of the cluster world from 5", lines.get(2));
@@ -23,6 +23,7 @@ class CampaignSoak {
         assertEquals("1 seeds of the split world from 5", lines.get(4));
         assertEquals("1 seeds of the maintenance world from 5", lines.get(6));
         assertEquals("1 seeds of the volumes world from 5", lines.get(8));
+        assertEquals("1 seeds of the slow world from 5", lines.get(10));
         assertEquals("all hold", lines.getLast());
     }
 
