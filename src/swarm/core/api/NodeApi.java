@@ -105,7 +105,7 @@ final class NodeApi {
             if (spec.role() == Node.Role.WORKER && node.spec().role() == Node.Role.MANAGER) {
                 checkDemotion(latestView, node);
             }
-            GrpcCode.checkSequence(node.version().equals(version));
+            GrpcCode.checkSequence(node.hadSpecAt(version));
             return new WriteResult.Propose(new Change.Update(node.withSpec(spec)), 200);
         });
     }

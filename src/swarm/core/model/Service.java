@@ -157,7 +157,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
     ///
     /// Departs: Docker demands the newest version, which each step of an update changes.
     public boolean hadSpecAt(Version read) {
-        return lastSpecWrite().index() <= read.index() && read.index() <= version.index();
+        return read.isBetween(lastSpecWrite(), version);
     }
 
     private Version lastSpecWrite() {

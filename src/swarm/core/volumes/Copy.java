@@ -56,12 +56,8 @@ public record Copy(String name, Node node, View view) {
         return stored().filter(Volume::stale).isPresent() && !isShared();
     }
 
-    /// Returns the change that stores whether this copy is stale; empty if that is stored already,
-    /// or if the node does not list its volumes.
+    /// Returns the change that stores whether this copy is stale; empty if that is stored already.
     public Optional<Change> mark(boolean stale) {
-        if (!node.listsVolumes()) {
-            return Optional.empty();
-        }
         if (stored().isEmpty()) {
             Volume expected = Volume.expected(node.id(), name);
             return Optional.of(new Change.Create(expected.withStale(stale)));
