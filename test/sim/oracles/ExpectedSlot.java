@@ -63,6 +63,8 @@ public final class ExpectedSlot {
     public boolean excluded;
     /// Whether it may have run elsewhere for long enough to have a new home.
     public boolean mayStayAway;
+    /// Whether its home has no room for the service's present version.
+    public boolean homeIsFull;
     /// The bounds of its next start, in virtual ms.
     long startFrom;
     public long startBy = Workload.FOREVER;
@@ -212,10 +214,10 @@ public final class ExpectedSlot {
     }
 
     /// Lets the slot run elsewhere between two times. A task that must not be restarted is not
-    /// replaced for its return either.
+    /// replaced for its return either, and none returns to a home without room.
     public void release(long fromMs, long untilMs) {
         mayLeaveUntil = Math.max(mayLeaveUntil, untilMs);
-        mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts();
+        mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts() || homeIsFull;
     }
 
     public void suspendDeadline() {
@@ -250,6 +252,7 @@ public final class ExpectedSlot {
         lost = false;
         mayLeaveUntil = 0;
         excluded = false;
+        homeIsFull = false;
         mayStayAway = false;
     }
 }

@@ -255,7 +255,10 @@ final class ServiceOperations {
                 RandomSpecs.CONSTRAINTS, Json.arr(List.of("node.id==" + full.node.text()))),
                 Workload.Data.NONE);
         await(() -> !world.runsOf(ballast).isEmpty(), "the ballast does not start");
-        update(service, reserving(service.spec, 2), slot -> !slot.home.equals(Optional.of(full)));
+        for (ExpectedSlot slot : oracle.slotsOf(service)) {
+            slot.homeIsFull = slot.home.equals(Optional.of(full));
+        }
+        update(service, reserving(service.spec, 2), slot -> !slot.homeIsFull);
         return () -> {
             rollBack.run();
             remove(ballast);
