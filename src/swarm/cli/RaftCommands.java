@@ -9,7 +9,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import swarm.cli.command.Args;
 import swarm.cli.command.Command;
@@ -18,6 +18,7 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.ListFormatter;
 import swarm.cli.command.Text;
+import swarm.core.replies.RaftReport;
 import swarm.http.Headers;
 import swarm.json.Json;
 
@@ -46,35 +47,33 @@ final class RaftCommands {
         Json.Obj raft = context.get("/swarm/raft");
         context.print(context.args.has("format")
                 ? ListFormatter.of(context.args.text("format"), "Node=NODE", List.of(raft))
-                : status(raft));
+                : status(CommandContext.read(RaftReport.class, raft)));
     }
 
-    private static String status(Json.Obj raft) throws CommandException {
-        List<Json.Obj> followers = new ArrayList<>();
-        for (Json item : raft.arr("Followers")) {
-            Json.Obj follower = item.asObj();
-            followers.add(follower.with("MatchIndex", "" + follower.num("MatchIndex"))
-                    .with("NextIndex", "" + follower.num("NextIndex"))
-                    .with("SilentMs", follower.num("SilentMs") + " ms ago"));
-        }
-        followers.sort((a, b) -> ListFormatter.compare(a.str("Node"), b.str("Node")));
-        return field("Node", raft.str("Node")) + field("Role", raft.str("Role"))
-                + field("Term", "" + raft.num("Term")) + field("Voted for", raft.str("VotedFor"))
-                + field("Leader", raft.str("Leader"))
-                + field("Voters", names(raft.arr("Voters")))
-                + field("Learners", names(raft.arr("Learners")))
-                + field("First index", "" + raft.num("FirstIndex"))
-                + field("Last index", "" + raft.num("LastIndex"))
-                + field("Committed", "" + raft.num("CommitIndex"))
+    private static String status(RaftReport raft) throws CommandException {
+        List<Json.Obj> followers = raft.followers().stream()
+                .sorted(Comparator.comparing(RaftReport.Follower::node, ListFormatter::compare))
+                .map(RaftCommands::row).toList();
+        return field("Node", raft.node()) + field("Role", raft.role())
+                + field("Term", "" + raft.term()) + field("Voted for", raft.votedFor())
+                + field("Leader", raft.leader())
+                + field("Voters", String.join(", ", raft.voters()))
+                + field("Learners", String.join(", ", raft.learners()))
+                + field("First index", "" + raft.firstIndex())
+                + field("Last index", "" + raft.lastIndex())
+                + field("Committed", "" + raft.commitIndex())
                 + (followers.isEmpty() ? "" : "\n" + ListFormatter.of("", FOLLOWERS, followers));
+    }
+
+    private static Json.Obj row(RaftReport.Follower follower) {
+        return Json.obj().with("Node", follower.node()).with("Mode", follower.mode())
+                .with("MatchIndex", "" + follower.matchIndex())
+                .with("NextIndex", "" + follower.nextIndex())
+                .with("SilentMs", follower.silentMs() + " ms ago");
     }
 
     private static String field(String name, String value) {
         return padded(name + ":", 13) + (value.isEmpty() ? "none" : Text.line(value)) + "\n";
-    }
-
-    private static String names(List<Json> members) {
-        return String.join(", ", members.stream().map(Json::asStr).toList());
     }
 
     private static void log(CommandContext context) throws CommandException {
@@ -94,22 +93,22 @@ final class RaftCommands {
         }
     }
 
-    private static String entry(Json.Obj entry, int changesMax) throws CommandException {
-        if (!entry.str("message").isEmpty()) {
-            throw CommandException.of("cannot read the log further: " + entry.str("message"));
+    private static String entry(Json.Obj line, int changesMax) throws CommandException {
+        if (!line.str("message").isEmpty()) {
+            throw CommandException.of("cannot read the log further: " + line.str("message"));
         }
-        List<String> changes = entry.arr("Changes").stream().map(Json::asStr).toList();
+        RaftReport.LogEntry entry = CommandContext.read(RaftReport.LogEntry.class, line);
+        List<String> changes = entry.changes();
         int shown = Math.min(changesMax, changes.size());
-        String time = entry.str("Time").replaceFirst("(\\.\\d{3})\\d+", "$1");
+        String time = entry.time().replaceFirst("(\\.\\d{3})\\d+", "$1");
         String text = changes.isEmpty() ? "nothing" : String.join("; ", changes.subList(0, shown));
         if (shown < changes.size()) {
             text += "; and " + (changes.size() - shown) + " more";
         }
-        if (!entry.bool("Committed")) {
+        if (!entry.committed()) {
             text = "uncommitted: " + text;
         }
-        return row("" + entry.num("Index"), "" + entry.num("Term"), time.isEmpty() ? "-" : time,
-                text);
+        return row("" + entry.index(), "" + entry.term(), time.isEmpty() ? "-" : time, text);
     }
 
     /// The columns have fixed widths, because later entries are not known yet.

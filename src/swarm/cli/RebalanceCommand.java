@@ -5,7 +5,10 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
+import swarm.core.replies.Rebalance;
 import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// `swarm service rebalance`: shows the leader's plan, has it carried out, and checks the result.
 record RebalanceCommand(CommandContext context) {
@@ -22,18 +25,20 @@ record RebalanceCommand(CommandContext context) {
             query.add("service=" + context.get("/services/", name).str("ID"));
         }
         await("waiting for an earlier rebalance");
-        Json.Obj plan = context.get(ROUTE + "/plan" + query);
-        plan.arr("Warnings").forEach(text -> context.environment.printError(text.asStr() + "\n"));
-        List<Json> moves = plan.arr("Moves");
-        moves.stream().map(Json::asObj).forEach(move -> context.print(
-                move.str("Name") + ": " + move.str("From") + " -> " + move.str("To") + "\n"));
+        Rebalance plan = CommandContext.read(Rebalance.class, context.get(ROUTE + "/plan" + query));
+        plan.warnings().forEach(text -> context.environment.printError(text + "\n"));
+        List<Rebalance.Move> moves = plan.moves();
+        for (Rebalance.Move move : moves) {
+            context.print(move.name() + ": " + move.from() + " -> " + move.to() + "\n");
+        }
         if (moves.isEmpty() || context.args.isSet("dry-run")) {
             context.print(moves.isEmpty() ? "Nothing to move.\n" : "");
             return;
         }
         for (int i = 0; i < moves.size(); i += MOVES_PER_REQUEST) {
-            context.post(ROUTE, Json.obj().with("Moves", new Json.Arr(
-                    moves.subList(i, Math.min(moves.size(), i + MOVES_PER_REQUEST)))));
+            int end = Math.min(moves.size(), i + MOVES_PER_REQUEST);
+            Rebalance part = new Rebalance(moves.subList(i, end), List.of());
+            context.post(ROUTE, RecordCodec.toJson(part, JsonView.API));
         }
         if (!context.args.isSet("detach")) {
             context.environment.onInterrupt("Operation continuing in background.\n");
@@ -47,7 +52,8 @@ record RebalanceCommand(CommandContext context) {
         long shown = 0;
         for (int leaderless = 0; true; context.environment.pause(POLL_MS)) {
             try {
-                long left = context.get(ROUTE).num("Left");
+                long left =
+                        CommandContext.read(Rebalance.Progress.class, context.get(ROUTE)).left();
                 if (left == 0) {
                     return;
                 }
@@ -64,20 +70,20 @@ record RebalanceCommand(CommandContext context) {
     }
 
     /// Fails at the first slot that does not run on its new node.
-    private void check(List<Json> moves) throws CommandException {
+    private void check(List<Rebalance.Move> moves) throws CommandException {
         TreeMap<String, List<Json.Obj>> tasks = new TreeMap<>();
-        for (Json.Obj move : moves.stream().map(Json::asObj).toList()) {
-            String[] name = move.str("Name").split("\\.");
+        for (Rebalance.Move move : moves) {
+            String[] name = move.name().split("\\.");
             if (!tasks.containsKey(name[0])) {
                 tasks.put(name[0], context.list("/tasks?" + CommandContext.filters(
                         List.of("service=" + name[0], "desired-state=running"))));
             }
             if (tasks.get(name[0]).stream().noneMatch(task ->
                     task.num("Slot") == Long.parseLong(name[1])
-                    && task.str("NodeID").equals(move.str("NodeID"))
+                    && task.str("NodeID").equals(move.node().text())
                     && task.obj("Status").str("State").equals("running"))) {
-                throw CommandException.of("rebalance stopped: " + move.str("Name")
-                        + " does not run on " + move.str("To")
+                throw CommandException.of("rebalance stopped: " + move.name()
+                        + " does not run on " + move.to()
                         + "; see `swarm service ps --no-trunc " + name[0] + "`");
             }
         }

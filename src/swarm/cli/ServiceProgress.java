@@ -188,8 +188,7 @@ final class ServiceProgress {
         Json.Obj status = task.obj("Status");
         String node = nodes.stream().filter(one -> one.str("ID").equals(task.str("NodeID")))
                 .map(one -> " on " + one.obj("Description").str("Hostname")).findFirst().orElse("");
-        show(ReportedProblems.ofTask(SwarmState.name(service), task, Problem.Kind.DATA_LEFT)
-                .isPresent() ? "moved" : "last failure",
+        show(ReportedProblems.has(task, Problem.Kind.DATA_LEFT) ? "moved" : "last failure",
                 "task" + (task.num("Slot") > 0 ? " " + task.num("Slot") : "") + node + ": "
                 + status.str("Err"));
         if (status.str("State").equals("failed")) {

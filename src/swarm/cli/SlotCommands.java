@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
+import swarm.core.replies.NodeSlot;
+import swarm.core.replies.SlotMove;
 import swarm.http.Request;
 import swarm.json.Json;
 
@@ -31,8 +33,8 @@ final class SlotCommands {
         List<String> before = tasks(context, service, slot).stream().map(task -> task.str("ID"))
                 .toList();
         String route = "/services/" + service + "/move?slot=" + slot + "&node=";
-        Json.Obj moved = context.post(route + Request.escaped(node), Json.obj()).asObj();
-        String to = moved.str("To");
+        SlotMove moved = CommandContext.read(SlotMove.class,
+                context.post(route + Request.escaped(node), Json.obj()));
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
         long monitorMs = ServiceProgress.monitor(found);
@@ -41,10 +43,11 @@ final class SlotCommands {
             Optional<String> error = newError(tasks, before);
             if (error.isPresent()) {
                 throw CommandException.of(name + " does not run on " + node + ": " + error.get()
-                        + "; " + undo(context, route, moved.str("From")));
+                        + "; " + undo(context, route, moved.from()));
             }
-            if (tasks.stream().allMatch(task -> hasArrived(task, to))) {
-                boolean replaced = tasks.stream().anyMatch(its -> !before.contains(its.str("ID")));
+            if (tasks.stream().allMatch(task -> hasArrived(task, moved.to()))) {
+                boolean replaced =
+                        tasks.stream().anyMatch(task -> !before.contains(task.str("ID")));
                 monitorMs -= POLL_MS;
                 if (!replaced || monitorMs < 0) {
                     return;
@@ -98,7 +101,7 @@ final class SlotCommands {
         TreeSet<String> lines = new TreeSet<>();
         try {
             String id = context.get("/nodes/", node).str("ID");
-            for (Json.Obj slot : context.list("/nodes/" + id + "/slots?all=1")) {
+            for (NodeSlot slot : context.list(NodeSlot.class, "/nodes/" + id + "/slots?all=1")) {
                 warnings(slot, node).forEach(text -> lines.add("WARNING: " + text + "\n"));
             }
         } catch (CommandException refused) {
@@ -109,23 +112,23 @@ final class SlotCommands {
         return String.join("", lines);
     }
 
-    private static List<String> warnings(Json.Obj slot, String node) {
-        String name = slot.str("Name");
+    private static List<String> warnings(NodeSlot slot, String node) {
+        String name = slot.name();
         String service = name.substring(0, name.lastIndexOf('.'));
-        String data = slot.str("Data");
-        if (slot.bool("NotRepeated")) {
+        String data = slot.data();
+        if (slot.notRepeated()) {
             return List.of(name + " stops and is not started again, because its restart condition "
                     + "is none. To run it again, make the node active and run `swarm service "
                     + "update --force " + service + "`.");
         }
         List<String> warnings = new ArrayList<>();
-        if (slot.bool("Pinned")) {
+        if (slot.pinned().orElse(false)) {
             warnings.add(name + " is pinned to " + data + ", and stops until it is active.");
         } else if (!data.isEmpty()) {
             warnings.add(name + " leaves its data on " + data + ". To return, make the node active "
                     + "and run `swarm service move " + name + " " + node + "`.");
         }
-        if (slot.bool("IgnoresStartFirst")) {
+        if (slot.ignoresStartFirst()) {
             warnings.add("start-first is ignored for " + service + ", because it has data. If its "
                     + "tasks need none of it, as with logs, run `swarm service update --label-add "
                     + "swarm.data=none " + service + "` before the next drain.");

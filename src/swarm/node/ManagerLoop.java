@@ -92,7 +92,7 @@ final class ManagerLoop implements AutoCloseable {
     }
 
     void start() {
-        context.raft().setMembers(manager.configuration());
+        context.raft().setMembers(status.members());
         thread.start();
     }
 

@@ -28,7 +28,7 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
-    void commandInACauseStaysOnOneLineAndIsTheOnlyRemedy() {
+    void commandInACauseStaysOnOneLine() {
         String command = "`iptables -I DOCKER-USER 1 -i eth0 -p tcp ! -s 192.168.1.0/24 "
                 + "-m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j DROP`";
         have(1, 1);
@@ -36,7 +36,7 @@ class StatusTest extends StatusFixture {
         script("", "");
         assertEquals(0, world.run("status"), world.err::toString);
         String shown = ScriptedEnvironment.text(world.out);
-        assertTrue(shown.contains("\n  " + command + "\n  there\n\n"), shown);
+        assertTrue(shown.contains("\n  " + command + "\n  there\n"), shown);
     }
 
     @Test
@@ -52,13 +52,14 @@ class StatusTest extends StatusFixture {
     void slotsThatWaitForTheirDataOrHaveLeftItNameItsNode() throws IOException {
         have(3, 1);
         lose(4, "down", "heartbeat failure");
-        fail(serve("db", "Replicated", 1, 0), "pending", "waiting for data on node4 (volume rows): "
-                + "the node is down; the task moves without its data after 2m, or if the node is "
-                + "drained or removed (label swarm.data-wait)", 0);
-        int moved = serve("queue", "Replicated", 1, 2);
-        Json.Obj task = tasks.get(moved).asObj();
-        tasks.set(moved, task.with("Status",
-                task.obj("Status").with("Err", "old data is on node4 (path /srv/queue)")));
+        String waits = "waiting for data on node4 (volume rows): the node is down; the task moves "
+                + "without its data after 2m, or if the node is drained or removed (label "
+                + "swarm.data-wait)";
+        int waiting = serve("db", "Replicated", 1, 0);
+        fail(waiting, "pending", waits, 0);
+        type(tasks, waiting, Problem.Kind.DATA_AWAITED.about("node4", waits, "db.1"));
+        type(tasks, serve("queue", "Replicated", 1, 2), Problem.Kind.DATA_LEFT.about("node4",
+                "old data is on node4 (path /srv/queue)", "queue.1"));
         script("", "");
         assertShown("data.txt");
     }

@@ -9,6 +9,9 @@ import swarm.core.model.Phrases;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// One call of one command: its arguments, its environment, and the daemon's API. If the daemon
 /// refuses a request, the command ends with the daemon's message.
@@ -100,6 +103,24 @@ public final class CommandContext {
             objects.add(item.asObj());
         }
         return objects;
+    }
+
+    public <T> List<T> list(Class<T> type, String path) throws CommandException {
+        List<T> items = new ArrayList<>();
+        for (Json item : list(path)) {
+            items.add(read(type, item));
+        }
+        return items;
+    }
+
+    /// Converts a reply to its record in [swarm.core.replies].
+    public static <T> T read(Class<T> type, Json reply) throws CommandException {
+        try {
+            return RecordCodec.fromJson(type, reply, JsonView.API);
+        } catch (JsonException invalid) {
+            throw CommandException.of("cannot read the daemon's reply: " + invalid.getMessage()
+                    + "; use the client of the daemon's version");
+        }
     }
 
     public Json post(String path, Json body) throws CommandException {

@@ -2,8 +2,6 @@ package swarm.cli.status;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
@@ -27,19 +25,12 @@ public final class ReportedProblems {
                 : typed(status);
     }
 
-    /// Returns the error of a task of this service, if it is of this kind.
-    public static Optional<Problem> ofTask(String service, Json.Obj task, Problem.Kind kind) {
-        return ofTask(service, task).filter(problem -> problem.is(kind));
+    /// Returns whether the error of a task is of this kind.
+    public static boolean has(Json.Obj task, Problem.Kind kind) {
+        return kind.isIn(typed(task.obj("Status")));
     }
 
-    static Optional<Problem> ofTask(String service, Json.Obj task) {
-        Json.Obj status = task.obj("Status");
-        return status.arr(PROBLEMS).isEmpty()
-                ? Phrases.ofTask(service + "." + task.num("Slot"), status.str("Err"))
-                : Optional.of(typed(status).getFirst());
-    }
-
-    static List<Problem> typed(Json.Obj owner) {
+    private static List<Problem> typed(Json.Obj owner) {
         List<Problem> problems = new ArrayList<>();
         for (Json each : owner.arr(PROBLEMS)) {
             Json.Obj json = each.asObj();

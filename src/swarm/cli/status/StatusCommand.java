@@ -13,6 +13,7 @@ import swarm.cli.command.Environment;
 import swarm.cli.command.Flag;
 import swarm.cli.command.Text;
 import swarm.core.model.Problem;
+import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
 
 /// `swarm status`: the nodes, the services and what is wrong, on one screen.
@@ -140,7 +141,8 @@ public final class StatusCommand {
             throws CommandException {
         boolean stale = Problem.Kind.NO_LEADER.isIn(problems);
         List<Json.Obj> nodes = context.list("/nodes" + (stale ? "?stale=1" : ""));
-        List<Json.Obj> items = context.list("/tasks?summary=1" + (stale ? "&stale=1" : ""));
+        List<ServiceSummary> items =
+                context.list(ServiceSummary.class, "/tasks?summary=1" + (stale ? "&stale=1" : ""));
         return new SwarmState(info, problems, nodes, items, context.environment.now());
     }
 }

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import swarm.core.model.Problem;
+import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// `swarm status --format json`: what [StatusScreen] shows, with no list or name cut short.
 final class StatusJson {
@@ -41,13 +44,14 @@ final class StatusJson {
                 .with("RunningTasks", tasks);
     }
 
-    private static Json service(Json.Obj service) {
-        Json.Obj count = service.obj("ServiceStatus");
-        return Json.obj().with("ID", service.str("ID")).with("Name", SwarmState.name(service))
-                .with("DesiredTasks", count.num("DesiredTasks"))
-                .with("RunningTasks", count.num("RunningTasks"))
-                .with("CompletedTasks", count.num("CompletedTasks"))
-                .with("UpdateState", service.obj("UpdateStatus").str("State"))
-                .with("TasksByNode", service.obj("TasksByNode"));
+    private static Json service(ServiceSummary service) {
+        ServiceSummary.Counts count = service.serviceStatus();
+        Json.Obj json = RecordCodec.toJson(service, JsonView.API).asObj();
+        return Json.obj().with("ID", service.id()).with("Name", service.name())
+                .with("DesiredTasks", count.desiredTasks())
+                .with("RunningTasks", count.runningTasks())
+                .with("CompletedTasks", count.completedTasks())
+                .with("UpdateState", json.obj("UpdateStatus").str("State"))
+                .with("TasksByNode", json.obj("TasksByNode"));
     }
 }

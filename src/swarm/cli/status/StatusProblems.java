@@ -1,35 +1,25 @@
 package swarm.cli.status;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
+import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
 
 /// Finds what is wrong in a swarm and what to do about it: first the managers, without which
 /// nothing can be changed, then the other nodes, then the services. Mere advice comes last.
 ///
 /// For people, nodes with the same problems are reported together. For programs, each problem of
-/// each node is reported separately. A service is reported once, with the waits of its missing
-/// replicas, or else with its latest failure.
+/// each node is reported separately.
 final class StatusProblems {
-    /// How long a failed task counts after it was replaced.
-    private static final Duration RECENT = Duration.ofMinutes(5);
     /// The number of workers to promote, so that a swarm survives the loss of its only manager.
     private static final int PROMOTED = 2;
-    /// The remedy for a node whose problems name none.
+    /// The remedy for a node whose problems have none of their own.
     private static final String CHECK = "Check its daemon, for example with `journalctl -u swarm`.";
-    private static final Problem UNTYPED = Kind.OTHER.of("");
     private static final int NAMES_MAX = 5;
-    private static final int REASON_MAX = 200;
-    private static final Comparator<Json.Obj> BY_TIME =
-            Comparator.comparing(StatusProblems::changedAt);
 
     private final SwarmState state;
     private final boolean separate;
@@ -56,7 +46,9 @@ final class StatusProblems {
         found.checkNodes();
         TreeMap<String, String> names = new TreeMap<>();
         state.nodes().forEach(node -> names.put(node.str("ID"), SwarmState.hostname(node)));
-        state.services().forEach(service -> found.checkService(service, names));
+        for (ServiceSummary service : state.services()) {
+            found.problems.addAll(new ServiceReport(service, names, state.now()).problems());
+        }
         found.problems.sort(Comparator.comparing(Problem::advice));
         return found.problems;
     }
@@ -164,10 +156,9 @@ final class StatusProblems {
         List<String> remedies = reported.stream().map(Problem::remedy)
                 .filter(remedy -> !remedy.isEmpty())
                 .map(remedy -> unambiguous(remedy, first)).toList();
-        boolean hasRemedy = !remedies.isEmpty() || condition.contains("; run `");
         String kind = (reported.isEmpty() ? Kind.NODE_DOWN.of("") : reported.getFirst()).kind();
         return new Problem(kind, SwarmState.hostname(first), cause,
-                hasRemedy ? String.join(" ", remedies) : CHECK);
+                remedies.isEmpty() ? CHECK : String.join(" ", remedies));
     }
 
     /// Returns a remedy whose command ends with a word that means only this node.
@@ -180,183 +171,5 @@ final class StatusProblems {
         String name = SwarmState.hostname(node);
         long named = state.nodes().stream().map(SwarmState::hostname).filter(name::equals).count();
         return named > 1 ? node.str("ID") : name;
-    }
-
-    private void checkService(Json.Obj service, TreeMap<String, String> names) {
-        String name = SwarmState.name(service);
-        Json.Obj count = service.obj("ServiceStatus");
-        Json.Obj update = service.obj("UpdateStatus");
-        boolean isJob = !service.find("JobStatus").isEmpty();
-        List<Json.Obj> waits = service.arr("Waits").stream().map(Json::asObj).toList();
-        long desired = desiredTasks(service, waits);
-        boolean lacks = !isJob && count.num("RunningTasks") + service.num("DoneSlots") < desired;
-        List<Json.Obj> ofData = new ArrayList<>();
-        List<Json.Obj> failed = new ArrayList<>();
-        for (Json task : service.arr("Tasks")) {
-            Problem problem = ReportedProblems.ofTask(name, task.asObj()).orElse(UNTYPED);
-            // A task that a reboot has ended is no problem once it is replaced.
-            boolean counts = lacks || isJob || !problem.is(Kind.INTERRUPTED);
-            if (problem.concernsData()) {
-                ofData.add(task.asObj());
-            } else if (counts && hasFailed(task.asObj())) {
-                failed.add(task.asObj());
-            }
-        }
-        boolean paused = update.str("State").endsWith("paused");
-        problems.addAll(ReportedProblems.typed(count));
-        boolean waitsForData = !ofData.isEmpty() && checkData(name, ofData);
-        Optional<Json.Obj> last = failed.stream().max(BY_TIME);
-        String running = lacks ? count.num("RunningTasks") + " of " + desired + " tasks run. " : "";
-        Optional<String> reason = last.map(task -> reason(task, name, names));
-        List<String> causes = lacks ? causes(waits, name, names) : List.of();
-        if (paused) {
-            List<String> all = Stream.concat(reason.stream(), causes.stream()).distinct().toList();
-            problems.add(Kind.UPDATE_PAUSED.about("", name + ": " + update.str("Message") + ". "
-                    + running + String.join("; ", all), name));
-        } else if (!causes.isEmpty()) {
-            problems.add(Kind.TASKS_FAIL.of(name + ": " + running + String.join("; ", causes))
-                    .withRemedy(remedy(name, waits)));
-        } else if (last.isPresent() || lacks && !waitsForData) {
-            problems.add(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
-                    + reason.orElse("No error is reported.")).withRemedy(remedy(name, last)));
-        }
-    }
-
-    /// As in Docker, the API's number for a global service lacks the slots whose task has ended.
-    private static long desiredTasks(Json.Obj service, List<Json.Obj> waits) {
-        long desired = service.obj("ServiceStatus").num("DesiredTasks");
-        boolean isGlobal = service.obj("Spec").obj("Mode").find("Global").isPresent();
-        for (Json.Obj wait : waits) {
-            if (isGlobal && (lastsUntilUpdate(wait) || isRestartDelay(wait))) {
-                desired += wait.num("Count");
-            }
-        }
-        return desired;
-    }
-
-    private static boolean lastsUntilUpdate(Json.Obj wait) {
-        return wait.str("Name").matches("no_attempt_left|not_repeated");
-    }
-
-    private static boolean isRestartDelay(Json.Obj wait) {
-        return wait.str("Name").equals("for_restart_delay");
-    }
-
-    /// Returns why replicas are missing. The scheduler's error says more than the wait for a node.
-    private static List<String> causes(List<Json.Obj> waits, String service,
-            TreeMap<String, String> names) {
-        List<String> causes = new ArrayList<>();
-        for (Json.Obj wait : waits) {
-            Json.Obj failure = wait.obj("Failure");
-            if (!failure.isEmpty()) {
-                causes.add(reason(failure, service, names));
-            }
-            if (failure.isEmpty() || !wait.str("Name").equals("for_node")) {
-                String slot = wait.num("Slot") > 0 ? service + "." + wait.num("Slot")
-                        : service + " on " + names.getOrDefault(wait.str("NodeID"), "a node");
-                long more = wait.num("Count") - 1;
-                causes.add(slot + (more > 0 ? " (and " + more + " more) " : " ")
-                        + wait.str("Message"));
-            }
-        }
-        return causes;
-    }
-
-    private static String remedy(String service, List<Json.Obj> waits) {
-        String remedy = remedy(service, waits.stream().map(wait -> wait.obj("Failure"))
-                .filter(task -> !task.isEmpty()).max(BY_TIME));
-        if (waits.stream().noneMatch(StatusProblems::lastsUntilUpdate)) {
-            return remedy;
-        }
-        return remedy + " To start all its tasks again, run `swarm service update --force "
-                + service + "`.";
-    }
-
-    private static String remedy(String service, Optional<Json.Obj> failed) {
-        if (failed.isEmpty()) {
-            return "Run `swarm service ps " + service + "`.";
-        }
-        return ReportedProblems.ofTask(service, failed.get(), Kind.OUT_OF_MEMORY)
-                .map(Problem::remedy)
-                .orElse("Run `swarm service " + command(service, failed.get()) + service + "`.");
-    }
-
-    /// Reports the slots that have left their data or wait for it, by the node that has the data.
-    /// Returns whether a slot waits.
-    private boolean checkData(String service, List<Json.Obj> tasks) {
-        addByNode(service, tasks, Kind.DATA_LEFT, " moved to another node; the ");
-        boolean inUse = addByNode(service, tasks, Kind.DATA_IN_USE, ": ");
-        return addByNode(service, tasks, Kind.DATA_AWAITED, ": ") || inUse;
-    }
-
-    /// Reports the wanted tasks with a problem of this kind, together if it concerns the same node.
-    /// `link` stands between the slots and the cause. Returns whether there is such a task.
-    private boolean addByNode(String service, List<Json.Obj> tasks, Kind kind, String link) {
-        TreeMap<String, List<Json.Obj>> byNode = new TreeMap<>();
-        for (Json.Obj task : tasks) {
-            ReportedProblems.ofTask(service, task, kind)
-                    .filter(_ -> !task.str("DesiredState").matches("shutdown|remove"))
-                    .ifPresent(problem -> byNode.computeIfAbsent(problem.subject(),
-                            _ -> new ArrayList<>()).add(task));
-        }
-        for (List<Json.Obj> alike : byNode.values()) {
-            Problem first = ReportedProblems.ofTask(service, alike.getFirst(), kind).orElseThrow();
-            problems.add(new Problem(first.kind(), first.subject(),
-                    slots(service, alike) + link + first.cause() + ".", first.remedy()));
-        }
-        return !byNode.isEmpty();
-    }
-
-    private static String slots(String service, List<Json.Obj> tasks) {
-        return service + "." + tasks.getFirst().num("Slot")
-                + (tasks.size() > 1 ? " and " + (tasks.size() - 1) + " more" : "");
-    }
-
-    private static String error(Json.Obj task) {
-        return task.obj("Status").str("Err");
-    }
-
-    /// Whether the task says why it does not run, and this still matters.
-    private boolean hasFailed(Json.Obj task) {
-        return !error(task).isEmpty()
-                && (List.of("ready", "running").contains(task.str("DesiredState"))
-                        || changedAt(task).isAfter(state.now().minus(RECENT)));
-    }
-
-    private static Instant changedAt(Json.Obj task) {
-        return Instant.parse(task.obj("Status").str("Timestamp"));
-    }
-
-    private static String reason(Json.Obj task, String service, TreeMap<String, String> names) {
-        String node = names.getOrDefault(task.str("NodeID"), task.str("NodeID"));
-        String error = error(task);
-        String state = task.obj("Status").str("State");
-        String subject = (task.num("Slot") > 0 ? service + "." + task.num("Slot") : "A task")
-                + (node.isEmpty() ? "" : " on " + node);
-        if (wasInterrupted(service, task)) {
-            return subject + " ended when its host or engine stopped";
-        }
-        return subject + (state.equals("failed") ? " " : " is ")
-                + state + ": " + error.substring(0, Math.min(error.length(), REASON_MAX))
-                + (error.length() > REASON_MAX ? "…" : "")
-                + ReportedProblems.ofTask(service, task, Kind.OUT_OF_MEMORY)
-                        .map(_ -> ", killed for lack of memory").orElse("");
-    }
-
-    /// Returns the command that shows more: the output if the program has failed, otherwise the
-    /// errors in full. A task without a node does not fit on any.
-    private static String command(String service, Json.Obj task) {
-        if (task.str("NodeID").isEmpty()) {
-            return "inspect --pretty ";
-        }
-        boolean exitedWithError = task.obj("Status").obj("ContainerStatus").num("ExitCode") != 0;
-        return exitedWithError && !wasInterrupted(service, task) ? "logs --tail 20 "
-                : "ps --no-trunc ";
-    }
-
-    /// Returns whether the host has ended the task, so that its exit code means nothing.
-    private static boolean wasInterrupted(String service, Json.Obj task) {
-        return task.obj("Status").str("State").equals("failed")
-                && ReportedProblems.ofTask(service, task, Kind.INTERRUPTED).isPresent();
     }
 }

@@ -11,7 +11,10 @@ import swarm.cli.command.ListFormatter;
 import swarm.cli.command.Rows;
 import swarm.cli.command.Text;
 import swarm.core.model.Problem;
+import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// Formats the screen of `swarm status`: a summary, the problems, and tables of nodes and services.
 /// It is 80 columns wide and has at most the given number of lines. Problems take up to half of
@@ -136,16 +139,16 @@ final class StatusScreen {
         ArrayList<Json.Obj> rows = new ArrayList<>();
         int names = ListFormatter.width("SERVICE");
         int counts = ListFormatter.width("REPLICAS");
-        for (Json.Obj service : state.services().stream().limit(most).toList()) {
-            Json.Obj row = Json.obj().with("Name", shortened(SwarmState.name(service), NAME_MAX))
-                    .with("Replicas", Rows.replicas(
-                            service.obj("ServiceStatus"), service.obj("Spec")));
+        for (ServiceSummary service : state.services().stream().limit(most).toList()) {
+            Json.Obj json = RecordCodec.toJson(service, JsonView.API).asObj();
+            Json.Obj row = Json.obj().with("Name", shortened(service.name(), NAME_MAX))
+                    .with("Replicas", Rows.replicas(json.obj("ServiceStatus"), json.obj("Spec")));
             names = Math.max(names, ListFormatter.width(row.str("Name")));
             counts = Math.max(counts, ListFormatter.width(row.str("Replicas")));
             rows.add(row);
         }
         for (int at = 0; at < rows.size(); at++) {
-            Json.Obj tasks = state.services().get(at).obj("TasksByNode");
+            Map<String, Long> tasks = state.services().get(at).tasksByNode();
             rows.set(at, rows.get(at).with("Nodes", nodes(state, tasks, WIDTH - names - counts)));
         }
         return rows;
@@ -153,11 +156,11 @@ final class StatusScreen {
 
     /// Returns the nodes of a service's tasks, with the number of tasks if it is not one, as far as
     /// they fit.
-    private static String nodes(SwarmState state, Json.Obj tasks, int width) {
+    private static String nodes(SwarmState state, Map<String, Long> tasks, int width) {
         StringBuilder out = new StringBuilder();
-        int left = tasks.members().size();
+        int left = tasks.size();
         for (Json.Obj node : state.nodes()) {
-            long count = tasks.num(node.str("ID"));
+            long count = tasks.getOrDefault(node.str("ID"), 0L);
             String item = shortened(SwarmState.hostname(node), NAME_MAX)
                     + (count > 1 ? " (" + count + ")" : "");
             String rest = left > 1 ? ", +" + (left - 1) : "";

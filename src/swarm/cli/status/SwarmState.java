@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.Map;
 import swarm.cli.command.ListFormatter;
 import swarm.core.model.Problem;
+import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
-/// and of the managers. A worker has only those. `services` are the items of `/tasks?summary=1`.
+/// and of the managers. A worker has only those.
 public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
-        List<Json.Obj> services, Instant now) {
+        List<ServiceSummary> services, Instant now) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 
     public SwarmState {
         nodes = nodes.stream().sorted(BY_ROLE.thenComparing(SwarmState::hostname,
                 ListFormatter::compare)).toList();
-        services = services.stream().sorted(Comparator.comparing(SwarmState::name,
+        services = services.stream().sorted(Comparator.comparing(ServiceSummary::name,
                 ListFormatter::compare)).toList();
     }
 
@@ -43,9 +44,8 @@ public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> n
     /// Returns how many tasks run, by node id. Tasks on nodes that are down do not count.
     Map<String, Long> runningByNode() {
         Map<String, Long> running = new LinkedHashMap<>();
-        for (Json.Obj service : services) {
-            service.obj("TasksByNode").members()
-                    .forEach((node, count) -> running.merge(node, count.asNum(), Long::sum));
+        for (ServiceSummary service : services) {
+            service.tasksByNode().forEach((node, count) -> running.merge(node, count, Long::sum));
         }
         return running;
     }

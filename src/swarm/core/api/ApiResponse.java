@@ -7,6 +7,8 @@ import swarm.json.Content;
 import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.json.JsonName;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 
 /// An HTTP response: a status, a body with its type, and `stale`, which tells the client how old
 /// the state behind it may be. `stale` is empty if the state is current.
@@ -37,6 +39,11 @@ public record ApiResponse(int status, String contentType, @JsonName("Body") Cont
         return text(status, body.text());
     }
 
+    /// A successful response with a record as its body.
+    public static ApiResponse ok(Record body) {
+        return json(200, RecordCodec.toJson(body, JsonView.API));
+    }
+
     /// A response whose body is JSON text already.
     public static ApiResponse text(int status, String json) {
         return new ApiResponse(status, JSON, (json + "\n").getBytes(StandardCharsets.UTF_8), "");
@@ -45,6 +52,10 @@ public record ApiResponse(int status, String contentType, @JsonName("Body") Cont
     /// A response with a list of objects, which are made while it is sent.
     static ApiResponse list(Supplier<Stream<? extends Json>> objects) {
         return new ApiResponse(200, JSON, new JsonList(objects), "");
+    }
+
+    static ApiResponse records(Supplier<Stream<? extends Record>> items) {
+        return list(() -> items.get().map(item -> RecordCodec.toJson(item, JsonView.API)));
     }
 
     /// An error in Docker's form: an object with one message.

@@ -10,6 +10,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
+import swarm.core.replies.ServiceSummary.Counts;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
@@ -26,9 +27,13 @@ final class ServiceApi {
         return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(() ->
                 filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
                 .map(service -> IngressNetwork.shown(view, service))
-                .map(service -> !status ? json(service, false) : json(service, false)
-                        .with("ServiceStatus", ProblemsJson.added(status(view, service).asObj(),
-                                SecretConfigApi.oldContent(service, view))))));
+                .map(service -> status ? withStatus(service, view) : json(service, false))));
+    }
+
+    private static Json withStatus(Service service, View view) {
+        Counts counts =
+                status(view, service).withProblems(SecretConfigApi.oldContent(service, view));
+        return json(service, false).with("ServiceStatus", RecordCodec.toJson(counts, JsonView.API));
     }
 
     private static boolean matches(Filters filters, Service service) {
@@ -52,12 +57,12 @@ final class ServiceApi {
     ///
     /// Departs: Docker counts a task as running until its status changes, even on a node that
     /// Docker knows to be down.
-    static Json status(View view, Service service) {
+    static Counts status(View view, Service service) {
         return status(view, service, view.tasksOf(service.id()));
     }
 
     /// The same for a caller that has all tasks of the service.
-    static Json status(View view, Service service, List<Task> all) {
+    static Counts status(View view, Service service, List<Task> all) {
         Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
         List<Task> tasks = all.stream()
                 .filter(task -> task.jobIteration().equals(iteration)).toList();
@@ -75,8 +80,7 @@ final class ServiceApi {
                     .filter(isDone.negate())
                     .filter(task -> ShownTask.desiredState(view, task) == goal).count();
         };
-        return Json.obj().with("RunningTasks", running).with("DesiredTasks", desired)
-                .with("CompletedTasks", completed);
+        return new Counts(running, desired, completed, List.of());
     }
 
     private static boolean heard(View view, Task task) {

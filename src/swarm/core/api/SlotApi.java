@@ -14,6 +14,8 @@ import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.VolumeUse;
 import swarm.core.planner.Action;
+import swarm.core.replies.NodeSlot;
+import swarm.core.replies.SlotMove;
 import swarm.core.scheduler.MoveCheck;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotState;
@@ -24,22 +26,20 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.core.volumes.Copy;
 import swarm.core.volumes.VolumeChoice;
-import swarm.json.Json;
 
 /// Serves the routes by which the operator decides about local data. Docker has neither.
 final class SlotApi {
     private SlotApi() { }
 
-    /// `GET /nodes/ID/slots`: the slots that have a task on the node, and their `Data` there. With
-    /// `all=1` also those whose data is elsewhere. `NotRepeated` and `IgnoresStartFirst` tell what
-    /// the planner would do if the node were drained.
+    /// `GET /nodes/ID/slots`: the slots that have a task and their data on the node. With `all=1`
+    /// also those whose data is elsewhere. The planner tells what a drain would do.
     static Route list(String id, boolean all) {
         return Route.read((view, _) -> {
             Node node = Lookup.node(view, id);
             View drained = afterDrain(node, view);
-            return ApiResponse.list(() -> view.tasksOn(node.id()).stream()
+            return ApiResponse.records(() -> view.tasksOn(node.id()).stream()
                     .filter(task -> task.wanted() && task.jobIteration().isEmpty())
-                    .flatMap(task -> json(task, view, drained, all).stream()).distinct());
+                    .flatMap(task -> describe(task, view, drained, all).stream()).distinct());
         });
     }
 
@@ -52,48 +52,44 @@ final class SlotApi {
                 .view();
     }
 
-    private static Optional<Json> json(Task task, View view, View drained, boolean all) {
+    private static Optional<NodeSlot> describe(Task task, View view, View drained, boolean all) {
         Optional<SlotState> found = ShownTask.slot(view, task);
         if (found.isEmpty()) {
             return Optional.empty();
         }
         SlotState slot = found.get();
-        Json.Obj json = withDataOnNode(Json.obj().with("Name", SlotRecord.name(task)), task, slot);
+        Optional<String> data = dataOnNode(task, slot);
         boolean hasData = slot.storage(task).hasData();
-        if (json.find("Data").isEmpty() && !(all && hasData)) {
+        if (data.isEmpty() && !(all && hasData)) {
             return Optional.empty();
         }
         Action action = SlotFacts.untimed(SlotState.of(slot.service(), slot.slot(), drained))
                 .planner().decide();
-        if (action == Action.Step.ABANDON) {
-            return Optional.of(json.with("NotRepeated", true));
-        }
         boolean stopsForData = action == Action.Step.STOP && hasData && slot.isServed();
-        if (stopsForData && slot.service().startsFirst()) {
-            return Optional.of(json.with("IgnoresStartFirst", true));
-        }
-        return Optional.of(json);
+        return Optional.of(new NodeSlot(SlotRecord.name(task), data.orElse(""),
+                data.map(_ -> Storage.isPinned(task, slot.service(), view.settings())),
+                action == Action.Step.ABANDON, stopsForData && slot.service().startsFirst()));
     }
 
-    private static Json.Obj withDataOnNode(Json.Obj json, Task task, SlotState slot) {
+    /// Describes the data for which a task needs its node: its home, or the only fitting copy.
+    private static Optional<String> dataOnNode(Task task, SlotState slot) {
         View view = slot.view();
         Node node = view.nodeOf(task).orElseThrow();
         String host = node.description().hostname();
         if (slot.home(task).equals(task.nodeId())) {
-            return json.with("Data", SlotRecord.describe(host, slot.record().sources()))
-                    .with("Pinned", Storage.isPinned(task, slot.service(), view.settings()));
+            return Optional.of(SlotRecord.describe(host, slot.record().sources()));
         }
         VolumeChoice choice = VolumeChoice.of(task, slot.service(), task.spec()::allows, view);
         if (choice.pinned() && choice.best().equals(List.of(node))) {
             List<String> volumes = VolumeUse.of(task).stream().map(VolumeUse::name).toList();
-            return json.with("Data", SlotRecord.describe(host, volumes)).with("Pinned", true);
+            return Optional.of(SlotRecord.describe(host, volumes));
         }
-        return json;
+        return Optional.empty();
     }
 
     /// `POST /services/ID/move?slot=N&node=NODE`: sets the home, and accepts the node's volumes as
-    /// the slot's data. The orchestrator does the rest. The answer has the ids of the node, `To`,
-    /// and of the former home, `From`. With `undo=1` the node need not be able to take a task.
+    /// the slot's data. The orchestrator does the rest. With `undo=1` the node need not be able to
+    /// take a task.
     static Route move(String id, ApiRequest request) throws ApiException {
         refuseIf(!request.value("slot").matches("[0-9]{1,9}") || request.value("node").isEmpty(),
                 400, "cannot move a slot: give its number as \"slot\", and a node as \"node\"");
@@ -129,9 +125,8 @@ final class SlotApi {
                 copy.mark(false).ifPresent(changes::add);
             }
         }
-        return new WriteResult.Propose(changes, ApiResponse.json(200, Json.obj()
-                .with("From", slot.home(next).map(NodeId::text).orElse(""))
-                .with("To", node.key())));
+        String from = slot.home(next).map(NodeId::text).orElse("");
+        return new WriteResult.Propose(changes, ApiResponse.ok(new SlotMove(from, node.key())));
     }
 
     /// A slot that only reads volumes has no home to set. It can only accept those of its node.

@@ -61,11 +61,19 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         return shown.id().equals(task.id());
     }
 
-    /// Clients may decide by the name. The message continues a sentence about the slot.
+    /// Clients may decide by the name.
     Json.Obj json() {
+        return Json.obj().with("Name", name()).with("Message", message());
+    }
+
+    String name() {
+        return Messages.lowerCase(reason);
+    }
+
+    /// Returns the rest of a sentence about the slot.
+    String message() {
         boolean hasItsNode = reason == Wait.FOR_NODE && slot.service().isGlobal();
-        return Json.obj().with("Name", Messages.lowerCase(reason))
-                .with("Message", hasItsNode ? "waits for its node" : message(reason));
+        return hasItsNode ? "waits for its node" : message(reason);
     }
 
     private static String message(Wait reason) {

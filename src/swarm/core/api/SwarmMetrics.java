@@ -11,8 +11,8 @@ import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.replies.ServiceSummary;
 import swarm.core.store.View;
-import swarm.json.Json;
 
 /// The metrics of the swarm's nodes and services, counted as the API shows them. There is no sample
 /// for a single task, and the only texts are names, ids and states.
@@ -23,7 +23,7 @@ public final class SwarmMetrics {
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     /// A service, its `ServiceStatus`, and the number of its recent failures.
-    private record Counts(Service service, Json.Obj status, long failed) { }
+    private record Counts(Service service, ServiceSummary.Counts status, long failed) { }
 
     private SwarmMetrics() { }
 
@@ -42,7 +42,7 @@ public final class SwarmMetrics {
                     TaskApi.problem(view, task).ifPresent(problems::add);
                 }
             }
-            services.add(new Counts(service, ServiceApi.status(view, service).asObj(), failed));
+            services.add(new Counts(service, ServiceApi.status(view, service), failed));
         }
         nodes(view.nodes(), out);
         out.gauge("manager_problems", "The number of problems of nodes and tasks by kind.")
@@ -64,9 +64,9 @@ public final class SwarmMetrics {
     private static void tasks(List<Counts> services, MetricsText out) {
         // The API's number for a job stays the same when the job is done, and would look missed.
         each(services.stream().filter(counts -> counts.service().jobStatus().isEmpty()).toList(),
-                counts -> counts.status().num("DesiredTasks"),
+                counts -> counts.status().desiredTasks(),
                 out.gauge("service_tasks_desired", "The number of tasks that should run."));
-        each(services, counts -> counts.status().num("RunningTasks"),
+        each(services, counts -> counts.status().runningTasks(),
                 out.gauge("service_tasks_running", "The number of tasks that run."));
         each(services, Counts::failed, out.gauge("service_tasks_failed",
                 "The number of tasks in the history that have failed in the last five minutes."));

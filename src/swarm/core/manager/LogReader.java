@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.Entry;
 import swarm.core.raft.RaftStatus;
+import swarm.core.replies.RaftReport.LogEntry;
 import swarm.core.store.Command;
-import swarm.json.Json;
 
 /// Reads a manager's log for one client of `swarm raft log`. The caller asks the manager for the
 /// entries [#from] an index, passes the reply to [#read], and repeats this. The reader decodes the
@@ -29,7 +29,7 @@ public final class LogReader {
     private long nextCommitted;
     private long next;
     /// The entries between these two, as they were returned. `text` takes each entry only once.
-    private final TreeMap<Long, Json.Obj> uncommitted = new TreeMap<>();
+    private final TreeMap<Long, LogEntry> uncommitted = new TreeMap<>();
     /// The manager's status in its last reply.
     private RaftStatus status;
 
@@ -55,29 +55,30 @@ public final class LogReader {
     }
 
     /// Returns the new entries of a reply, as the API shows them.
-    public List<Json.Obj> read(ManagerOutput.RaftView reply) {
+    public List<LogEntry> read(ManagerOutput.RaftView reply) {
         status = reply.status();
         nextCommitted = Math.max(nextCommitted, status.firstIndex());
         next = Math.max(next, nextCommitted);
-        List<Json.Obj> shown = new ArrayList<>();
+        List<LogEntry> shown = new ArrayList<>();
         for (Entry entry : reply.entries()) {
             boolean committed = entry.index() <= status.commitIndex();
             if (entry.index() == (committed ? nextCommitted : next)) {
                 nextCommitted += committed ? 1 : 0;
                 next = Math.max(next, entry.index() + 1);
-                if (uncommitted.getOrDefault(entry.index(), Json.obj()).num("Term")
-                        != entry.term()) {
+                boolean isKnown = uncommitted.containsKey(entry.index())
+                        && uncommitted.get(entry.index()).term() == entry.term();
+                if (!isKnown) {
                     uncommitted.put(entry.index(), describe(entry, reply.names()));
                 }
-                shown.add(uncommitted.get(entry.index()).with("Committed", committed));
+                shown.add(uncommitted.get(entry.index()).withCommitted(committed));
             }
         }
         uncommitted.headMap(nextCommitted).clear();
-        shown.removeIf(entry -> entry.num("Index") < start || entry.num("Index") > end);
+        shown.removeIf(entry -> entry.index() < start || entry.index() > end);
         return shown;
     }
 
-    private Json.Obj describe(Entry entry, MemberNames names) {
+    private LogEntry describe(Entry entry, MemberNames names) {
         Optional<Command> command = entry.kind() == Entry.Kind.COMMAND
                 ? MemberNames.command(entry) : Optional.empty();
         List<String> changes = switch (entry.kind()) {
@@ -86,9 +87,8 @@ public final class LogReader {
             case COMMAND -> command.map(known -> known.changes().stream().map(text::of).toList())
                     .orElse(List.of("a command that this version cannot read"));
         };
-        return Json.obj().with("Index", entry.index()).with("Term", entry.term())
-                .with("Time", command.map(known -> known.at().toString()).orElse(""))
-                .with("Changes", Json.arr(changes));
+        return new LogEntry(entry.index(), entry.term(),
+                command.map(known -> known.at().toString()).orElse(""), changes, false);
     }
 
     private static String members(Configuration members, MemberNames names) {

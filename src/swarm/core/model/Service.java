@@ -138,7 +138,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns whether a failure has paused the service's update or rollback.
     public boolean updatePaused() {
-        return updateIs(UpdateStatus.State.PAUSED) || updateIs(UpdateStatus.State.ROLLBACK_PAUSED);
+        return updateStatus.filter(UpdateStatus::isPaused).isPresent();
     }
 
     /// Returns a copy with another update status.

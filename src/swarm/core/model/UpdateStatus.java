@@ -11,4 +11,8 @@ public record UpdateStatus(State state, Optional<Instant> startedAt,
     public enum State {
         UPDATING, PAUSED, COMPLETED, ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED
     }
+
+    public boolean isPaused() {
+        return state == State.PAUSED || state == State.ROLLBACK_PAUSED;
+    }
 }

@@ -2,7 +2,6 @@ package swarm.node.gateway;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import swarm.core.api.ApiRequest;
@@ -11,10 +10,10 @@ import swarm.core.manager.LogReader;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.MemberNames;
 import swarm.core.raft.RaftStatus;
+import swarm.core.replies.RaftReport;
 import swarm.http.Exchange;
 import swarm.http.Headers;
 import swarm.http.HttpException;
-import swarm.json.Json;
 import swarm.node.LocalManager;
 import swarm.runtime.Time;
 
@@ -28,22 +27,17 @@ record RaftEndpoints(LocalManager manager) {
         ManagerOutput.RaftView reply = manager.inspectRaft(Long.MAX_VALUE);
         RaftStatus raft = reply.status();
         MemberNames names = reply.names();
-        List<Json> followers = raft.followers().stream().map(one -> follower(one, names)).toList();
-        return ApiResponse.json(200, Json.obj().with("Node", names.of(raft.self()))
-                .with("Role", raft.role()).with("Term", raft.term())
-                .with("VotedFor", raft.votedFor().map(names::of).orElse(""))
-                .with("Leader", raft.leader().map(names::of).orElse(""))
-                .with("Voters", Json.arr(names.of(raft.members().voters())))
-                .with("Learners", Json.arr(names.of(raft.members().learners())))
-                .with("FirstIndex", raft.firstIndex()).with("LastIndex", raft.lastIndex())
-                .with("CommitIndex", raft.commitIndex())
-                .with("Followers", new Json.Arr(followers)));
+        List<RaftReport.Follower> followers =
+                raft.followers().stream().map(one -> follower(one, names)).toList();
+        return ApiResponse.ok(new RaftReport(names.of(raft.self()), raft.role(), raft.term(),
+                raft.votedFor().map(names::of).orElse(""), raft.leader().map(names::of).orElse(""),
+                names.of(raft.members().voters()), names.of(raft.members().learners()),
+                raft.firstIndex(), raft.lastIndex(), raft.commitIndex(), followers));
     }
 
-    private static Json follower(RaftStatus.Replica follower, MemberNames names) {
-        return Json.obj().with("Node", names.of(follower.member()))
-                .with("MatchIndex", follower.matchIndex()).with("NextIndex", follower.nextIndex())
-                .with("Mode", follower.mode()).with("SilentMs", follower.silentMs());
+    private static RaftReport.Follower follower(RaftStatus.Replica follower, MemberNames names) {
+        return new RaftReport.Follower(names.of(follower.member()), follower.matchIndex(),
+                follower.nextIndex(), follower.mode(), follower.silentMs());
     }
 
     /// Sends one line of JSON for each entry. If the manager stops, the last line is an error.
@@ -62,8 +56,8 @@ record RaftEndpoints(LocalManager manager) {
         try {
             while (!reader.done() && !left.get()) {
                 ManagerOutput.RaftView reply = manager.inspectRaft(reader.from());
-                for (Json.Obj entry : reader.read(reply)) {
-                    out.write((entry.text() + "\n").getBytes(StandardCharsets.UTF_8));
+                for (RaftReport.LogEntry entry : reader.read(reply)) {
+                    out.write(ApiResponse.ok(entry).body());
                 }
                 Time.pause(reply.entries().isEmpty() ? POLL_MS : 0);
             }

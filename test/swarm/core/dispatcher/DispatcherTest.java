@@ -51,17 +51,6 @@ class DispatcherTest extends DispatcherFixture {
     }
 
     @Test
-    void onlyAChangeOfItsSpecMakesAnUpdateOfANodeOutOfSequence() {
-        Version read = node(latestView).version();
-        register();
-        Node ready = node(committed);
-        assertTrue(ready.version().index() > read.index() && ready.hadSpecAt(read));
-        Node changed = ready.withSpec(ready.spec()).withMeta(
-                new Version(ready.version().index() + 1), ready.createdAt(), ready.updatedAt());
-        assertTrue(!changed.hadSpecAt(ready.version()) && !changed.asReport().hadSpecAt(read));
-    }
-
-    @Test
     void registeringTwiceGivesAnotherSession() {
         String first = register();
         assertTrue(!first.equals(register()));

@@ -18,7 +18,7 @@ import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
 import swarm.core.raft.Entry;
 import swarm.core.raft.RaftStatus;
-import swarm.json.Json;
+import swarm.core.replies.RaftReport.LogEntry;
 
 /// What `swarm raft` gets from managers: their status, and their logs in words.
 class LogReaderTest {
@@ -53,7 +53,7 @@ class LogReaderTest {
         assertSame(single.log.get(9).data(), some.getFirst().data());
         assertEquals(LongStream.rangeClosed(1, single.log.size()).boxed().toList(),
                 read(single.manager, single.now, Long.MAX_VALUE).stream()
-                        .map(entry -> entry.num("Index")).toList());
+                        .map(entry -> entry.index()).toList());
     }
 
     @Test
@@ -80,7 +80,7 @@ class LogReaderTest {
         long first = inspect(only.machine, group.now, 0).status().firstIndex();
         assertTrue(first > 100, "first index " + first);
         assertEquals(first,
-                read(only.machine, group.now, Long.MAX_VALUE).getFirst().num("Index"));
+                read(only.machine, group.now, Long.MAX_VALUE).getFirst().index());
     }
 
     @Test
@@ -158,26 +158,26 @@ class LogReaderTest {
                 new ManagerInput.InspectRaft(1, from)).getFirst();
     }
 
-    private static List<Json.Obj> read(Manager manager, long now, long tail) {
+    private static List<LogEntry> read(Manager manager, long now, long tail) {
         LogReader reader = new LogReader(inspect(manager, now, Long.MAX_VALUE), tail, false);
-        List<Json.Obj> entries = poll(reader, manager, now);
+        List<LogEntry> entries = poll(reader, manager, now);
         assertTrue(reader.done());
         return entries;
     }
 
     /// Reads until the manager has nothing more.
-    private static List<Json.Obj> poll(LogReader reader, Manager manager, long now) {
-        List<Json.Obj> entries = new ArrayList<>();
+    private static List<LogEntry> poll(LogReader reader, Manager manager, long now) {
+        List<LogEntry> entries = new ArrayList<>();
         for (int turn = 0; turn < 20 && !reader.done(); turn++) {
             entries.addAll(reader.read(inspect(manager, now, reader.from())));
         }
         return entries;
     }
 
-    private static List<String> lines(List<Json.Obj> entries) {
-        return entries.stream().map(entry -> entry.num("Index") + " " + entry.num("Term")
-                + (entry.bool("Committed") ? " " : " uncommitted ") + String.join("; ",
-                        entry.arr("Changes").stream().map(Json::asStr).toList())).toList();
+    private static List<String> lines(List<LogEntry> entries) {
+        return entries.stream().map(entry -> entry.index() + " " + entry.term()
+                + (entry.committed() ? " " : " uncommitted ") + String.join("; ",
+                        entry.changes())).toList();
     }
 
     private static WriteOperation secret(String name, String data) {

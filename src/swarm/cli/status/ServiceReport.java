@@ -1,0 +1,175 @@
+package swarm.cli.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import swarm.core.model.Problem;
+import swarm.core.model.Problem.Kind;
+import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
+import swarm.core.planner.Action.Wait;
+import swarm.core.replies.ServiceSummary;
+import swarm.core.replies.ServiceSummary.Waiting;
+import swarm.core.replies.TaskError;
+
+/// Words the problems of one service. Its missing replicas are reported once, with their waits, or
+/// else with the latest failure. `hostnames` has the nodes' names by id.
+record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Instant now) {
+    /// How long a failed task counts after it was replaced.
+    private static final Duration RECENT = Duration.ofMinutes(5);
+    private static final int REASON_MAX = 200;
+    private static final Comparator<TaskError> BY_TIME =
+            Comparator.comparing(task -> task.status().timestamp());
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(service.serviceStatus().problems());
+        problems.addAll(byNode(Kind.DATA_LEFT, " moved to another node; the "));
+        List<Problem> dataWaits = new ArrayList<>(byNode(Kind.DATA_IN_USE, ": "));
+        dataWaits.addAll(byNode(Kind.DATA_AWAITED, ": "));
+        problems.addAll(dataWaits);
+        ofTasks(!dataWaits.isEmpty()).ifPresent(problems::add);
+        return problems;
+    }
+
+    /// Reports the wanted tasks with a problem of this kind, together if it concerns the same node.
+    /// `link` stands between the slots and the cause.
+    private List<Problem> byNode(Kind kind, String link) {
+        TreeMap<String, List<TaskError>> byNode = new TreeMap<>();
+        for (TaskError task : service.tasks()) {
+            if (task.has(kind) && task.desiredState().before(TaskState.SHUTDOWN)) {
+                String node = task.problem().orElseThrow().subject();
+                byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(task);
+            }
+        }
+        List<Problem> problems = new ArrayList<>();
+        for (List<TaskError> alike : byNode.values()) {
+            Problem first = alike.getFirst().problem().orElseThrow();
+            String slots = service.name() + "." + alike.getFirst().slot()
+                    + (alike.size() > 1 ? " and " + (alike.size() - 1) + " more" : "");
+            problems.add(new Problem(first.kind(), first.subject(),
+                    slots + link + first.cause() + ".", first.remedy()));
+        }
+        return problems;
+    }
+
+    private Optional<Problem> ofTasks(boolean waitsForData) {
+        String name = service.name();
+        Optional<TaskError> last = service.tasks().stream().filter(this::hasFailed).max(BY_TIME);
+        Optional<String> reason = last.map(this::reason);
+        List<String> causes = lacksTasks() ? causes() : List.of();
+        String running = !lacksTasks() ? ""
+                : service.serviceStatus().runningTasks() + " of " + desiredTasks() + " tasks run. ";
+        Optional<UpdateStatus> paused = service.updateStatus().filter(UpdateStatus::isPaused);
+        if (paused.isPresent()) {
+            List<String> all = Stream.concat(reason.stream(), causes.stream()).distinct().toList();
+            return Optional.of(Kind.UPDATE_PAUSED.about("", name + ": " + paused.get().message()
+                    + ". " + running + String.join("; ", all), name));
+        }
+        if (!causes.isEmpty()) {
+            return Optional.of(Kind.TASKS_FAIL.of(name + ": " + running + String.join("; ", causes))
+                    .withRemedy(remedyForWaits()));
+        }
+        if (last.isPresent() || lacksTasks() && !waitsForData) {
+            return Optional.of(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
+                    + reason.orElse("No error is reported.")).withRemedy(remedy(last)));
+        }
+        return Optional.empty();
+    }
+
+    private boolean lacksTasks() {
+        long filled = service.serviceStatus().runningTasks() + service.doneSlots();
+        return service.jobStatus().isEmpty() && filled < desiredTasks();
+    }
+
+    /// As in Docker, the API's number for a global service lacks the slots whose task has ended.
+    private long desiredTasks() {
+        long desired = service.serviceStatus().desiredTasks();
+        for (Waiting wait : service.waits()) {
+            boolean hasEnded = wait.lastsUntilUpdate() || wait.is(Wait.FOR_RESTART_DELAY);
+            desired += service.spec().isGlobal() && hasEnded ? wait.count() : 0;
+        }
+        return desired;
+    }
+
+    /// Returns whether the task says why it does not run, and this still matters. A task that a
+    /// reboot has ended is no problem once it is replaced.
+    private boolean hasFailed(TaskError task) {
+        boolean wasReplaced =
+                task.has(Kind.INTERRUPTED) && !lacksTasks() && service.jobStatus().isEmpty();
+        boolean concernsData = task.problem().filter(Problem::concernsData).isPresent();
+        if (wasReplaced || concernsData || task.status().err().isEmpty()) {
+            return false;
+        }
+        return task.desiredState().before(TaskState.COMPLETE)
+                || task.status().timestamp().isAfter(now.minus(RECENT));
+    }
+
+    /// Returns why replicas are missing. The scheduler's error says more than the wait for a node.
+    private List<String> causes() {
+        List<String> causes = new ArrayList<>();
+        for (Waiting wait : service.waits()) {
+            wait.failure().map(this::reason).ifPresent(causes::add);
+            if (wait.failure().isEmpty() || !wait.is(Wait.FOR_NODE)) {
+                String place = wait.slot() > 0 ? "." + wait.slot()
+                        : " on " + hostnames.getOrDefault(wait.nodeId(), "a node");
+                String more = wait.count() > 1 ? " (and " + (wait.count() - 1) + " more)" : "";
+                causes.add(service.name() + place + more + " " + wait.message());
+            }
+        }
+        return causes;
+    }
+
+    private String reason(TaskError task) {
+        String node = hostnames.getOrDefault(task.nodeId(), task.nodeId());
+        String subject = (task.slot() > 0 ? service.name() + "." + task.slot() : "A task")
+                + (node.isEmpty() ? "" : " on " + node);
+        if (wasInterrupted(task)) {
+            return subject + " ended when its host or engine stopped";
+        }
+        TaskState state = task.status().state();
+        String error = task.status().err();
+        return subject + (state == TaskState.FAILED ? " " : " is ")
+                + state.name().toLowerCase(Locale.ROOT) + ": "
+                + (error.length() > REASON_MAX ? error.substring(0, REASON_MAX) + "…" : error)
+                + (task.has(Kind.OUT_OF_MEMORY) ? ", killed for lack of memory" : "");
+    }
+
+    private String remedyForWaits() {
+        String remedy = remedy(
+                service.waits().stream().flatMap(wait -> wait.failure().stream()).max(BY_TIME));
+        if (service.waits().stream().noneMatch(Waiting::lastsUntilUpdate)) {
+            return remedy;
+        }
+        return remedy + " To start all its tasks again, run `swarm service update --force "
+                + service.name() + "`.";
+    }
+
+    private String remedy(Optional<TaskError> failed) {
+        if (failed.isPresent() && failed.get().has(Kind.OUT_OF_MEMORY)) {
+            return failed.get().problem().orElseThrow().remedy();
+        }
+        String command = failed.map(ServiceReport::command).orElse("ps");
+        return "Run `swarm service " + command + " " + service.name() + "`.";
+    }
+
+    /// Returns the command that shows more: the output if the program has failed, otherwise the
+    /// errors in full. A task without a node does not fit on any.
+    private static String command(TaskError task) {
+        if (task.nodeId().isEmpty()) {
+            return "inspect --pretty";
+        }
+        return task.exitedWithError() && !wasInterrupted(task) ? "logs --tail 20" : "ps --no-trunc";
+    }
+
+    /// Returns whether the host has ended the task, so that its exit code means nothing.
+    private static boolean wasInterrupted(TaskError task) {
+        return task.status().state() == TaskState.FAILED && task.has(Kind.INTERRUPTED);
+    }
+}

@@ -1,0 +1,99 @@
+package swarm.core.api;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import swarm.core.model.Problem;
+import swarm.core.model.RestartPolicy;
+import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.slots.SlotState;
+import swarm.core.store.View;
+import swarm.core.volumes.VolumeProblems;
+
+/// Finds the problems of a service that no task shows as its error, for `swarm status`.
+final class ServiceProblems {
+    private ServiceProblems() { }
+
+    static List<Problem> of(Service service, List<Task> tasks, View view) {
+        List<Problem> problems = new ArrayList<>(SecretConfigApi.oldContent(service, view));
+        for (Task task : tasks) {
+            if (task.serves() && Storage.of(task, service) == Storage.LOCAL) {
+                strayData(task, view).forEach(problems::add);
+            }
+        }
+        misplaced(service, tasks, view).ifPresent(problems::add);
+        problems.addAll(VolumeProblems.of(service, tasks, view));
+        problems.addAll(warnings(tasks, view));
+        return problems;
+    }
+
+    /// Returns each warning about the present containers once, with the first slot that has it.
+    private static List<Problem> warnings(List<Task> tasks, View view) {
+        Map<Problem, List<Task>> alike = new LinkedHashMap<>();
+        for (Task task : tasks) {
+            if (task.wanted() && task.occupiesNode()) {
+                task.status().warnings().forEach(warning ->
+                        alike.computeIfAbsent(warning, _ -> new ArrayList<>()).add(task));
+            }
+        }
+        List<Problem> warnings = new ArrayList<>();
+        alike.forEach((warning, warned) -> {
+            Task first = Collections.min(warned, Comparator.comparing(Task::slot));
+            String host = view.nodeOf(first).map(node -> node.description().hostname()).orElse("");
+            String name = first.slot() > 0 ? SlotRecord.name(first) : first.serviceName();
+            String more = warned.size() > 1 ? " (and " + (warned.size() - 1) + " more)" : "";
+            warnings.add(new Problem(warning.kind(), host,
+                    name + " on " + host + more + ": " + warning.cause(), warning.remedy()));
+        });
+        return warnings;
+    }
+
+    private static Optional<Problem> misplaced(Service service, List<Task> tasks, View view) {
+        List<Task> staying = tasks.stream().filter(task -> staysMisplaced(task, service, view))
+                .sorted(Comparator.comparing(Task::slot)).toList();
+        if (staying.isEmpty()) {
+            return Optional.empty();
+        }
+        Task first = staying.getFirst();
+        String slot = SlotRecord.name(first);
+        String more = staying.size() > 1 ? " (and " + (staying.size() - 1) + " more)" : "";
+        String host = view.nodeOf(first).orElseThrow().description().hostname();
+        String restart = Storage.of(first, service) == Storage.LOCAL
+                ? "it again elsewhere, without its data, run `swarm service move " + slot + " NODE`"
+                : "all tasks again, run `swarm service update --force " + first.serviceName() + "`";
+        return Optional.of(Problem.Kind.MISPLACED.about(host, slot + more + " stays on " + host
+                + " against its constraints, because it has data and the restart condition none.")
+                .withRemedy("Let it finish, or let the node meet them again. To start " + restart
+                        + "."));
+    }
+
+    private static boolean staysMisplaced(Task task, Service service, View view) {
+        boolean runsOnce = task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+        if (!runsOnce || service.isJob() || !SlotWait.serves(view, task)) {
+            return false;
+        }
+        boolean allowed = service.spec().taskTemplate().allows(view.nodeOf(task).orElseThrow());
+        if (allowed || !Storage.of(task, service).hasData()) {
+            return false;
+        }
+        return !SlotState.of(service, Slot.of(task), view).isOutdated();
+    }
+
+    private static Stream<Problem> strayData(Task task, View view) {
+        return view.slotRecord(SlotRecord.key(task))
+                .filter(record -> record.home().equals(task.nodeId())).stream()
+                .flatMap(record -> record.away().stream()
+                        .filter(away -> !away.equals(record.node()))
+                        .flatMap(away -> view.node(away).stream())
+                        .map(away -> record.strayData(task, away)));
+    }
+}

@@ -1,0 +1,12 @@
+package swarm.core.replies;
+
+import java.util.Optional;
+
+/// An item of `GET /nodes/ID/slots`: a slot with data that has a task on the node.
+///
+/// - `data`: names the volumes and paths on this node; empty if the data is elsewhere.
+/// - `pinned`: whether the slot waits for this node; absent without `data`.
+/// - `notRepeated`: a drain would end the task, and no other would follow.
+/// - `ignoresStartFirst`: a drain would stop the task before its replacement runs.
+public record NodeSlot(String name, String data, Optional<Boolean> pinned, boolean notRepeated,
+        boolean ignoresStartFirst) { }

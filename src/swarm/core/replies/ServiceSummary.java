@@ -1,0 +1,62 @@
+package swarm.core.replies;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import swarm.core.model.Problem;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceMode;
+import swarm.core.model.UpdateStatus;
+import swarm.core.planner.Action.Wait;
+import swarm.json.JsonName;
+import swarm.json.WriteEmpty;
+
+/// An item of `GET /tasks?summary=1`: a service with its tasks summed up, for `swarm status`. Its
+/// size does not grow with the tasks. The first members are part of `/services?status=true`.
+///
+/// - `tasksByNode`: the number of running tasks on each node that is not down.
+/// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart.
+/// - `tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
+///   task that should run and of one that should not.
+/// - `waits`: why slots do not serve, unless `tasks` has that as a wait for data.
+public record ServiceSummary(@JsonName("ID") String id, Spec spec,
+        Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
+        Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
+        @WriteEmpty long doneSlots, @WriteEmpty List<TaskError> tasks, List<Waiting> waits) {
+
+    /// The members of a service's spec that the column REPLICAS needs.
+    public record Spec(String name, Optional<ServiceMode> mode, Optional<Template> taskTemplate) {
+        public boolean isGlobal() {
+            return mode.filter(ServiceMode.Global.class::isInstance).isPresent();
+        }
+    }
+
+    public record Template(Limit placement) { }
+
+    public record Limit(long maxReplicas) { }
+
+    /// Docker's `ServiceStatus`, with the problems of the service as a whole.
+    public record Counts(@WriteEmpty long runningTasks, @WriteEmpty long desiredTasks,
+            @WriteEmpty long completedTasks, List<Problem> problems) {
+        public Counts withProblems(List<Problem> next) {
+            return new Counts(runningTasks, desiredTasks, completedTasks, next);
+        }
+    }
+
+    /// The `count` slots that have the same wait. The last three members are those of one of them.
+    /// The name is a word and not a constant, because a later release may have other waits.
+    public record Waiting(String name, String message, long count, @WriteEmpty long slot,
+            @WriteEmpty @JsonName("NodeID") String nodeId, Optional<TaskError> failure) {
+        public boolean is(Wait wait) {
+            return name.equalsIgnoreCase(wait.name());
+        }
+
+        public boolean lastsUntilUpdate() {
+            return is(Wait.NO_ATTEMPT_LEFT) || is(Wait.NOT_REPEATED);
+        }
+    }
+
+    public String name() {
+        return spec.name;
+    }
+}
