@@ -105,7 +105,7 @@ final class NodeApi {
             if (spec.role() == Node.Role.WORKER && node.spec().role() == Node.Role.MANAGER) {
                 checkDemotion(latestView, node);
             }
-            GrpcCode.checkSequence(node.hadSpecAt(version));
+            GrpcCode.checkSequence(latestView.hadSpecAt(node, version));
             return new WriteResult.Propose(new Change.Update(node.withSpec(spec)), 200);
         });
     }

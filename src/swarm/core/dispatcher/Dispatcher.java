@@ -472,9 +472,8 @@ public final class Dispatcher implements ControlLoop {
             liveness.down(id, moment.nowMs());
             damping.lost(id, moment.nowMs());
             endSession(id);
-            latestView.node(id).map(node -> node.asReport().withStatus(
-                    new Node.Status(Node.State.DOWN, silence(node), node.status().addr())))
-                    .ifPresent(down -> changes.add(new Change.Update(down)));
+            latestView.node(id).ifPresent(node -> changes.add(new Change.Update(node.withStatus(
+                    new Node.Status(Node.State.DOWN, silence(node), node.status().addr())))));
         }
     }
 

@@ -187,7 +187,7 @@ final class NodeSession {
         Node wanted = stored.withDescription(description.orLastKnown(stored.description()))
                 .withStatus(new Node.Status(state(),
                         Problem.causes(NodeProblems.of(description, suppressed)), addr));
-        return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted.asReport());
+        return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
     }
 
     private Node.State state() {

@@ -90,7 +90,7 @@ final class MemberReconciler implements ControlLoop {
         for (Node removed : released) {
             latestView.node(removed.id()).filter(node -> node.spec().role() == Node.Role.WORKER
                     && node.manager().equals(removed.manager())).ifPresent(node -> changes.add(
-                            new Change.Update(node.asReport().withManager(Optional.empty()))));
+                            new Change.Update(node.withManager(Optional.empty()))));
         }
         released = List.of();
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));

@@ -23,14 +23,10 @@ import swarm.json.WriteEmpty;
 ///
 /// `listsVolumes` is set once the store has all its [Volume]s. A node without a Docker engine
 /// reports none.
-///
-/// `specWrittenAt` is the version of the last write that may have changed the spec. It is empty if
-/// that is `version`.
 public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt, Instant updatedAt,
         Spec spec, Description description, Status status, @Internal Optional<Manager> manager,
         @Internal long joinedMs, @Since(3) @Internal long number,
-        @Since(6) @Internal boolean listsVolumes,
-        @Since(7) @Internal Optional<Version> specWrittenAt) implements StoredObject {
+        @Since(6) @Internal boolean listsVolumes) implements StoredObject {
     /// The settings of a node that an operator can change.
     public record Spec(String name, @WriteEmpty SortedMap<String, String> labels, Role role,
             Availability availability) { }
@@ -117,8 +113,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// A new node, whose `joinedMs` and `number` are 0.
     public Node(NodeId id, Version version, Instant createdAt, Instant updatedAt, Spec spec,
             Description description, Status status, Optional<Manager> manager) {
-        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0, false,
-                Optional.empty());
+        this(id, version, createdAt, updatedAt, spec, description, status, manager, 0, 0, false);
     }
 
     @Override public String key() {
@@ -131,61 +126,48 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
 
     @Override public Node withMeta(Version version, Instant createdAt, Instant updatedAt) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with other settings.
     public Node withSpec(Spec spec) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, Optional.empty());
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another description.
     public Node withDescription(Description description) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another status.
     public Node withStatus(Status status) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another raft membership, or without one.
     public Node withManager(Optional<Manager> manager) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another time of the request to join.
     public Node withJoinedMs(long joinedMs) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     /// Returns a copy with another number.
     public Node withNumber(long number) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, specWrittenAt);
+                joinedMs, number, listsVolumes);
     }
 
     public Node withVolumesListed() {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, true, specWrittenAt);
-    }
-
-    /// Returns a copy for a write that leaves the spec alone, and so refuses no client's update.
-    public Node asReport() {
-        return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,
-                joinedMs, number, listsVolumes, Optional.of(specWrittenAt.orElse(version)));
-    }
-
-    /// Returns whether a client that has read this version of the node knows its present spec.
-    ///
-    /// Departs: Docker demands the newest version, which each report of the node changes.
-    public boolean hadSpecAt(Version read) {
-        return read.isBetween(specWrittenAt.orElse(version), version);
+                joinedMs, number, true);
     }
 
     /// Returns the address at which other nodes reach this node's containers, unless it is relayed.

@@ -8,7 +8,7 @@ public record Version(@WriteEmpty long index) {
     /// The version of an object that is not stored yet.
     public static final Version NONE = new Version(0);
 
-    boolean isBetween(Version first, Version last) {
+    public boolean isBetween(Version first, Version last) {
         return first.index <= index && index <= last.index;
     }
 }

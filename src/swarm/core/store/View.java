@@ -18,6 +18,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.Version;
 import swarm.core.model.Volume;
 import swarm.core.store.IndexTree.Key;
 
@@ -32,17 +33,22 @@ public final class View {
     private final int release;
     private final Tables tables;
     private final RequestResults results;
+    /// The version at which each node got its spec. This is not stored, so it keeps the way back to
+    /// an earlier release open. A snapshot stands for a change of every spec.
+    private final SharedMap<NodeId, Version> nodeSpecs;
 
-    private View(long index, int release, Tables tables, RequestResults results) {
+    private View(long index, int release, Tables tables, RequestResults results,
+            SharedMap<NodeId, Version> nodeSpecs) {
         this.index = index;
         this.release = release;
         this.tables = tables;
         this.results = results;
+        this.nodeSpecs = nodeSpecs;
     }
 
     /// The state before the first entry.
     public static View empty() {
-        return new View(0, 1, Tables.EMPTY, RequestResults.none());
+        return new View(0, 1, Tables.EMPTY, RequestResults.none(), SharedMap.empty());
     }
 
     /// The log index of the last entry applied.
@@ -73,6 +79,13 @@ public final class View {
     /// Returns a node by id.
     public Optional<Node> node(NodeId id) {
         return nodeTable().find(id.text());
+    }
+
+    /// Returns whether a client that has read this version of a node knows its present spec.
+    ///
+    /// Departs: Docker demands the newest version, which each report of the node changes.
+    public boolean hadSpecAt(Node node, Version read) {
+        return read.isBetween(nodeSpecs.find(node.id()).orElse(node.version()), node.version());
     }
 
     /// Returns all nodes.
@@ -337,19 +350,28 @@ public final class View {
 
     /// Returns a copy that has this object in place of the one with its id.
     View with(StoredObject object) {
-        return new View(index, release, tables.with(object), results);
+        SharedMap<NodeId, Version> specs = nodeSpecs;
+        if (object instanceof Node node && !hasSpecOf(node)) {
+            specs = specs.with(node.id(), node.version());
+        }
+        return new View(index, release, tables.with(object), results, specs);
+    }
+
+    private boolean hasSpecOf(Node next) {
+        return node(next.id()).map(Node::spec).equals(Optional.of(next.spec()));
     }
 
     View without(StoredObject object) {
-        return new View(index, release, tables.without(object), results);
+        return new View(index, release, tables.without(object), results,
+                object instanceof Node node ? nodeSpecs.without(node.id()) : nodeSpecs);
     }
 
     View withAnswers(RequestResults answers) {
-        return new View(index, release, tables, answers);
+        return new View(index, release, tables, answers, nodeSpecs);
     }
 
     /// Returns the view after an entry that managers can read from the release `since` on.
     View after(long entry, int since) {
-        return new View(entry, Math.max(release, since), tables, results);
+        return new View(entry, Math.max(release, since), tables, results, nodeSpecs);
     }
 }

@@ -79,8 +79,8 @@ public final class VolumeLoop implements ControlLoop {
         if (names.size() == CHECKS_MAX) {
             reports.put(id, new Report(report.volumes, names.getLast()));
         } else {
-            view.node(id).filter(node -> !node.listsVolumes()).map(Node::withVolumesListed)
-                    .ifPresent(node -> changes.add(new Change.Update(node.asReport())));
+            view.node(id).filter(node -> !node.listsVolumes())
+                    .ifPresent(node -> changes.add(new Change.Update(node.withVolumesListed())));
         }
         return changes;
     }
