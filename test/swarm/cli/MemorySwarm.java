@@ -19,19 +19,11 @@ import swarm.core.api.Route;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
-import swarm.core.orchestrator.GlobalLoop;
-import swarm.core.orchestrator.JobLoop;
-import swarm.core.orchestrator.Rebalancer;
-import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.RestartRate;
-import swarm.core.orchestrator.TaskReaper;
-import swarm.core.orchestrator.Updater;
+import swarm.core.orchestrator.LeaderFixtures;
 import swarm.core.scheduler.LeaderFixture;
-import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
-import swarm.core.volumes.HomeLoop;
 import swarm.core.volumes.VolumeLoop;
 import swarm.http.Headers;
 import swarm.json.Json;
@@ -39,12 +31,7 @@ import swarm.json.Json;
 /// A swarm in memory behind the API, with the leader's real loops. Its tasks start at once.
 final class MemorySwarm implements Api {
     final VolumeLoop volumes = new VolumeLoop();
-    final LeaderFixture leader = new LeaderFixture(() -> {
-        RestartRate rate = new RestartRate();
-        return List.of(volumes, new HomeLoop(), new ReplicatedLoop(rate),
-                new GlobalLoop(rate), new JobLoop(rate), new Updater(), new Rebalancer(),
-                new Scheduler(), new TaskReaper());
-    });
+    final LeaderFixture leader = LeaderFixtures.all(() -> volumes);
     /// Answers that replace the swarm's, by `METHOD path`.
     final TreeMap<String, ApiResponse> fixed = new TreeMap<>();
     /// The requests that are not reads, as `METHOD path`.

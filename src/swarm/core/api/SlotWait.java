@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.DataWait;
 import swarm.core.model.Node;
-import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
@@ -126,8 +125,8 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
     private static Problem dataInUse(Task writer, Node node, String until) {
         String host = node.description().hostname();
         String data = SlotRecord.describe(host, SlotRecord.sources(writer, node));
-        return Problem.Kind.DATA_IN_USE.about(host, Phrases.dataAwaited(data) + ": the node "
-                + (node.down() ? "is down" : "has lost its engine")
+        return Problem.Kind.DATA_IN_USE.about(host, "waiting for data on " + data
+                + ": the node " + (node.down() ? "is down" : "has lost its engine")
                 + ", and its task may still write; this one starts " + until);
     }
 }

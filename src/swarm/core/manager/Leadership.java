@@ -5,27 +5,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.Dispatcher;
-import swarm.core.dispatcher.RootRotation;
+import swarm.core.migration.Migration;
 import swarm.core.model.Node;
-import swarm.core.orchestrator.ConstraintEnforcer;
-import swarm.core.orchestrator.DependencyReaper;
-import swarm.core.orchestrator.GlobalLoop;
-import swarm.core.orchestrator.JobLoop;
-import swarm.core.orchestrator.Rebalancer;
-import swarm.core.orchestrator.ReplicatedLoop;
-import swarm.core.orchestrator.RestartRate;
-import swarm.core.orchestrator.SlotReaper;
-import swarm.core.orchestrator.TaskReaper;
-import swarm.core.orchestrator.Updater;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Raft;
 import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
-import swarm.core.scheduler.Scheduler;
 import swarm.core.store.Command;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -33,7 +23,6 @@ import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
-import swarm.core.volumes.HomeLoop;
 
 /// The work of a manager that leads: it decides the clients' writes, runs the control loops and
 /// proposes what they want, changes raft's members and serves the agents. It is created after each
@@ -61,6 +50,8 @@ final class Leadership {
     /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
     private Optional<FirstView> unread;
     final Dispatcher dispatcher = new Dispatcher();
+    /// Decides before all clients and loops.
+    private final Migration migration = new Migration();
     private final MemberReconciler members = new MemberReconciler();
     /// The view with every proposed entry applied; replaced by each proposal.
     private View latestView;
@@ -77,8 +68,7 @@ final class Leadership {
     /// A proposed entry: its position in the log and the result of applying it to the latest view.
     private record Proposed(long index, long term, Store.Applied applied) { }
 
-    /// Starts a leadership on the committed state. The control loops are asked in this order: first
-    /// those that decide what should run, then the scheduler, and clean-up last.
+    /// Starts a leadership on the committed state.
     Leadership(View committed, Raft raft, Releases releases, Consumer<ManagerOutput> outputs,
             Moment moment) {
         this.latestView = committed;
@@ -86,14 +76,9 @@ final class Leadership {
         this.raft = raft;
         this.releases = releases;
         this.outputs = outputs;
-        RestartRate rate = new RestartRate();
-        this.loops = new ControlLoops(List.of(dispatcher.volumes(), new HomeLoop(),
-                new ConstraintEnforcer(),
-                new ReplicatedLoop(rate), new GlobalLoop(rate), new JobLoop(rate),
-                new Updater(), new Rebalancer(), new Scheduler(), new TaskReaper(),
-                new SlotReaper(), new DependencyReaper(), new RootRotation()),
+        this.loops = new ControlLoops(LeaderLoops.inOrder(dispatcher.volumes()),
                 List.of(dispatcher, members), committed, moment);
-        this.unread = Optional.of(new FirstView(committed, List.of(dispatcher), moment));
+        this.unread = Optional.of(new FirstView(committed, List.of(dispatcher, migration), moment));
         releases.onLeading();
     }
 
@@ -127,7 +112,7 @@ final class Leadership {
             proposeHeld(moment);
         }
         for (int i = 0; i < WRITES_PER_STEP && held.isEmpty() && !paused(moment)
-                && writes.anyToDecide(); i++) {
+                && migration.isDone() && writes.anyToDecide(); i++) {
             PendingWrites.PendingWrite pending = writes.parked.takeFirst();
             answer(pending.write(), moment).ifPresentOrElse(answer -> writes.await(
                     new PendingWrites.DecidedWrite(pending, latestView.index(), raft.term(),
@@ -193,8 +178,12 @@ final class Leadership {
 
     private void ask(Moment moment) {
         Moment common = ofThisLeader(moment);
-        List<Transaction> wanted = loops.decide(loop ->
-                releases.readable(latestView, loop.decide(latestView, common)));
+        Function<ControlLoop, List<Transaction>> decision =
+                loop -> releases.readable(latestView, loop.decide(latestView, common));
+        List<Transaction> wanted = decision.apply(migration);
+        if (wanted.isEmpty()) {
+            wanted = loops.decide(decision);
+        }
         if (wanted.isEmpty()) {
             unasked = false;
         } else {

@@ -1,15 +1,11 @@
 package swarm.core.model;
 
-import java.util.Optional;
-
 /// The phrases that are protocol, and the only class that reads them. They must never change.
 ///
-/// Some are Docker's. The others are in stored records that have no [Problem].
+/// Some are Docker's. The others are in stored records.
 public final class Phrases {
     /// The stored status message of a node that has left.
     public static final String LEFT = "node left the swarm";
-    /// The beginning of the error of a task whose program never ran.
-    static final String START_FAILED = "starting container failed";
 
     /// Errors of Docker's API, which has no codes: every client knows them by their text.
     public static final String OUT_OF_SEQUENCE = "update out of sequence";
@@ -22,8 +18,6 @@ public final class Phrases {
     public static final String SEE_MOVING = "see MOVING FROM DOCKER in `man swarm-swarm`";
 
     private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
-    private static final String DATA_AWAITED = "waiting for data on ";
-    private static final String DATA_LEFT = "old data is on ";
 
     private Phrases() { }
 
@@ -54,28 +48,5 @@ public final class Phrases {
             case INVALID_KEY -> "; an unlock key has 52 characters and begins with SWMKEY-1-";
             default -> "";
         };
-    }
-
-    /// Reads the error of a task in the slot with this name. Empty if it is of no kind.
-    public static Optional<Problem> ofTask(String slot, String err) {
-        if (err.startsWith(DATA_AWAITED)) {
-            return Optional.of(
-                    Problem.Kind.DATA_AWAITED.about(hostAfter(DATA_AWAITED, err), err, slot));
-        }
-        if (err.startsWith(DATA_LEFT)) {
-            return Optional.of(
-                    Problem.Kind.DATA_LEFT.about(hostAfter(DATA_LEFT, err), err, slot));
-        }
-        return Optional.of(err).filter(text -> text.startsWith(START_FAILED))
-                .map(Problem.Kind.START_FAILED::of);
-    }
-
-    /// Returns the error of a task that waits for the data at `place`: `node2 (volume rows)`.
-    public static String dataAwaited(String place) {
-        return DATA_AWAITED + place;
-    }
-
-    private static String hostAfter(String beginning, String err) {
-        return err.substring(beginning.length()).split(" \\(", -1)[0];
     }
 }

@@ -21,12 +21,22 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
             return new OwnSpec(version, Optional.empty(), Optional.empty(), false);
         }
 
+        /// Returns the spec of a task that is or was current.
+        public static OwnSpec of(Task task) {
+            return new OwnSpec(task.specVersion(), Optional.of(task.id()), Optional.empty(),
+                    task.jobIteration().isEmpty() && !task.hasRun());
+        }
+
         public OwnSpec withUnproved(boolean next) {
             return new OwnSpec(version, task, placement, next);
         }
     }
 
-    public record Candidate(TaskId task, Fit fit) { }
+    public record Candidate(TaskId task, Fit fit) {
+        public static Candidate of(Task task) {
+            return new Candidate(task.id(), Fit.UNKNOWN);
+        }
+    }
 
     /// The scheduler's report on a candidate without a node.
     public enum Fit {
@@ -77,6 +87,15 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
     public static Roles empty(ServiceId service, Version version) {
         return new Roles(service, OwnSpec.of(version), Optional.empty(), Optional.empty(),
                 Restarts.NONE, HomeState.NONE, Optional.empty());
+    }
+
+    /// Returns the roles of a slot that has only its first task.
+    public static Roles ofFirst(Task task) {
+        Roles none = empty(task.serviceId(), task.specVersion());
+        if (!task.mayStart()) {
+            return none.withTasks(Optional.empty(), Optional.of(Candidate.of(task)));
+        }
+        return none.withTasks(Optional.of(task.id()), Optional.empty()).withOwn(OwnSpec.of(task));
     }
 
     public boolean isAt(UpdateProgress.Stage stage) {

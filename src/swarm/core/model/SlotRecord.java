@@ -9,10 +9,18 @@ import swarm.json.Since;
 
 /// The facts about a slot that outlive its tasks. A slot with nothing to remember has no record.
 ///
-/// `node` is the slot's home, with the local data that `service` wrote. Volumes outlive services,
-/// and so does the home: the key has the service's name. `sources` are the volumes and paths, with
-/// templates expanded. `hostname` names the home in messages, also after its removal. `move` is
-/// set if the slot has left data on another node. The `roles` end with their service.
+/// - `key`: the service's name and the slot, as in `db/1`. Volumes outlive services, and so does
+///   the home.
+/// - `service`: the last service that has written at the home.
+/// - `node`: the home, which has the slot's local data. Read it with [#home].
+/// - `hostname`: names the home in messages, also after its removal.
+/// - `sources`: the volumes and paths that the home is for, with templates expanded.
+/// - `move`: set if the slot has left data on another node.
+/// - `holder`: what has happened since the operator last chose the home.
+/// - `restarts`: written by version 0.6.0, and read only by `core.migration`.
+/// - `transfer`: the slot's step in a rebalance.
+/// - `roles`: the planner's decisions, which end with their service. They are absent if the slot
+///   has no task, or nothing but its first one.
 @Since(3) @JsonName("DataLocation")
 public record SlotRecord(String key, Version version, Instant createdAt, ServiceId service,
         NodeId node, String hostname, List<String> sources,
@@ -35,8 +43,8 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     /// `away` are the nodes besides the home on which the slot may have written since the operator
-    /// last set a home. `task` is for version 0.6: by the index of its [Task#firstVersion], the
-    /// last task that had the data or was moved from it.
+    /// last set a home. `task` is the last task that had the data or was moved from it, by the
+    /// index of its [Task#firstVersion].
     public record Holder(long task, List<NodeId> away) { }
 
     /// The restarts under one spec version, as version 0.6 has stored them. `attempts` tasks have
@@ -67,6 +75,11 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     public List<NodeId> away() {
         return holder.map(Holder::away).orElse(List.of());
+    }
+
+    /// Returns the stored roles, unless they are those of an earlier service with the same name.
+    public Optional<Roles> rolesIn(ServiceId present) {
+        return roles.filter(stored -> stored.service().equals(present));
     }
 
     public boolean isEmpty() {
@@ -110,9 +123,14 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
                 holder, restarts, transfer, roles);
     }
 
-    public SlotRecord with(Optional<Holder> holder, Optional<Restarts> restarts) {
+    public SlotRecord withHolder(Optional<Holder> holder) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
                 holder, restarts, transfer, roles);
+    }
+
+    public SlotRecord withoutOldRestarts() {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, Optional.empty(), transfer, roles);
     }
 
     public SlotRecord withTransfer(Optional<Transfer> transfer) {

@@ -219,8 +219,8 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return serviceName + "." + place + ".";
     }
 
-    /// Returns the task's error if it is of a known kind, whichever release has stored it.
+    /// Returns the task's error if it is of a known kind.
     public Optional<Problem> problem() {
-        return status.problem().or(() -> Phrases.ofTask(SlotRecord.name(this), status.err()));
+        return status.problem();
     }
 }

@@ -13,7 +13,7 @@ import swarm.json.WriteEmpty;
 /// `timestamp` is when the task entered the state, by the observer's clock. `run` counts the
 /// containers that an agent has started for this task after the first one while no manager was
 /// reachable. The pair (run, state) only increases. `appliedAt` is the leader's time when it stored
-/// the status. `problem` is `err` with its kind, if it has one; see [Task#problem].
+/// the status. `problem` is `err` with its kind, if it has one.
 ///
 /// `attempts` is 0 unless the restart policy has a limit. The leader sets it to the slot's used
 /// attempts when the task may start, and the agent adds those that it uses. It never decreases.
@@ -104,7 +104,7 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
 
     /// Returns a copy that says why the engine could not start the container, in Docker's words.
     public TaskStatus withStartError(String why) {
-        return withProblem(Problem.Kind.START_FAILED.of(Phrases.START_FAILED + ": " + why));
+        return withProblem(Problem.Kind.START_FAILED.of("starting container failed: " + why));
     }
 
     /// Returns a copy with another container.

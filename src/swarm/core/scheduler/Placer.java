@@ -65,9 +65,8 @@ final class Placer {
         }
         String message = task.nodeId().isEmpty() ? "scheduler assigned task to node"
                 : "scheduler confirmed task can run on preassigned node";
-        // Earlier releases have allowed the start of a task before it had a node.
         Task assigned = task.withNetworks(networks.get()).withNode(node.node().id())
-                .withGenericResources(node.generic(task)).withDesired(TaskState.READY)
+                .withGenericResources(node.generic(task))
                 .withStatus(TaskStatus.of(batch.moment.wallClock(), TaskState.ASSIGNED, message));
         node.add(assigned);
         placed.add(task.id());

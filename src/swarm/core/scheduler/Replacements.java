@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.DataWait;
 import swarm.core.model.NodeId;
-import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Roles;
 import swarm.core.model.Slot;
@@ -144,7 +143,7 @@ final class Replacements {
         SlotRecord record = next.slot().record();
         String data = SlotRecord.describe(record.hostname(), record.sources());
         Problem problem = Problem.Kind.DATA_AWAITED.about(record.hostname(),
-                Phrases.dataAwaited(data) + ": " + obstacle + "; " + outlook(next),
+                "waiting for data on " + data + ": " + obstacle + "; " + outlook(next),
                 SlotRecord.name(next.task()));
         if (fitsWithoutTurn(next, record.home())) {
             return problem.withRemedy("Run `swarm service rollback " + next.task().serviceName()

@@ -3,7 +3,6 @@ package swarm.core.scheduler;
 import java.util.List;
 import java.util.stream.Collectors;
 import swarm.core.model.Node;
-import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
@@ -25,7 +24,7 @@ record VolumeWait(VolumeChoice choice, View view) {
         Task task = choice.task();
         String data = SlotRecord.describe(host(node),
                 VolumeUse.of(task).stream().map(VolumeUse::name).toList());
-        Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), Phrases.dataAwaited(data)
+        Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), "waiting for data on " + data
                 + ": " + obstacle + "; the slot is pinned", SlotRecord.name(task));
         if (canBeMoved()) {
             return problem;

@@ -76,7 +76,7 @@ record SlotHome(SlotState slot) {
         Home home = StoredSlot.empty(Version.NONE).onMove(node.id()).home().orElseThrow();
         long newest = slot.lastPlaced().map(task -> task.firstVersion().index()).orElse(0L);
         SlotRecord record = at(node, slot.nextTask())
-                .with(Optional.of(new SlotRecord.Holder(newest, List.of())), Optional.empty());
+                .withHolder(Optional.of(new SlotRecord.Holder(newest, List.of())));
         return with(record, home, List.of(), Roles.HomeWait.NOT_OVER);
     }
 
@@ -106,7 +106,7 @@ record SlotHome(SlotState slot) {
                 record.holder().map(SlotRecord.Holder::task).orElse(0L), List.copyOf(visited));
         Roles.HomeState state =
                 new Roles.HomeState(home.moved(), home.claimant(), home.beforeUpdate(), waited);
-        return slot.withRecord(record.with(Optional.of(holder), record.restarts()))
+        return slot.withRecord(record.withHolder(Optional.of(holder)))
                 .withRoles(slot.roles().withHome(state));
     }
 }

@@ -41,7 +41,6 @@ public final class SlotReconciler {
 
     /// Returns the changes that the slot needs now. A slot that is not `wanted` stops its tasks.
     public List<Change> decide(boolean wanted) {
-        retireTasksWithoutRole(Step.DROP);
         for (int i = 0; i < STEPS_MAX; i++) {
             SlotFacts input = new SlotFacts(slot, timers);
             StoredSlot stored = input.stored();
@@ -113,13 +112,10 @@ public final class SlotReconciler {
                         roles.restarts().expired(), waitedMs, counted));
     }
 
-    /// Before the first step, only a slot of an earlier release can have such tasks.
     private void retireTasksWithoutRole(Step step) {
-        for (Task task : slot.tasks()) {
-            if (task.wanted() && !slot.hasRole(task) && !slot.isDoneJob(task)) {
-                put(withCause(task, step).withDesired(
-                        staysAsHistory(task, step) ? TaskState.SHUTDOWN : TaskState.REMOVE));
-            }
+        for (Task task : slot.withoutRole()) {
+            put(withCause(task, step).withDesired(
+                    staysAsHistory(task, step) ? TaskState.SHUTDOWN : TaskState.REMOVE));
         }
     }
 

@@ -31,18 +31,15 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         String key = SlotRecord.key(service.spec().name(), slot);
         SlotRecord record =
                 view.slotRecord(key).orElseGet(() -> SlotRecord.empty(key, service.id()));
-        Roles roles = record.roles()
-                .filter(stored -> stored.service().equals(service.id()) && !tasks.isEmpty())
-                .orElseGet(() -> new DerivedRoles(service, tasks, record, view).roles());
+        Roles roles = tasks.isEmpty() ? Roles.empty(service.id(), service.specVersion())
+                : record.rolesIn(service.id()).orElseGet(() -> Roles.ofFirst(tasks.getLast()));
         return PresentProgress.of(new SlotState(service, slot, tasks, record, roles, view));
     }
 
     /// Returns the change that stores the record; empty if it is stored already.
     public Optional<Change> save() {
-        SlotRecord next = record.with(record.holder(), Optional.empty());
-        if (next.home().isEmpty()) {
-            next = next.withoutHome(service.id()).with(Optional.empty(), Optional.empty());
-        }
+        SlotRecord next = record.home().isPresent() ? record
+                : record.withoutHome(service.id()).withHolder(Optional.empty());
         next = next.withRoles(rolesAreEvident(next) ? Optional.empty() : Optional.of(roles));
         Optional<SlotRecord> stored = view.slotRecord(record.key());
         if (next.isEmpty()) {
@@ -66,7 +63,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         if (!onlyFirstTask || awaitsProof) {
             return false;
         }
-        Roles evident = DerivedRoles.ofOnly(tasks.getFirst());
+        Roles evident = Roles.ofFirst(tasks.getFirst());
         return roles.equals(evident.withOwn(evident.own().withUnproved(roles.own().unproved())));
     }
 
@@ -101,6 +98,12 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         Optional<TaskId> id = Optional.of(task.id());
         return roles.current().equals(id)
                 || roles.candidate().map(Roles.Candidate::task).equals(id);
+    }
+
+    /// Returns the tasks that have no role, and have not been told to stop yet.
+    public List<Task> withoutRole() {
+        return tasks.stream().filter(task -> task.wanted() && !hasRole(task) && !isDoneJob(task))
+                .toList();
     }
 
     /// Returns the task that serves, or else the newest one that has a node.
@@ -138,7 +141,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     }
 
     /// As in Docker, a job's task keeps the desired state COMPLETE after it has reached it.
-    boolean isDoneJob(Task task) {
+    private boolean isDoneJob(Task task) {
         return task.state() == TaskState.COMPLETE && service.isJob() && !hasRole(task);
     }
 
@@ -208,7 +211,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return new SlotState(service, slot, tasks, record, next, view);
     }
 
-    SlotState withRecord(SlotRecord next) {
+    public SlotState withRecord(SlotRecord next) {
         return new SlotState(service, slot, tasks, next, roles, view);
     }
 

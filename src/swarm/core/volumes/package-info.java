@@ -5,5 +5,5 @@
 /// every other task.
 ///
 /// Start with [swarm.core.volumes.VolumeChoice].
-/// Next: `core.orchestrator`.
+/// Next: `core.migration`.
 package swarm.core.volumes;

@@ -188,9 +188,9 @@ final class DataReturnTest {
         assertEquals(Optional.of(other), leader.desired(DB).getFirst().nodeId());
     }
 
-    @Test void failedStartBindsNoSlotHoweverItIsWorded() {
+    @Test void failedStartBindsNoSlot() {
         assertFalse(isBoundAfter(failed -> failed.withProblem(Problem.Kind.START_FAILED.of("no"))));
-        assertFalse(isBoundAfter(failed -> failed.withErr("starting container failed: no file")));
+        assertFalse(isBoundAfter(failed -> failed.withStartError("no file")));
         assertTrue(isBoundAfter(failed -> failed.withErr("task: non-zero exit (1)")));
     }
 

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Phrases;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -128,8 +127,7 @@ final class DataWaitTest {
         assertEquals(db.first, db.leader.current(db.first));
         db.leader.report(db.first, TaskState.FAILED);
         assertTrue(db.pending().status().err().startsWith("waiting for data on n9"));
-        assertEquals(Phrases.ofTask("db.1", db.pending().status().err()),
-                db.pending().status().problem());
+        assertEquals("n9", db.pending().problem().orElseThrow().subject());
     }
 
     @Test void slotWaitsForANodeThatIsPausedOrFull() {

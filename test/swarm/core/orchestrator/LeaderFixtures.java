@@ -4,34 +4,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.MemoryApi;
 import swarm.core.api.QuorumStatus;
+import swarm.core.manager.LeaderLoops;
+import swarm.core.migration.Migration;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
-import swarm.core.scheduler.Scheduler;
 import swarm.core.slots.NewTask;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
-import swarm.core.volumes.HomeLoop;
+import swarm.core.volumes.VolumeLoop;
 
 /// Leaders with all control loops, in the order in which a leader runs them.
 public final class LeaderFixtures {
     private LeaderFixtures() { }
 
     public static LeaderFixture all() {
-        return new LeaderFixture(() -> {
-            RestartRate rate = new RestartRate();
-            return List.of(new HomeLoop(), new ConstraintEnforcer(), new ReplicatedLoop(rate),
-                    new GlobalLoop(rate),
-                    new JobLoop(rate), new Updater(), new Rebalancer(),
-                    new Scheduler(), new TaskReaper(), new SlotReaper(), new DependencyReaper());
-        });
+        return all(VolumeLoop::new);
+    }
+
+    public static LeaderFixture all(Supplier<VolumeLoop> volumes) {
+        return new LeaderFixture(() -> Stream.concat(Stream.of(new Migration()),
+                LeaderLoops.inOrder(volumes.get()).stream()).toList());
     }
 
     /// Answers a request of a client. The body has single quotes.

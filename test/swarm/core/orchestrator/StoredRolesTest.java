@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import swarm.core.migration.Migration;
 import swarm.core.model.Node;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
@@ -144,6 +145,19 @@ final class StoredRolesTest {
         assertEquals(List.of(), db.running());
         db.run(2_000);
         assertEquals(pending.id(), db.assertRunsOn(db.spare).id());
+    }
+
+    @Test void errorOfAnEarlierReleaseGetsItsKind() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        Task typed = db.pending();
+        Migration migration = new Migration();
+        db.leader.apply(new Change.TaskUpdate(
+                typed.withStatus(typed.status().withErr(typed.status().err()))));
+        migration.onStart(db.pending(), db.leader.view, db.leader.moment());
+        db.leader.apply(migration.decide(db.leader.view, db.leader.moment()).getFirst().changes()
+                .toArray(Change[]::new));
+        assertEquals(typed.problem(), db.pending().problem());
     }
 
     @Test void restoredHostStartsItsSlotAtOnce() {

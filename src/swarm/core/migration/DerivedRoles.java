@@ -1,4 +1,4 @@
-package swarm.core.slots;
+package swarm.core.migration;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,37 +17,22 @@ import swarm.core.model.Version;
 import swarm.core.store.View;
 
 /// Derives the roles of a slot that has none stored, from its tasks, oldest first. Releases before
-/// 0.7 stored none, nor does a leader while another manager runs such a release.
+/// 0.7.0 stored none.
 record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View view) {
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// Returns the roles of a slot with one task, which is wanted.
-    static Roles ofOnly(Task task) {
-        Roles none = Roles.empty(task.serviceId(), task.specVersion());
-        if (!task.mayStart()) {
-            return none.withTasks(Optional.empty(), Optional.of(asCandidate(task)));
-        }
-        return none.withTasks(Optional.of(task.id()), Optional.empty()).withOwn(specOf(task));
-    }
-
     Roles roles() {
-        if (tasks.isEmpty()) {
-            return Roles.empty(service.id(), service.specVersion());
-        }
         List<Task> wanted = tasks.stream().filter(this::mayHaveRole).toList();
-        if (tasks.size() == 1 && wanted.size() == 1 && record.version().equals(Version.NONE)) {
-            return ofOnly(tasks.getFirst());
-        }
         Optional<Task> current = current(wanted);
         Optional<Task> candidate = wanted.reversed().stream().findFirst()
                 .filter(newest -> !current.equals(Optional.of(newest)));
         Task last = current.orElseGet(() -> lastWithoutCurrent(candidate));
-        Roles.OwnSpec own = current.isPresent() || last.shouldStop() ? specOf(last)
+        Roles.OwnSpec own = current.isPresent() || last.shouldStop() ? Roles.OwnSpec.of(last)
                 : Roles.OwnSpec.of(last.specVersion());
         Optional<UpdateProgress> progress = stage(last, current.isPresent())
                 .map(stage -> new UpdateProgress(service.specVersion(), stage, Optional.empty()));
         return new Roles(service.id(), own, current.map(Task::id),
-                candidate.map(DerivedRoles::asCandidate), restarts(last, candidate), home(current),
+                candidate.map(Roles.Candidate::of), restarts(last, candidate), home(current),
                 progress);
     }
 
@@ -154,14 +139,5 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
     private boolean isAway(Task task) {
         return record.belongsTo(task) && task.nodeId().isPresent()
                 && !task.nodeId().equals(record.home());
-    }
-
-    private static Roles.OwnSpec specOf(Task task) {
-        return new Roles.OwnSpec(task.specVersion(), Optional.of(task.id()), Optional.empty(),
-                task.jobIteration().isEmpty() && !task.hasRun());
-    }
-
-    private static Roles.Candidate asCandidate(Task task) {
-        return new Roles.Candidate(task.id(), Roles.Fit.UNKNOWN);
     }
 }

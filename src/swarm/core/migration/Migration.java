@@ -1,0 +1,103 @@
+package swarm.core.migration;
+
+import static swarm.runtime.Deadline.NEVER;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import swarm.core.model.Roles;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
+import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
+import swarm.core.store.StoreEvent;
+import swarm.core.store.Transaction;
+import swarm.core.store.View;
+
+/// Finds the tasks and slots of an old form in a leader's first view, and converts them:
+///
+/// - A task without a node may not start yet.
+/// - The error of a task has a kind.
+/// - A slot with more than its first task has stored roles.
+/// - A task without a role is shut down.
+///
+/// Tasks come first, because the roles are derived from them. An interrupted conversion is
+/// continued by the next leader.
+public final class Migration implements ControlLoop {
+    private final TreeSet<TaskId> tasks = new TreeSet<>();
+    private final TreeSet<Slot> slots = new TreeSet<>();
+
+    @Override public void onStart(Task task, View view, Moment moment) {
+        if (!converted(task).equals(task)) {
+            tasks.add(task.id());
+        }
+        if (lacksRoles(task, view)) {
+            slots.add(Slot.of(task));
+        }
+    }
+
+    @Override public void onEvent(StoreEvent event, View view) { }
+
+    public boolean isDone() {
+        return tasks.isEmpty() && slots.isEmpty();
+    }
+
+    @Override public long deadline() {
+        return isDone() ? NEVER : 0;
+    }
+
+    @Override public List<Transaction> decide(View view, Moment moment) {
+        List<Change> changes = new ArrayList<>();
+        if (tasks.isEmpty()) {
+            while (!slots.isEmpty() && changes.size() < BATCH_CHANGES / 2) {
+                changes.addAll(convert(slots.removeFirst(), view));
+            }
+        }
+        while (!tasks.isEmpty() && changes.size() < BATCH_CHANGES) {
+            view.task(tasks.removeFirst())
+                    .ifPresent(task -> changes.add(new Change.TaskUpdate(converted(task))));
+        }
+        return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
+    }
+
+    private static Task converted(Task task) {
+        boolean startsUnplaced = task.wanted() && task.state().before(TaskState.ASSIGNED)
+                && task.desiredState() != TaskState.READY;
+        Task held = startsUnplaced ? task.withDesired(TaskState.READY) : task;
+        if (task.status().problem().isPresent() || task.status().err().isEmpty()) {
+            return held;
+        }
+        return StoredErrors.problem(task).map(task.status()::withProblem).map(held::withStatus)
+                .orElse(held);
+    }
+
+    /// Returns whether a task's slot has no stored roles, and the task alone does not show them.
+    private static boolean lacksRoles(Task task, View view) {
+        if (task.desiredState() == TaskState.REMOVE || view.service(task.serviceId()).isEmpty()) {
+            return false;
+        }
+        Optional<SlotRecord> record = view.slotRecord(SlotRecord.key(task));
+        if (record.isPresent()) {
+            return record.get().rolesIn(task.serviceId()).isEmpty();
+        }
+        return task.shouldStop() || view.tasksIn(Slot.of(task)).stream()
+                .anyMatch(other -> other != task && other.desiredState() != TaskState.REMOVE);
+    }
+
+    private static List<Change> convert(Slot place, View view) {
+        SlotState old = SlotState.of(view.service(place.service()).orElseThrow(), place, view);
+        Roles roles = new DerivedRoles(old.service(), old.tasks(), old.record(), view).roles();
+        SlotState slot = old.withRoles(roles).withRecord(old.record().withoutOldRestarts());
+        List<Change> changes = new ArrayList<>(slot.save().stream().toList());
+        for (Task task : slot.withoutRole()) {
+            changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));
+        }
+        return changes;
+    }
+}
