@@ -16,8 +16,8 @@ import run.Argument;
 /// it is compared with, and the report begins with a description of the machine.
 public final class Bench {
     private static final TreeMap<String, Benchmark> ALL = new TreeMap<>(Map.ofEntries(
-            Map.entry("cli", CommandLine::run), Map.entry("failover", Failover::run),
-            Map.entry("idle", Idle::run), Map.entry("mesh", MeshBench::run),
+            Map.entry("cli", CommandLine::run), Map.entry("failover", WorkerLoss::run),
+            Map.entry("idle", Idle::run), Map.entry("mesh", ForwardingBench::run),
             Map.entry("network", NetworkBench::run), Map.entry("site", SiteBench::run),
             Map.entry("stack", StackBench::run)));
 

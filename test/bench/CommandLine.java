@@ -21,7 +21,7 @@ final class CommandLine {
                 Lab lab = Lab.ofContainers(TestEngine.address()).start()) {
             lab.init();
             String jar = System.getProperty("swarm.jar");
-            String commands = new Comparison("node ls", "ms", size.of(30, 1)).run(List.of(
+            return new Comparison("node ls", "ms", size.of(30, 1)).run(List.of(
                     Variant.timed("docker node ls", () -> lab.docker("node", "ls").ok()),
                     Variant.timed("java -jar swarm.jar node ls",
                             () -> lab.with(Lab.java(), "-jar", jar, "node", "ls").ok()),
@@ -31,7 +31,6 @@ final class CommandLine {
                             () -> lab.with(installed.program(), "version").ok()),
                     Variant.timed("java -jar hello.jar",
                             () -> CommandResult.run(Lab.java(), "-jar", hello.toString()).ok())));
-            return commands + FirstInit.run(installed, size);
         } finally {
             TempDirectory.remove(hello.getParent());
         }

@@ -1,8 +1,6 @@
 package bench;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -10,7 +8,6 @@ import java.util.Map;
 /// that a run which is interrupted has results too.
 final class Figures {
     private final Map<String, Samples> found = new LinkedHashMap<>();
-    private final List<String> notes = new ArrayList<>();
     private final RunSize size;
 
     Figures(RunSize size) {
@@ -27,26 +24,19 @@ final class Figures {
         print(String.format(Locale.ROOT, "%-60s %8.1f ms", what, ms));
     }
 
-    /// Adds something that happened and should not have.
-    void note(String text) {
-        notes.add(text);
-        print(text);
-    }
-
     void print(String line) {
         if (size == RunSize.FULL) {
             System.out.println("  " + line);
         }
     }
 
-    /// Returns all figures with their spread, and the notes.
+    /// Returns all figures with their spread.
     String table() {
         StringBuilder text = new StringBuilder(
                 String.format(Locale.ROOT, "  %-60s %8s %8s %8s%n", "", "min", "median", "max"));
         found.forEach((name, samples) -> text.append(String.format(Locale.ROOT,
                 "  %-60s %8.1f %8.1f %8.1f%n", name, samples.quantile(0), samples.median(),
                 samples.quantile(1))));
-        notes.forEach(note -> text.append("  ").append(note).append('\n'));
         return text.toString();
     }
 }

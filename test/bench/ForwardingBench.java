@@ -46,14 +46,17 @@ final class ForwardingBench {
             """;
 
     private final List<Process> processes = new ArrayList<>();
+    private final int rounds;
 
-    private ForwardingBench() { }
+    private ForwardingBench(int rounds) {
+        this.rounds = rounds;
+    }
 
-    static String run() throws IOException {
+    static String run(RunSize size) throws IOException {
         if (CommandResult.run("which", "haproxy", "nginx", "wrk").status() != 0) {
             return "the comparison with HAProxy needs the packages haproxy, nginx-light and wrk\n";
         }
-        ForwardingBench bench = new ForwardingBench();
+        ForwardingBench bench = new ForwardingBench(size.of(ROUNDS, 1));
         try (TestCluster cluster = TestCluster.onEngines(1, 1)) {
             return bench.compare(cluster, cluster.node(0).dir());
         } finally {
@@ -87,7 +90,7 @@ final class ForwardingBench {
                 List.of("a request on an open connection", "http://%s/small"),
                 List.of("a megabyte", "http://%s/large"))) {
             String how = kind.getLast();
-            text.append(new Comparison("processor time of " + kind.getFirst(), "us", ROUNDS).run(
+            text.append(new Comparison("processor time of " + kind.getFirst(), "us", rounds).run(
                     List.of(new Variant("HAProxy", () -> costUs(client, how, entry + ":9080")),
                             new Variant("swarm", () -> costUs(client, how, entry + ":8080")),
                             new Variant("no forwarding", () ->

@@ -15,15 +15,6 @@ record Installation(Path prefix) implements AutoCloseable {
         return new Installation(prefix);
     }
 
-    /// Makes the daemons log their long steps.
-    void addStepTimer() throws IOException {
-        Path lib = prefix.resolve("lib/swarm");
-        TimedJar.patch(lib.resolve("swarm.jar"));
-        CommandResult.run("sh", root().resolve("src/install/cache.sh").toString(),
-                Path.of(System.getProperty("java.home"), "bin/java").toString(), lib.toString())
-                .ok();
-    }
-
     private static Path root() {
         return Path.of(System.getProperty("test.dir")).getParent();
     }

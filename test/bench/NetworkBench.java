@@ -3,44 +3,35 @@ package bench;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /// The swarm's networks: their speed between containers on two hosts, compared with a tunnel that
-/// is made by hand and with the link between the hosts; the time until a new task answers; and the
-/// cost of a large network, by [NetworkScale]; and an encrypted one, by [RelayBench].
+/// is made by hand and with the link between the hosts. [RelayBench] adds an encrypted one.
 final class NetworkBench {
     private static final int SERVER = 0;
     private static final int CLIENT = 1;
     private static final int ROUNDS = 15;
 
     private final TestCluster cluster;
+    private final int rounds;
 
-    private NetworkBench(TestCluster cluster) {
+    private NetworkBench(TestCluster cluster, int rounds) {
+        this.rounds = rounds;
         this.cluster = cluster;
     }
 
     static String run(RunSize size) throws IOException {
-        String scale = NetworkScale.run(size);
-        if (size == RunSize.SMOKE) {
-            return scale;
-        }
-        String relay = RelayBench.run();
+        String relay = size == RunSize.SMOKE ? "" : RelayBench.run();
         try (TestCluster cluster = TestCluster.onEngines(1, 1)) {
-            NetworkBench bench = new NetworkBench(cluster);
+            NetworkBench bench = new NetworkBench(cluster, size.of(ROUNDS, 1));
             cluster.node(0).docker("network", "create", "-d", "overlay", "front").ok();
             bench.create("peer", "exec sleep 1d", "--mode", "global");
-            bench.create("web", "mkdir /www; hostname >/www/index.html; exec httpd -f -h /www",
-                    "--constraint", "node.id==" + cluster.id(SERVER));
-            Lab.await("all tasks run", () -> cluster.runningTasks(0).size() == 3);
-            return scale + bench.traffic() + relay + bench.firstAnswer();
+            Lab.await("all tasks run", () -> cluster.runningTasks(0).size() == 2);
+            return bench.traffic() + relay;
         }
     }
 
@@ -76,10 +67,10 @@ final class NetworkBench {
                 NetworkPath.of("link between the hosts", cluster.net()::on, cluster.net()
                 .address(SERVER)));
         try {
-            return new Comparison("bulk between two hosts", "MB/s", ROUNDS).run(paths.stream()
+            return new Comparison("bulk between two hosts", "MB/s", rounds).run(paths.stream()
                     .map(path -> new Variant(path.name(), () -> path.client().bulk(path.address())))
                     .toList())
-                    + new Comparison("a byte there and back", "us", ROUNDS).run(paths.stream()
+                    + new Comparison("a byte there and back", "us", rounds).run(paths.stream()
                     .map(path ->
                     new Variant(path.name(), () -> path.client().pingUs(path.address())))
                     .toList());
@@ -120,45 +111,5 @@ final class NetworkBench {
 
     private static void run(String... words) throws IOException {
         CommandResult.run(Map.of(), List.of(words)).ok();
-    }
-
-    /// Measures the time from a change of the scale to the first answer of the new task, for a
-    /// client that sends one request after the other to the service's name.
-    private String firstAnswer() throws IOException {
-        Samples started = new Samples();
-        Samples answered = new Samples();
-        TreeSet<String> seen = new TreeSet<>();
-        Process client = new ProcessBuilder("nsenter", "--target", peer(CLIENT, "{{.State.Pid}}"),
-                "--mount", "--net", "sh", "-c",
-                "while :; do timeout 5 wget -q -O - http://web/; sleep 0.01; done")
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try (BufferedReader answers = client.inputReader()) {
-            seen.add(answers.readLine());
-            for (int round = 0; round < ROUNDS; round++) {
-                Instant begun = Instant.now();
-                scale(2);
-                String name = answers.readLine();
-                while (!seen.add(name)) {
-                    name = answers.readLine();
-                }
-                answered.add(Duration.between(begun, Instant.now()).toNanos() / 1e6);
-                started.add(Duration.between(begun, Instant.parse(cluster.engine(SERVER).docker(
-                        "inspect", "--format", "{{.State.StartedAt}}", name).ok().text()))
-                        .toNanos() / 1e6);
-                scale(1);
-                Lab.await("one task is left", () -> cluster.engine(SERVER).docker("ps", "-q",
-                        "--filter", "name=web.").ok().lines().size() == 1);
-            }
-        } finally {
-            client.destroy();
-            client.onExit().join();
-        }
-        return "from `service scale`, " + ROUNDS + " times (min, quartiles, max, ratio), ms\n"
-                + started.row("until the new container starts", started)
-                + answered.row("until it answers on another host", started);
-    }
-
-    private void scale(int replicas) throws IOException {
-        cluster.node(0).docker("service", "scale", "-d", "web=" + replicas).ok();
     }
 }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import run.Argument;
 
-/// A large [Site] in three forms: `FORM=docker` is [SiteTable], `FORM=events` is [SiteEvents], and
-/// `FORM=status` is [SiteStatus]. `N` sets the number of services.
+/// A large [Site] in two forms: `FORM=docker` is [SiteTable], and `FORM=events` is [SiteEvents].
+/// `N` sets the number of services.
 final class SiteBench {
-    private static final List<String> FORMS = List.of("docker", "events", "status");
+    private static final List<String> FORMS = List.of("docker", "events");
     private static final int SERVICES_MIN = 100;
     /// As many as the limit of tasks allows.
     private static final int SERVICES_MAX = 33_000;
@@ -24,11 +24,9 @@ final class SiteBench {
             int count = (int) services.number(SERVICES_MIN, SERVICES_MAX,
                     size.of(form.equals("docker") ? 2_000 : 10_000, SERVICES_MIN));
             try (Installation installed = Installation.make()) {
-                text.append(switch (form) {
-                    case "docker" -> SiteTable.run(installed, count / Site.STACK, size);
-                    case "events" -> SiteEvents.run(installed, count / Site.STACK, size);
-                    default -> SiteStatus.run(installed, count);
-                });
+                int stacks = count / Site.STACK;
+                text.append(form.equals("docker") ? SiteTable.run(installed, stacks, size)
+                        : SiteEvents.run(installed, stacks, size));
             }
         }
         return text.toString();

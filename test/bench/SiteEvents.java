@@ -29,12 +29,10 @@ final class SiteEvents {
     /// One in this many nodes is lost, and one in this many services is updated.
     private static final int LOST_PART = 10;
     private static final int UPDATED_PART = 20;
-    /// The stacks of the site that the costs are compared with.
-    private static final int SMALL = 10;
     private static final Duration PATIENCE = Duration.ofMinutes(30);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final String ROW =
-            "  %-34s %7.1f %8.1f %9d %7d %7.0f %7.0f %7.1f %7.1f %7.0f %6d %5d";
+            "  %-34s %7.1f %8.1f %9d %7d %7.0f %7.0f %7.0f %6d %5d";
 
     private final SiteManagers managers;
     private final SimulatedAgents nodes;
@@ -73,11 +71,11 @@ final class SiteEvents {
         List<String> ids = nodes.ids();
         int lost = ids.size() / LOST_PART;
         print(String.format(Locale.ROOT, "%d services, %d tasks, %d simulated nodes, 3 managers%n"
-                + "  %34s %7s %8s %9s %7s %39s %6s %5s%n"
-                + "  %34s %7s %8s %17s %7s %7s %7s %7s %7s %6s %5s",
+                + "  %34s %7s %8s %9s %7s %23s %6s %5s%n"
+                + "  %34s %7s %8s %17s %7s %7s %7s %6s %5s",
                 services(), tasks(), ids.size(), "", "took", "leader", "elections", "refused",
                 "longest, in ms", "leader", "nodes", "", "s", "cpu s", "", "request", "list",
-                "step", "round", "gc", "MiB", "down"));
+                "gc", "MiB", "down"));
         managers.report();
         event("the site is deployed", site -> {
             site.createSharedNetwork();
@@ -96,15 +94,12 @@ final class SiteEvents {
         event(services() / UPDATED_PART + " services are updated", this::update);
         event("all nodes are drained", site -> setAll(site, "drain", 0));
         event("they are made active", site -> setAll(site, "active", tasks()));
-        SiteCosts large = costs();
         int leader = managers.leader();
         event("the leader is killed", site -> kill(site, leader));
         event("it is started again", site -> restart(leader));
         event("swarm status", _ -> managers.status());
         event("all tasks are listed", _ -> listTasks());
         event("all stacks are removed", this::removeAll);
-        event(SMALL * Site.STACK + " services are deployed", site -> deploy(site, SMALL));
-        print(large.beside(costs(), SMALL * Site.STACK, services()));
         return size == RunSize.FULL ? "" : text.toString();
     }
 
@@ -130,7 +125,7 @@ final class SiteEvents {
             SiteManagers.Report log = managers.report();
             print(String.format(Locale.ROOT, ROW, name, (System.nanoTime() - begun) / 1e9,
                     processor.allMs() / 1_000, log.elections(), requests.refusals().size(),
-                    requests.longestMs(), requests.listMs(), log.stepMs(), log.roundMs(),
+                    requests.longestMs(), requests.listMs(),
                     log.pauseMs(), requests.peakMiB(), requests.down()));
             requests.refusals().stream().limit(1).forEach(first -> print("    " + first));
         }
@@ -221,15 +216,6 @@ final class SiteEvents {
         }
         awaitRunning(site, 0);
         await("no task is left", () -> site.list("/tasks").isEmpty());
-    }
-
-    private SiteCosts costs() throws IOException {
-        SiteCosts costs = SiteCosts.measure(managers.lab(managers.leader()), nodes, size);
-        SiteManagers.Report log = managers.report();
-        if (log.elections() > 0) {
-            print("  " + log.elections() + " elections while the costs were measured");
-        }
-        return costs;
     }
 
     private void awaitNodes(Site site, String state, int count) throws IOException {

@@ -17,8 +17,6 @@ import swarm.json.Json;
 final class SiteManagers implements AutoCloseable {
     private static final int MANAGERS = 3;
     private static final Pattern ELECTION = Pattern.compile("BecameLeader Term=(\\d+)");
-    private static final Pattern STEP = Pattern.compile("long step ([0-9.]+)");
-    private static final Pattern ROUND = Pattern.compile("long round ([0-9.]+)");
     private static final Pattern PAUSE = Pattern.compile("Pause .* ([0-9.]+)ms");
 
     private final Installation installed;
@@ -27,13 +25,11 @@ final class SiteManagers implements AutoCloseable {
     /// For each manager, the length of its log when it was last read.
     private final long[] read = new long[MANAGERS];
 
-    /// The elections that were won, and the longest times in ms: the processor time of a step and
-    /// of a round on Raft's thread, and a pause of the garbage collector by the clock.
-    record Report(long elections, double stepMs, double roundMs, double pauseMs) { }
+    /// The elections that were won, and the longest pause of the garbage collector.
+    record Report(long elections, double pauseMs) { }
 
     SiteManagers(Installation installed) throws IOException {
         this.installed = installed;
-        installed.addStepTimer();
         this.net = TestNetwork.of(MANAGERS);
     }
 
@@ -109,8 +105,7 @@ final class SiteManagers implements AutoCloseable {
                 text.append(new String(added, StandardCharsets.UTF_8));
             }
         }
-        return new Report(ELECTION.matcher(text).results().count(), highest(STEP, text),
-                highest(ROUND, text), highest(PAUSE, text));
+        return new Report(ELECTION.matcher(text).results().count(), highest(PAUSE, text));
     }
 
     private static double highest(Pattern line, CharSequence text) {

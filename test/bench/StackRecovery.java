@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.function.ObjLongConsumer;
 import swarm.json.Json;
 
-/// The losses of [Failover] that can be measured alike in both products, with real containers. Of
-/// three managers and two workers, first a worker is killed. Then the leader is killed or, with
-/// `cut`, loses its cable: its kernel then cannot tell the others that the daemon is gone.
+/// The recovery from lost hosts in both products, with real containers. Of three managers and two
+/// workers, first a worker is killed. Then the leader is killed or, with `cut`, loses its cable:
+/// its kernel then cannot tell the others that the daemon is gone.
 record StackRecovery(StackHosts hosts, boolean cut) {
     static final int HOSTS = 5;
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import swarm.json.Json;
 
 /// The time until the tasks of a worker that is cut off run elsewhere, on three hosts with real
-/// engines. Docker's swarm is measured twice: with its defaults, and with the heartbeat of this
-/// program and without the restart delay, which this program skips for a lost node.
+/// engines. Docker's swarm is measured twice: with its defaults, and with a heartbeat of one
+/// second and without the restart delay, which this program skips for a lost node.
 final class WorkerLoss {
     private static final int HOSTS = 3;
     private static final int LOST = 2;
@@ -42,10 +42,12 @@ final class WorkerLoss {
         this.lostNode = lostNode;
     }
 
-    static void measure(Figures figures, RunSize size) throws IOException {
+    static String run(RunSize size) throws IOException {
+        Figures figures = new Figures(size);
         try (TestCluster ours = TestCluster.onEngines(1, HOSTS - 1)) {
+            docker(ours.node(0).host(), "swarm", "update", "--dispatcher-heartbeat", "1s");
             new WorkerLoss(figures, size, ours.net(), ours.node(0).host(), ours.id(LOST))
-                    .measure("swarm");
+                    .measure("swarm, heartbeat 1 s");
         }
         try (DockerSwarm docker = DockerSwarm.of(HOSTS - 1)) {
             WorkerLoss loss = new WorkerLoss(figures, size, docker.net(), docker.host(0),
@@ -55,6 +57,7 @@ final class WorkerLoss {
             Lab.pause(NEW_PERIOD);
             loss.measure("Docker, heartbeat 1 s, no delay", "--restart-delay", "0s");
         }
+        return "ms until a lost worker's tasks run elsewhere\n" + figures.table();
     }
 
     private void measure(String variant, String... flags) throws IOException {
@@ -69,7 +72,7 @@ final class WorkerLoss {
                 net.isolate(LOST);
                 Lab.await("all tasks run elsewhere", patience, () -> running(api).stream()
                         .filter(node -> !node.equals(lostNode)).count() == HOSTS);
-                figures.took("worker cut off, on engines: " + variant, begun);
+                figures.took(variant, begun);
                 net.heal(LOST);
                 docker(manager, "service", "rm", "web");
             }

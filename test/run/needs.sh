@@ -18,7 +18,8 @@ gate='git:git dockerd:docker.io /usr/bin/docker:docker.io iptables:iptables nft:
     /usr/lib/python3/dist-packages/docker/__init__.py:python3-docker faketime:faketime
     /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless'
 soak='chromium:chromium qemu-x86_64:qemu-user debootstrap:debootstrap
-    promtool:prometheus /usr/lib/postgresql/*/bin/pgbench:postgresql'
+    promtool:prometheus /usr/lib/postgresql/*/bin/pgbench:postgresql
+    haproxy:haproxy nginx:nginx-light wrk:wrk'
 
 # Sets `missing` to the packages of the list $1 that are not installed.
 find_missing() {
