@@ -32,8 +32,9 @@ import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// The only manager of a swarm, with a log in memory and a clock that the test moves. Each step is
-/// performed as `Round` does it, except that a test may delay the sync.
+/// The only manager of a swarm, with a log in memory and a clock that the test moves. It steps the
+/// manager without a `Round`, so that a test can delay a sync and see what the manager itself holds
+/// back. [TestManager] has the daemon's rounds.
 public final class SingleManager {
     static final NodeId NODE = new NodeId("0000000000000000000000001");
     static final AgentId AGENT = new AgentId(NODE, "boot");

@@ -1,6 +1,7 @@
 package swarm.core.manager;
 
-import java.io.ByteArrayOutputStream;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import sim.Io;
 import sim.SimDisk;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.SwarmEvent;
@@ -20,16 +22,16 @@ import swarm.core.raft.RaftEvent;
 import swarm.core.raft.RaftOutput;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
-import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.View;
 import swarm.io.disk.Seal;
+import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
-import swarm.json.JsonException;
+import swarm.io.transport.SnapshotTransfer;
 import swarm.node.Round;
 
-/// One manager of a test cluster, with the daemon's own `Round` and a log on a simulated disk. It
-/// records the outputs that others could see, and installs snapshots as a daemon does.
+/// One manager of a test cluster, with the daemon's own `Round` and `SnapshotTransfer` on a
+/// simulated disk. It records the outputs that others could see.
 final class TestManager {
     private static final int SEGMENT_BYTES = 1 << 18;
 
@@ -43,7 +45,7 @@ final class TestManager {
     final List<RaftEvent> events = new ArrayList<>();
     /// The messages to managers that were sent while the log had records without a sync.
     final List<Message> sentBeforeSync = new ArrayList<>();
-    /// Whether received snapshots are reported as damaged.
+    /// Whether the snapshots that it receives arrive damaged.
     boolean damagesSnapshots;
     /// The number of received snapshots that were installed or rejected.
     int snapshotsReceived;
@@ -53,9 +55,8 @@ final class TestManager {
     private final Wal wal;
     private final SimDisk disk;
     private final BiConsumer<MemberId, Message> network;
-    private SnapshotMeta snapshot = SnapshotMeta.NONE;
-    private byte[] bytes = new byte[0];
-    private final ByteArrayOutputStream receivedBytes = new ByteArrayOutputStream();
+    private final Snapshots snapshots;
+    private final SnapshotTransfer transfer;
 
     TestManager(NodeId node, MemberId member, RecoveredState found, long now,
             BiConsumer<MemberId, Message> network) {
@@ -73,6 +74,8 @@ final class TestManager {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        snapshots = new Snapshots(disk, seal());
+        transfer = new SnapshotTransfer(snapshots, mailbox::add, network);
         round = new Round(machine, wal, this::perform);
     }
 
@@ -93,7 +96,7 @@ final class TestManager {
 
     /// Returns the newest snapshot.
     SnapshotMeta snapshot() {
-        return snapshot;
+        return Io.call(snapshots::newest).meta();
     }
 
     boolean isDue(long now) {
@@ -116,11 +119,7 @@ final class TestManager {
             case ManagerOutput.FromRaft raft -> perform(raft.output());
             case ManagerOutput.TakeSnapshot cut -> {
                 snapshotsTaken++;
-                snapshot = cut.meta();
-                ByteArrayOutputStream lines = new ByteArrayOutputStream();
-                Snapshot.write(cut.view()).forEach(lines::writeBytes);
-                bytes = lines.toByteArray();
-                mailbox.add(cut.taken());
+                Io.run(() -> transfer.save(cut));
             }
             case ManagerOutput.Answer _, ManagerOutput.ReadView _, ManagerOutput.NotLeader _,
                     ManagerOutput.NoLeader _, ManagerOutput.Applied _, ManagerOutput.RaftView _,
@@ -136,12 +135,13 @@ final class TestManager {
                 }
                 network.accept(send.to(), send.message());
             }
-            case RaftOutput.SendSnapshotChunk chunk -> send(chunk);
+            case RaftOutput.SendSnapshotChunk chunk ->
+                Io.run(() -> transfer.sendPiece(chunk));
             case RaftOutput.StoreSnapshotChunk chunk -> {
-                if (chunk.offset() == 0) {
-                    receivedBytes.reset();
+                if (damagesSnapshots) {
+                    Arrays.fill(chunk.bytes(), (byte) '?');
                 }
-                receivedBytes.writeBytes(chunk.bytes());
+                transfer.storePiece(chunk);
             }
             case RaftOutput.InstallSnapshot install -> install(install.meta());
             case RaftOutput.Event event -> events.add(event.event());
@@ -151,29 +151,13 @@ final class TestManager {
         }
     }
 
-    private void send(RaftOutput.SendSnapshotChunk chunk) {
-        if (chunk.header().meta().index() == snapshot.index()) {
-            int from = (int) chunk.header().offset();
-            int to = Math.min(bytes.length, from + chunk.bytesMax());
-            network.accept(chunk.to(), chunk.header()
-                    .withData(Arrays.copyOfRange(bytes, from, to), to == bytes.length));
-        }
-    }
-
     private void install(SnapshotMeta meta) {
         snapshotsReceived++;
-        if (damagesSnapshots) {
-            mailbox.add(new ManagerInput.Installed(meta, Optional.empty()));
-            return;
-        }
         try {
-            mailbox.add(new ManagerInput.Installed(meta, Optional.of(
-                    Snapshot.read(List.of(receivedBytes.toByteArray())))));
-        } catch (JsonException e) {
-            throw new AssertionError(e);
+            transfer.install(meta);
+        } catch (IOException damaged) {
+            assertTrue(damagesSnapshots, damaged::toString);
         }
-        snapshot = meta;
-        bytes = receivedBytes.toByteArray();
     }
 
     /// Returns the events of the swarm that this manager has reported up to a log index.
