@@ -110,7 +110,7 @@ final class TaskMachine {
         restarts.onAttempts(status.attempts(), now);
         this.boot = new TaskBoot(savedTask.boot());
         this.run = new TaskRun(observed, boot);
-        this.volumes = ContainerPlan.volumes(task, self, Node.Description.EMPTY.platform());
+        this.volumes = new ContainerPlan(task, self, Node.Description.EMPTY.platform()).volumes();
         run.onRestored(task, status);
     }
 
@@ -533,8 +533,9 @@ final class TaskMachine {
             return false;
         }
         try {
-            run.onPlanned(ContainerPlan.of(task, status().run(), self, platform, held));
-            volumes = ContainerPlan.volumes(task, self, platform);
+            ContainerPlan plan = new ContainerPlan(task, self, platform);
+            run.onPlanned(plan.request(status().run(), held));
+            volumes = plan.volumes();
             return false;
         } catch (DependencyStore.UnusableException wrong) {
             return end(wallClock, TaskState.REJECTED, wrong.getMessage(), now);

@@ -48,7 +48,8 @@ class ContainerPlanTest {
             networks.add(new TaskNetwork(TestObjects.network("net" + i, i, internal[i]),
                     List.of("10.0." + i + ".5/24")));
         }
-        return ContainerPlan.of(task.withNetworks(networks), 0, SELF,
-                new Placement.Platform("x86_64", "linux"), new DependencyStore()).network();
+        return new ContainerPlan(task.withNetworks(networks), SELF,
+                new Placement.Platform("x86_64", "linux"))
+                .request(0, new DependencyStore()).network();
     }
 }
