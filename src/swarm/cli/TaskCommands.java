@@ -16,6 +16,7 @@ import swarm.cli.command.HumanFormat;
 import swarm.cli.command.ListFormatter;
 import swarm.cli.command.Rows;
 import swarm.cli.status.SwarmState;
+import swarm.core.model.ImageReference;
 import swarm.json.Json;
 
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,
@@ -126,9 +127,8 @@ final class TaskCommands {
     /// Returns the image without its digest, unless it has no tag.
     static String tagged(Json.Obj spec) {
         String image = spec.obj("ContainerSpec").str("Image");
-        int digest = image.indexOf("@sha256:");
-        return digest > 0 && image.lastIndexOf(':', digest) > image.lastIndexOf('/')
-                ? image.substring(0, digest) : image;
+        ImageReference reference = ImageReference.of(image);
+        return reference.hasTag() ? reference.withoutDigest() : image;
     }
 
     /// Returns the ports that are published in this mode.

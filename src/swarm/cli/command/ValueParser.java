@@ -10,11 +10,12 @@ import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
 
 import java.math.BigDecimal;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
+import swarm.core.model.ImageReference;
+import swarm.core.model.IpAddress;
 import swarm.core.model.Units;
 import swarm.json.Json;
 
@@ -235,16 +236,12 @@ public final class ValueParser {
         return new Json.Str(name.matches("ALL|RESET|CAP_.*") ? name : "CAP_" + name);
     }
 
-    /// Checks an IP address and returns it unchanged. The JDK alone would also accept `127.1`,
-    /// and an interface after `%`.
+    /// Checks an IP address, which may not name an interface after `%`, and returns it unchanged.
     private static Json address(String text) throws CommandException {
-        try {
-            formed(text, "(\\d+\\.){3}\\d+|[^%]*:[^%]*", "an address such as 10.0.0.1");
-            InetAddress.ofLiteral(text);
-            return new Json.Str(text);
-        } catch (IllegalArgumentException noAddress) {
+        if (IpAddress.parse(text).isEmpty() || text.contains("%")) {
             throw CommandException.of("\"" + text + "\" is not an address such as 10.0.0.1");
         }
+        return new Json.Str(text);
     }
 
     /// Parses `name=soft[:hard]`. -1 means unlimited.
@@ -272,9 +269,7 @@ public final class ValueParser {
                     + "whitespace or an invisible character; a command follows the image as "
                     + "separate arguments");
         }
-        boolean bare = !text.isEmpty() && !text.contains("@") && !text.matches("[0-9a-f]{64}")
-                && text.lastIndexOf(':') <= text.lastIndexOf('/');
-        return bare ? text + ":latest" : text;
+        return text.matches("|[0-9a-f]{64}") ? text : ImageReference.withDefaultTag(text);
     }
 
     /// Splits words like a shell, with quotes and backslashes.

@@ -14,6 +14,7 @@ import swarm.cli.command.HumanFormat;
 import swarm.cli.command.ResolvedImage;
 import swarm.cli.command.SealedFiles;
 import swarm.cli.command.SpecPatch;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Network;
 import swarm.core.model.StoredObject;
 import swarm.core.routes.RouteTables;
@@ -149,14 +150,15 @@ public final class Export {
     /// Whether the digest of a service's image is the id of a build on this node. With the
     /// containerd store, an import into Docker cannot tell that from a registry's digest.
     private boolean runsBuild(Json.Obj spec) throws CommandException {
-        String[] image = SpecPatch.at(spec, SpecPatch.IMAGE).asStr().split("@", 2);
-        if (image.length == 1) {
+        ImageReference image = ImageReference.of(SpecPatch.at(spec, SpecPatch.IMAGE).asStr());
+        if (image.digest().isEmpty()) {
             return false;
         }
-        if (!builds.containsKey(image[0])) {
-            builds.put(image[0], ResolvedImage.ofBuild(context, image[0]).digest());
+        String tag = image.withoutDigest();
+        if (!builds.containsKey(tag)) {
+            builds.put(tag, ResolvedImage.ofBuild(context, tag).digest());
         }
-        return image[1].equals(builds.get(image[0]));
+        return image.digest().equals(builds.get(tag));
     }
 
     /// Returns the spec for all tasks after the import. The tasks that have survived a failed

@@ -11,6 +11,7 @@ import swarm.cli.command.ResolvedImage;
 import swarm.cli.command.Rule;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Constraint;
+import swarm.core.model.ImageReference;
 import swarm.http.Headers;
 import swarm.json.Json;
 
@@ -117,22 +118,22 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
             throws CommandException {
         Json.Obj full = inStack(spec) && SpecPatch.at(spec, CONTAINER + "Privileges") == Json.NULL
                 ? SpecPatch.put(spec, CONTAINER + "Privileges", Json.obj()) : spec;
-        String[] parts = image.split("@", 2);
-        if (parts.length == 1) {
+        ImageReference reference = ImageReference.of(image);
+        if (reference.digest().isEmpty()) {
             return full;
         }
         String needs = "Docker does not send images between nodes; each host of service "
                 + spec.str("Name") + " needs ";
         boolean byDigest = finds("/images/", image);
-        boolean byId = finds("/images/", parts[1]);
+        boolean byId = finds("/images/", reference.digest());
         if (built || byId && !byDigest) {
-            warn(needs + parts[0]);
-            return SpecPatch.put(full, SpecPatch.IMAGE, new Json.Str(parts[0]));
+            warn(needs + reference.withoutDigest());
+            return SpecPatch.put(full, SpecPatch.IMAGE, new Json.Str(reference.withoutDigest()));
         }
         // The containerd store finds every image both ways. A registry may be slow: ask it once.
         if (isTrial && byId == byDigest && !finds("/distribution/", image)) {
             warn(needs + image + ", which no registry has shown; if it is a local build, run "
-                    + "`docker service update --image " + parts[0] + " " + spec.str("Name") + "`");
+                    + "`docker service update --image " + reference.withoutDigest() + " " + spec.str("Name") + "`");
         }
         return full;
     }

@@ -3,6 +3,7 @@ package swarm.core.api;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Placement;
 import swarm.core.model.Service;
 import swarm.json.Json;
@@ -59,11 +60,11 @@ public record ImageChoice(Service service, Json.Obj spec) {
 
     /// Returns that image without its digest.
     public String tag() {
-        return recorded().split("@", -1)[0];
+        return ImageReference.of(recorded()).withoutDigest();
     }
 
     public Intent intent() {
-        if (tag().equals(recorded()) || tag().lastIndexOf(':') <= tag().lastIndexOf('/')) {
+        if (!ImageReference.hasDigest(recorded()) || !ImageReference.of(recorded()).hasTag()) {
             return Intent.OTHER;
         }
         if (wanted().equals(recorded())) {

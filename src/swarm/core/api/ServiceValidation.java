@@ -19,6 +19,7 @@ import swarm.core.model.DataWait;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.FileReference;
 import swarm.core.model.HostSettings;
+import swarm.core.model.ImageReference;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Mount;
 import swarm.core.model.NetworkAttachment;

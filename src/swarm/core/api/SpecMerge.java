@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.ImageReference;
 import swarm.core.model.IpAddress;
 import swarm.core.model.ResourceRequirements;
 import swarm.core.model.RestartPolicy;

@@ -220,7 +220,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         SequencedSet<String> all = new LinkedHashSet<>();
         for (String former : formerDigests.split(" ")) {
             // Version 0.5.0 stores the image's name too.
-            all.addLast(former.substring(former.indexOf('@') + 1));
+            all.addLast(ImageReference.digestOrWhole(former));
         }
         previousSpec.ifPresent(previous -> all.addLast(digest(previous)));
         all.addLast(digest(spec));
@@ -239,6 +239,6 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     private static String digest(ServiceSpec spec) {
         String image = spec.taskTemplate().containerSpec().map(ContainerSpec::image).orElse("");
-        return image.contains("@") ? image.substring(image.indexOf('@') + 1) : "";
+        return ImageReference.of(image).digest();
     }
 }

@@ -49,9 +49,7 @@ public record TaskSpec(Optional<ContainerSpec> containerSpec,
 
     /// Returns the image without its tag and digest.
     private String imageName() {
-        String tagged = container().image().split("@")[0];
-        int tag = tagged.indexOf(':', tagged.lastIndexOf('/') + 1);
-        return tag < 0 ? tagged : tagged.substring(0, tag);
+        return ImageReference.of(container().image()).name();
     }
 
     /// Returns the restart policy, with Docker's defaults if none is set.

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Service;
 import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
@@ -71,6 +72,6 @@ public final class BuildKeeper {
 
     private void add(TaskSpec spec) {
         spec.containerSpec().map(ContainerSpec::image)
-                .ifPresent(image -> named.add(image.substring(image.indexOf('@') + 1)));
+                .map(ImageReference::digestOrWhole).ifPresent(named::add);
     }
 }

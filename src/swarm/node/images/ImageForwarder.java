@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ImageChoice;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
@@ -19,7 +20,6 @@ import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.store.View;
-import swarm.io.engine.docker.DockerImages;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
 import swarm.json.Json;
@@ -79,7 +79,7 @@ public final class ImageForwarder {
 
     /// Whether the image is that of a node's task, with the id that a manager has as its digest.
     private boolean isOffered(View view, NodeId asker, String image) {
-        String name = DockerImages.name(image);
+        String name = ImageReference.of(image).withoutDigest();
         return needs(view, asker, name) && new LatestImage(streams, view).candidates(asker, name, 0)
                 .stream().anyMatch(candidate -> image.equals(name + "@" + candidate.id()));
     }
@@ -202,7 +202,7 @@ public final class ImageForwarder {
             List<Node> nodes = others.stream().filter(node ->
                     platform(view, node.id()).equals(platform(view, asker)) == alike).toList();
             groups.add(managers(nodes));
-            groups.add(image.contains("@") ? workers(view, nodes, image) : List.of());
+            groups.add(ImageReference.hasDigest(image) ? workers(view, nodes, image) : List.of());
         }
         return groups;
     }

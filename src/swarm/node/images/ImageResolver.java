@@ -10,6 +10,7 @@ import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ImageChoice;
 import swarm.core.api.Lookup;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Placement;
 import swarm.core.store.View;
 import swarm.io.engine.docker.ImageOrigins;
@@ -108,7 +109,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
         if (own.isPresent()) {
             return origins.built(own.get()) ? ImageChoice.Origin.BUILT : ImageChoice.Origin.PULLED;
         }
-        String digest = recorded.substring(recorded.indexOf('@') + 1);
+        String digest = ImageReference.digestOrWhole(recorded);
         if (origins.rememberedBuilds().contains(digest)) {
             return ImageChoice.Origin.BUILT;
         }

@@ -3,6 +3,7 @@ package swarm.node.images;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import swarm.core.model.ImageReference;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.engine.docker.DockerImages;
 import swarm.io.engine.docker.ImageOrigins;
@@ -54,7 +55,7 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
     /// Pauses before each part, for the reason given at [ImageForwarder#next].
     private void write(String image, String id, Link link) throws IOException {
         link.send(id.getBytes(StandardCharsets.US_ASCII));
-        images.orElseThrow().save(image.contains("@") ? image : id, part -> {
+        images.orElseThrow().save(ImageReference.hasDigest(image) ? image : id, part -> {
             Time.pause(1);
             link.send(part);
         });

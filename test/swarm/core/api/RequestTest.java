@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.ca.UnlockKey;
 import swarm.core.model.Cluster;
+import swarm.core.model.ImageReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;

@@ -1,5 +1,9 @@
 package swarm.io.engine.docker;
 
+import static swarm.core.model.ImageReference.digestOrWhole;
+import static swarm.core.model.ImageReference.hasDigest;
+import static swarm.core.model.ImageReference.withDefaultTag;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -11,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.TaggedImage;
+import swarm.core.model.ImageReference;
 import swarm.http.ClientResponse;
 import swarm.http.HttpClient;
 import swarm.http.Request;
@@ -89,7 +94,7 @@ public final class DockerImages {
     /// Returns the engine's description of an image, found by its name or by its digest.
     EngineResponse find(String image) throws IOException {
         EngineResponse named = api.ask(path(image) + "/json");
-        return named.status() != 404 || !image.contains("@") ? named : withDigest(digest(image));
+        return named.status() != 404 || !hasDigest(image) ? named : withDigest(digestOrWhole(image));
     }
 
     private EngineResponse withDigest(String digest) throws IOException {
@@ -115,10 +120,10 @@ public final class DockerImages {
     /// otherwise its id. Empty if this node cannot supply it.
     public Optional<String> offer(String image) throws IOException {
         Optional<String> id = id(image);
-        if (id.isEmpty() || !image.contains("@")) {
+        if (id.isEmpty() || !hasDigest(image)) {
             return id;
         }
-        return chain(digest(image), id.get()).map(_ -> digest(image));
+        return chain(digestOrWhole(image), id.get()).map(_ -> digestOrWhole(image));
     }
 
     /// Returns the proof that the image with an id has a digest; empty if this node has none.
@@ -137,7 +142,7 @@ public final class DockerImages {
     /// Returns the name that the engine itself has for an image that was found by its id;
     /// the id if its name now belongs to another image.
     Optional<String> localName(String image) throws IOException {
-        return !image.contains("@") ? Optional.empty() : inspect(image).map(found ->
+        return !hasDigest(image) ? Optional.empty() : inspect(image).map(found ->
                 found.arr("RepoTags").stream().map(Json::asStr)
                 .filter(name(image)::equals).findFirst().orElse(found.str("Id")));
     }
@@ -146,13 +151,13 @@ public final class DockerImages {
     /// is the managers' latest image, unless the node's copy is later. Returns empty if no node has
     /// the image.
     Optional<EngineAnswer> receive(String image, Consumer<String> source) throws IOException {
-        boolean exact = image.contains("@") || ID.matcher(image).matches();
+        boolean exact = hasDigest(image) || ID.matcher(image).matches();
         Optional<TaggedImage> latest = exact ? Optional.empty() : nodes.latest(image);
         Optional<EngineAnswer> answer = receive(image, latest, source);
         if (latest.isPresent() && !hasLater(image, latest.get())) {
             Optional<String> id = id(image + "@" + latest.get().id());
             if (id.isPresent()) {
-                received.addTag(ImagePulls.withTag(image), id.get(), latest.get());
+                received.addTag(withDefaultTag(image), id.get(), latest.get());
             }
         }
         return answer;
@@ -198,7 +203,7 @@ public final class DockerImages {
         }
         String id = copy.get().str("Id");
         long createdMs = ImageOrigins.time(copy.get().str("Created")).toEpochMilli();
-        return !offered.replaces(received.tag(ImagePulls.withTag(name), id)
+        return !offered.replaces(received.tag(withDefaultTag(name), id)
                 .orElse(new TaggedImage(id, "", createdMs)));
     }
 
@@ -214,8 +219,8 @@ public final class DockerImages {
     /// Copies an offered image to the sink, as `docker save` writes it. `image` is the offered
     /// digest, or a name with it: the classic store finds a registry's digest only by that.
     public void save(String image, Sink sink) throws IOException {
-        String digest = digest(image);
-        String id = (image.contains("@") ? find(image) : withDigest(digest)).object("Id").str("Id");
+        String digest = digestOrWhole(image);
+        String id = (hasDigest(image) ? find(image) : withDigest(digest)).object("Id").str("Id");
         byte[] chain = chain(digest, id)
                 .orElseThrow(() -> new IOException("the manifest of " + image + " is gone"));
         if (chain.length > 0) {
@@ -235,7 +240,7 @@ public final class DockerImages {
     /// @throws IOException if the parts break off; the engine then ignores them
     public EngineAnswer load(String image, String offered, HttpClient.Parts parts)
             throws IOException {
-        String digest = image.contains("@") ? digest(image) : offered;
+        String digest = hasDigest(image) ? digestOrWhole(image) : offered;
         Optional<String> known = platforms.foreign(digest);
         if (known.isPresent()) {
             return refused(image, known.get());
@@ -261,7 +266,7 @@ public final class DockerImages {
             keep(name(image), new ReceivedImages.Entry(digest, loaded.group(1)), archive.chain());
             return new EngineAnswer.Done();
         }
-        if (image.contains("@")) {
+        if (hasDigest(image)) {
             // The containerd store keeps an image that it cannot unpack, and a task would find it.
             api.call(TRANSFER, "DELETE", path(digest));
         }
@@ -291,13 +296,8 @@ public final class DockerImages {
         }
     }
 
-    /// Returns the image without its digest.
-    public static String name(String image) {
-        return image.substring(0, (image + "@").indexOf('@'));
-    }
-
-    private static String digest(String image) {
-        return image.substring(image.indexOf('@') + 1);
+    private static String name(String image) {
+        return ImageReference.of(image).withoutDigest();
     }
 
     static String path(String image) {

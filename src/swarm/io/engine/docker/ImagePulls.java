@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.ImageReference;
 import swarm.http.ClientResponse;
 import swarm.http.Headers;
 import swarm.http.Request;
@@ -60,7 +61,7 @@ final class ImagePulls {
     EngineAnswer ensure(EngineCall.EnsureImage wanted) throws IOException {
         EngineResponse found = images.find(wanted.image());
         return switch (found.status()) {
-            case 200 -> wanted.image().contains("@")
+            case 200 -> ImageReference.hasDigest(wanted.image())
                     || found.object("Id").str("Id").endsWith(wanted.image())
                     ? new EngineAnswer.Done() : pull(wanted, true);
             case 404 -> pull(wanted, false);
@@ -83,7 +84,7 @@ final class ImagePulls {
         }
         synchronized (this) {
             pulls.remove(key, pull);
-            if (answer instanceof EngineAnswer.Done && !wanted.image().contains("@")) {
+            if (answer instanceof EngineAnswer.Done && !ImageReference.hasDigest(wanted.image())) {
                 remember(wanted.version());
             }
         }
@@ -138,7 +139,7 @@ final class ImagePulls {
 
         String progress() {
             if (!source.isEmpty()) {
-                return "image " + DockerImages.name(wanted.image()) + ": receiving from " + source;
+                return "image " + ImageReference.of(wanted.image()).withoutDigest() + ": receiving from " + source;
             }
             long silentMs = Time.now() - heardAt;
             return "still pulling" + (silentMs < SILENT_MS ? "" : ", silent for "
@@ -191,7 +192,7 @@ final class ImagePulls {
 
         private EngineAnswer fetch(Timeouts timeouts) throws IOException {
             Headers headers = ImageOrigins.credentials(wanted.registryAuth());
-            String target = "/images/create?fromImage=" + Request.escaped(withTag(wanted.image()));
+            String target = "/images/create?fromImage=" + Request.escaped(ImageReference.withDefaultTag(wanted.image()));
             try (ClientResponse call = api.send(timeouts, "POST", target, headers, new byte[0])) {
                 if (call.status() != 200) {
                     return refused(EngineResponse.by(call).message());
@@ -206,16 +207,9 @@ final class ImagePulls {
         private EngineAnswer refused(String why) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
                     "No such image: " + wanted.image() + " (" + why.replace('\n', ' ') + ")"
-                            + (wanted.image().contains("@")
+                            + (ImageReference.hasDigest(wanted.image())
                                     ? "; no other node can supply it with proof of its digest"
                                     : ""));
         }
-    }
-
-    /// Adds the tag `latest` if there is no tag or digest. Otherwise the
-    /// engine would pull every tag.
-    static String withTag(String image) {
-        String last = image.substring(image.lastIndexOf('/') + 1);
-        return last.contains(":") || last.contains("@") ? image : image + ":latest";
     }
 }
