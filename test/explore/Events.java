@@ -10,13 +10,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Facts.NodeState;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Policy;
 import swarm.core.planner.Policy.Data;
-import swarm.core.planner.StoredSlot;
+import swarm.core.planner.SlotPlan;
 import swarm.core.planner.Turn;
 
 /// Lists all that can happen to a slot. Any possible event may be the next, so reports come late,
@@ -108,17 +108,17 @@ final class Events {
         return w.slot.hasTurn() && fits(w.slot.onTurn(new Turn.None()), w);
     }
 
-    private static boolean fits(StoredSlot slot, World w) {
+    private static boolean fits(SlotPlan slot, World w) {
         return w.nodes().stream().anyMatch(node -> takes(node, slot, w));
     }
 
-    private static boolean takes(NodeId node, StoredSlot slot, World w) {
+    private static boolean takes(NodeId node, SlotPlan slot, World w) {
         return w.state(node) == NodeState.UP && w.planner(slot).mayRunOn(node);
     }
 
     private void timers() {
         add(Kind.TIME, "the restart delay ends",
-                w -> w.ledger.delayed || w.slot.phase() == Roles.Phase.DELAYED, w -> {
+                w -> w.ledger.delayed || w.slot.phase() == SlotRoles.Phase.DELAYED, w -> {
                     w.slot = w.slot.onDelayOver();
                     w.ledger.delayed = false;
                 });

@@ -7,14 +7,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.planner.Action.Wait;
 import swarm.core.planner.Facts.NodeState;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Home;
 import swarm.core.planner.Policy;
 import swarm.core.planner.Policy.Data;
-import swarm.core.planner.StoredSlot;
+import swarm.core.planner.SlotPlan;
 import swarm.core.planner.Turn;
 
 /// The promises of the manual, checked whenever a program starts or is shut down, and at rest.
@@ -233,14 +233,14 @@ final class Promises {
     }
 
     /// Handles the slot that the leader is about to store.
-    void onStored(StoredSlot next, boolean promoted) {
+    void onStored(SlotPlan next, boolean promoted) {
         NodeId home = next.home().map(Home::node).orElse(null);
         if (home != null && !home.equals(world.home())) {
             onNewHome(home);
         }
         boolean retried = candidate.stage().endedByItself() && !promoted
                 && next.candidate().isPresent() && !next.candidate().equals(world.slot.candidate());
-        boolean shownAsFailed = next.phase() == Roles.Phase.GIVEN_UP;
+        boolean shownAsFailed = next.phase() == SlotRoles.Phase.GIVEN_UP;
         check(!hasSucceeded(current) || !shownAsFailed, "finished work is shown as failed");
         check(!retried || current.exists(), "a rejected task escapes the restart policy");
         if (retried || promoted && candidate.is(Stage.REJECTED)) {

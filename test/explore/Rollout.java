@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
@@ -138,7 +138,7 @@ final class Rollout {
     }
 
     private List<Object> key(SlotState slot) {
-        Roles roles = slot.roles();
+        SlotRoles roles = slot.roles();
         List<Object> parts = new ArrayList<>(List.of(slot.isOutdated(), roles.own().unproved(),
                 roles.restarts().phase(), slot.fit(), slot.record().home(), slot.hasYielded(),
                 roles.progress().map(progress -> progress.stage()), slot.failure().isPresent()));

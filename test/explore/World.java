@@ -18,8 +18,8 @@ import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Home;
 import swarm.core.planner.Planner;
 import swarm.core.planner.Policy;
-import swarm.core.planner.StoredSlot;
-import swarm.core.planner.StoredSlot.Candidate;
+import swarm.core.planner.SlotPlan;
+import swarm.core.planner.SlotPlan.Candidate;
 import swarm.core.planner.Transition;
 
 /// One slot with its nodes and containers. An [Event] changes a copy; the fields hold values.
@@ -38,7 +38,7 @@ final class World {
 
     final Setup setup;
     final Ledger ledger;
-    StoredSlot slot;
+    SlotPlan slot;
     Policy own;
     Policy other;
     Container current = Container.NONE;
@@ -57,7 +57,7 @@ final class World {
     World(Setup setup) {
         this.setup = setup;
         ledger = new Ledger();
-        slot = StoredSlot.empty(OWN);
+        slot = SlotPlan.empty(OWN);
         own = setup.first();
         other = setup.second();
         leftovers = nodes().stream().map(_ -> Stage.ABSENT).toList();
@@ -131,7 +131,7 @@ final class World {
 
     /// Counts restarts of an agent, or with a negative number attempts that leave their window.
     void addAttempts(long count) {
-        slot = new StoredSlot(slot.version(), slot.turn(), slot.current(), slot.candidate(),
+        slot = new SlotPlan(slot.version(), slot.turn(), slot.current(), slot.candidate(),
                 slot.phase(), slot.attempts() + count, slot.home());
     }
 
@@ -139,11 +139,11 @@ final class World {
         return planner(slot).decide();
     }
 
-    Planner planner(StoredSlot stored) {
+    Planner planner(SlotPlan stored) {
         return new Planner(stored, facts(stored));
     }
 
-    private Facts facts(StoredSlot stored) {
+    private Facts facts(SlotPlan stored) {
         Map<NodeId, NodeState> nodes = new TreeMap<>();
         nodes().forEach(node -> nodes.put(node, state(node)));
         List<Facts.Task> stopping = new ArrayList<>();
@@ -164,7 +164,7 @@ final class World {
     /// Takes the planner's next step, as the leader would. A start has the given result.
     void step(Program result) {
         Step step = (Step) action();
-        StoredSlot next = new Transition(facts(slot), () -> CREATED).apply(slot, step);
+        SlotPlan next = new Transition(facts(slot), () -> CREATED).apply(slot, step);
         Promises promises = new Promises(this);
         if (step == Step.START) {
             promises.onStart(result);
@@ -212,7 +212,7 @@ final class World {
         }
     }
 
-    private Container task(TaskId id, StoredSlot next) {
+    private Container task(TaskId id, SlotPlan next) {
         if (id == null) {
             return Container.NONE;
         }
@@ -226,12 +226,12 @@ final class World {
         return id.equals(CURRENT) ? current : candidate;
     }
 
-    private StoredSlot renamed(StoredSlot next) {
+    private SlotPlan renamed(SlotPlan next) {
         Optional<Home> home = next.home();
         if (next.current().isPresent() && home.flatMap(Home::claimant).equals(next.current())) {
             home = Optional.of(home.orElseThrow().withClaimant(Optional.of(CURRENT)));
         }
-        return new StoredSlot(OWN, next.turn(), next.current().map(_ -> CURRENT),
+        return new SlotPlan(OWN, next.turn(), next.current().map(_ -> CURRENT),
                 next.candidate().map(task -> new Candidate(CANDIDATE, task.version())),
                 next.phase(), next.attempts(), home);
     }

@@ -133,7 +133,8 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
         // The containerd store finds every image both ways. A registry may be slow: ask it once.
         if (isTrial && byId == byDigest && !finds("/distribution/", image)) {
             warn(needs + image + ", which no registry has shown; if it is a local build, run "
-                    + "`docker service update --image " + reference.withoutDigest() + " " + spec.str("Name") + "`");
+                    + "`docker service update --image " + reference.withoutDigest() + " "
+                    + spec.str("Name") + "`");
         }
         return full;
     }

@@ -2,9 +2,9 @@ package swarm.core.api;
 
 import java.util.Optional;
 import swarm.core.model.Node;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.NewTask;
@@ -44,7 +44,7 @@ final class ShownTask {
     private static boolean isHeldBack(SlotState slot) {
         SlotFacts facts = SlotFacts.untimed(slot);
         boolean keepsVersion = facts.next().specVersion().equals(slot.roles().own().version());
-        if (keepsVersion && slot.roles().restarts().phase() == Roles.Phase.DELAYED) {
+        if (keepsVersion && slot.roles().restarts().phase() == SlotRoles.Phase.DELAYED) {
             return true;
         }
         if (slot.current().isPresent()) {

@@ -14,10 +14,10 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
@@ -112,7 +112,8 @@ final class TaskSummary {
     private static long doneSlots(Service service, List<Task> tasks, View view) {
         return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
                 .distinct().map(slot -> SlotState.of(service, slot, view))
-                .filter(slot -> slot.roles().restarts().phase() == Roles.Phase.COMPLETED).count();
+                .filter(slot -> slot.roles().restarts().phase() == SlotRoles.Phase.COMPLETED)
+                .count();
     }
 
     private static boolean isDone(Task task) {

@@ -5,10 +5,10 @@ import java.util.Optional;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
-import swarm.core.model.Roles;
-import swarm.core.model.Roles.Phase;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
+import swarm.core.model.SlotRoles.Phase;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
@@ -21,18 +21,18 @@ import swarm.core.store.View;
 record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View view) {
     private static final long NANOS_PER_MS = 1_000_000;
 
-    Roles roles() {
+    SlotRoles roles() {
         List<Task> wanted = tasks.stream().filter(this::mayHaveRole).toList();
         Optional<Task> current = current(wanted);
         Optional<Task> candidate = wanted.reversed().stream().findFirst()
                 .filter(newest -> !current.equals(Optional.of(newest)));
         Task last = current.orElseGet(() -> lastWithoutCurrent(candidate));
-        Roles.OwnSpec own = current.isPresent() || last.shouldStop() ? Roles.OwnSpec.of(last)
-                : Roles.OwnSpec.of(last.specVersion());
+        SlotRoles.OwnSpec own = current.isPresent() || last.shouldStop()
+                ? SlotRoles.OwnSpec.of(last) : SlotRoles.OwnSpec.of(last.specVersion());
         Optional<UpdateProgress> progress = stage(last, current.isPresent())
                 .map(stage -> new UpdateProgress(service.specVersion(), stage, Optional.empty()));
-        return new Roles(service.id(), own, current.map(Task::id),
-                candidate.map(Roles.Candidate::of), restarts(last, candidate), home(current),
+        return new SlotRoles(service.id(), own, current.map(Task::id),
+                candidate.map(SlotRoles.Candidate::of), restarts(last, candidate), home(current),
                 progress);
     }
 
@@ -83,11 +83,11 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
     }
 
     /// An attempt counts once its task has a successor.
-    private Roles.Restarts restarts(Task last, Optional<Task> candidate) {
+    private SlotRoles.Restarts restarts(Task last, Optional<Task> candidate) {
         RestartPolicy policy = last.spec().restart();
         long ends = ends(last);
         if (last.shouldStop() && tasks.getLast().shouldStop()) {
-            return new Roles.Restarts(phaseAfter(last, ends), ends, 0, 0, 0);
+            return new SlotRoles.Restarts(phaseAfter(last, ends), ends, 0, 0, 0);
         }
         boolean delayed = candidate.isPresent() && last.shouldStop() && last.endedByItself();
         long waitedMs = 0;
@@ -96,7 +96,7 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
             delayed = candidate.isPresent() && leftMs > 0;
             waitedMs = delayed ? Math.max(0, policy.delayNs() / NANOS_PER_MS - leftMs) : 0;
         }
-        return new Roles.Restarts(delayed ? Phase.DELAYED : Phase.OPEN, ends, 0, waitedMs, 0);
+        return new SlotRoles.Restarts(delayed ? Phase.DELAYED : Phase.OPEN, ends, 0, waitedMs, 0);
     }
 
     /// Returns how many former tasks of a version have ended by themselves, if that is limited.
@@ -127,13 +127,13 @@ record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View v
     }
 
     /// A task is away from its home because the operator has moved the slot, or the wait was over.
-    private Roles.HomeState home(Optional<Task> current) {
+    private SlotRoles.HomeState home(Optional<Task> current) {
         Optional<NodeId> beforeUpdate = record.move().flatMap(SlotRecord.Move::node);
         boolean moved = current.filter(task -> isAway(task) && !record.isOnProbation(task))
                 .isPresent();
         boolean left = !moved && tasks.getLast().wanted() && isAway(tasks.getLast());
-        return new Roles.HomeState(moved, Optional.empty(), beforeUpdate,
-                left ? Roles.HomeWait.UNAVAILABLE : Roles.HomeWait.NOT_OVER);
+        return new SlotRoles.HomeState(moved, Optional.empty(), beforeUpdate,
+                left ? SlotRoles.HomeWait.UNAVAILABLE : SlotRoles.HomeWait.NOT_OVER);
     }
 
     private boolean isAway(Task task) {

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import swarm.core.model.Roles;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -92,7 +92,7 @@ public final class Migration implements ControlLoop {
 
     private static List<Change> convert(Slot place, View view) {
         SlotState old = SlotState.of(view.service(place.service()).orElseThrow(), place, view);
-        Roles roles = new DerivedRoles(old.service(), old.tasks(), old.record(), view).roles();
+        SlotRoles roles = new DerivedRoles(old.service(), old.tasks(), old.record(), view).roles();
         SlotState slot = old.withRoles(roles).withRecord(old.record().withoutOldRestarts());
         List<Change> changes = new ArrayList<>(slot.save().stream().toList());
         for (Task task : slot.withoutRole()) {

@@ -2,8 +2,11 @@ package swarm.core.model;
 
 import java.util.Optional;
 
-/// The place where a service runs one task at a time: a numbered slot or, for global services, a
-/// node. The replacement of a task is a new task in the same slot.
+/// Identifies the place where a service runs one task at a time. The replacement of a task is a new
+/// task in the same slot. (swarmkit's `SlotTuple`)
+///
+/// - `slot`: counts from 1; 0 in a global service.
+/// - `node`: present only in a global service.
 public record Slot(ServiceId service, long slot, Optional<NodeId> node)
         implements Comparable<Slot> {
     public static Slot numbered(ServiceId service, long slot) {

@@ -26,7 +26,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         NodeId node, String hostname, List<String> sources,
         Optional<Move> move, @Since(5) Optional<Holder> holder,
         @Since(5) Optional<Restarts> restarts, @Since(5) Optional<Transfer> transfer,
-        @Since(6) Optional<Roles> roles) implements StoredObject {
+        @Since(6) Optional<SlotRoles> roles) implements StoredObject {
     private static final NodeId NO_HOME = new NodeId("");
 
     /// The node that a slot has left, its data there, and the spec version and `ForceUpdate` of the
@@ -78,7 +78,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     /// Returns the stored roles, unless they are those of an earlier service with the same name.
-    public Optional<Roles> rolesIn(ServiceId present) {
+    public Optional<SlotRoles> rolesIn(ServiceId present) {
         return roles.filter(stored -> stored.service().equals(present));
     }
 
@@ -100,7 +100,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
                 node.description().hostname(), sources, move, holder, restarts, transfer, roles);
     }
 
-    public SlotRecord withRoles(Optional<Roles> roles) {
+    public SlotRecord withRoles(Optional<SlotRoles> roles) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
                 holder, restarts, transfer, roles);
     }

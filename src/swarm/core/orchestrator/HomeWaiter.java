@@ -3,8 +3,8 @@ package swarm.core.orchestrator;
 import java.util.Optional;
 import swarm.core.model.DataWait;
 import swarm.core.model.Node;
-import swarm.core.model.Roles;
-import swarm.core.model.Roles.HomeWait;
+import swarm.core.model.SlotRoles;
+import swarm.core.model.SlotRoles.HomeWait;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.UpdateProgress;
@@ -59,7 +59,7 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
 
     /// An update that does not fit the home is no reason to leave it.
     private boolean failsTask() {
-        boolean refused = slot.lacksNode() && slot.fit() == Roles.Fit.UNKNOWN;
+        boolean refused = slot.lacksNode() && slot.fit() == SlotRoles.Fit.UNKNOWN;
         return refused || unstartable().isPresent();
     }
 

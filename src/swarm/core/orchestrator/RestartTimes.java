@@ -2,7 +2,7 @@ package swarm.core.orchestrator;
 
 import java.util.Optional;
 import swarm.core.model.RestartPolicy;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotTimers;
@@ -22,28 +22,28 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
     private static final long SOON_MS = 60_000;
 
     SlotState apply(SlotState slot) {
-        Roles.Restarts restarts = withAgentRestarts(slot);
+        SlotRoles.Restarts restarts = withAgentRestarts(slot);
         if (restarts.attempts() > 0 && !slot.finished()) {
             restarts = afterWindow(restarts, slot);
         }
-        if (restarts.phase() == Roles.Phase.DELAYED) {
+        if (restarts.phase() == SlotRoles.Phase.DELAYED) {
             restarts = afterDelay(restarts, slot);
         }
         return slot.withRoles(slot.roles().withRestarts(restarts));
     }
 
-    private static Roles.Restarts withAgentRestarts(SlotState slot) {
-        Roles.Restarts restarts = slot.roles().restarts();
+    private static SlotRoles.Restarts withAgentRestarts(SlotState slot) {
+        SlotRoles.Restarts restarts = slot.roles().restarts();
         long reported = slot.current().map(task -> task.status().attempts()).orElse(0L);
         long added = reported - restarts.counted();
         if (added <= 0) {
             return restarts;
         }
-        return new Roles.Restarts(restarts.phase(), restarts.attempts() + added, restarts.expired(),
-                restarts.waitedMs(), reported);
+        return new SlotRoles.Restarts(restarts.phase(), restarts.attempts() + added,
+                restarts.expired(), restarts.waitedMs(), reported);
     }
 
-    private Roles.Restarts afterWindow(Roles.Restarts restarts, SlotState slot) {
+    private SlotRoles.Restarts afterWindow(SlotRoles.Restarts restarts, SlotState slot) {
         long windowMs = slot.ownTask().spec().restart().windowNs() / NANOS_PER_MS;
         long expired = 0;
         for (long i = 0; i < restarts.attempts() && windowMs > 0; i++) {
@@ -51,11 +51,11 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
                 expired++;
             }
         }
-        return new Roles.Restarts(restarts.phase(), restarts.attempts() - expired,
+        return new SlotRoles.Restarts(restarts.phase(), restarts.attempts() - expired,
                 restarts.expired() + expired, restarts.waitedMs(), restarts.counted());
     }
 
-    private Roles.Restarts afterDelay(Roles.Restarts restarts, SlotState slot) {
+    private SlotRoles.Restarts afterDelay(SlotRoles.Restarts restarts, SlotState slot) {
         RestartPolicy policy = slot.ownTask().spec().restart();
         long delayMs = Math.max(0, policy.delayNs() / NANOS_PER_MS);
         long leftMs = delayMs - restarts.waitedMs();
@@ -72,11 +72,11 @@ record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
             return restarts;
         }
         if (stepMs < leftMs) {
-            return new Roles.Restarts(Roles.Phase.DELAYED, restarts.attempts(), restarts.expired(),
-                    restarts.waitedMs() + stepMs, restarts.counted());
+            return new SlotRoles.Restarts(SlotRoles.Phase.DELAYED, restarts.attempts(),
+                    restarts.expired(), restarts.waitedMs() + stepMs, restarts.counted());
         }
-        return new Roles.Restarts(Roles.Phase.OPEN, restarts.attempts(), restarts.expired(), 0,
-                restarts.counted());
+        return new SlotRoles.Restarts(SlotRoles.Phase.OPEN, restarts.attempts(), restarts.expired(),
+                0, restarts.counted());
     }
 
     private static boolean failsOften(SlotState slot, long delayMs) {

@@ -16,8 +16,9 @@ import swarm.core.slots.SlotTimers;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 
-/// Checks slots: it stores in each what time has brought, and then lets the planner act. It keeps
-/// their timers, and tells when one of them must be checked again.
+/// Checks slots. The planner has no clock, so each check first turns the waits that have ended into
+/// facts of the slot, such as the end of a restart delay. Then it lets the planner act. This class
+/// keeps the slots' timers, and tells when a slot must be checked again.
 final class SlotChecker {
     private record Due(long atMs, Slot slot) { }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.StoredObject;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -56,14 +56,18 @@ public final class SlotReaper implements ControlLoop {
             Optional<SlotRecord> next = view.slotRecordTable().after(scans.remove(prefix)).stream()
                     .findFirst().filter(record -> record.key().startsWith(prefix));
             next.ifPresent(record -> scans.put(prefix, record.key()));
-            next.filter(record -> view.service(record.service()).isEmpty()
-                            && record.roles().map(Roles::service).flatMap(view::service).isEmpty())
+            next.filter(record -> hasNoService(record, view))
                     .flatMap(record -> disown(record,
                             prefix.isEmpty() ? record.version().index() : view.index()))
                     .ifPresent(gone::add);
         }
         return gone.stream().flatMap(key -> view.slotRecord(key).stream())
                 .map(record -> Transaction.of(Change.Delete.of(record))).toList();
+    }
+
+    private static boolean hasNoService(SlotRecord record, View view) {
+        return view.service(record.service()).isEmpty()
+                && record.roles().map(SlotRoles::service).flatMap(view::service).isEmpty();
     }
 
     /// Takes a record whose service was removed, and returns the key of a record to delete.

@@ -1,7 +1,7 @@
 package swarm.core.orchestrator;
 
 import java.util.Optional;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateProgress;
@@ -37,7 +37,8 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
     /// only waits for the end of the task that its turn has stopped.
     static SlotState yieldTurn(SlotState slot) {
         boolean hasTurn = slot.roles().isAt(Stage.TURN) && slot.record().transfer().isEmpty();
-        if (!hasTurn || slot.isServed() || !slot.lacksNode() || slot.fit() == Roles.Fit.BLOCKED) {
+        boolean needsOldTasksRoom = slot.fit() == SlotRoles.Fit.BLOCKED;
+        if (!hasTurn || slot.isServed() || !slot.lacksNode() || needsOldTasksRoom) {
             return slot;
         }
         return slot.withRoles(

@@ -1,6 +1,6 @@
 package swarm.core.orchestrator;
 
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.SlotState;
@@ -23,7 +23,7 @@ final class VersionProof {
             return slot;
         }
         Task task = slot.current().get();
-        Roles.OwnSpec own = slot.roles().own();
+        SlotRoles.OwnSpec own = slot.roles().own();
         String young = "young " + task.id();
         if (!own.unproved() && !timers.ran(young)) {
             return slot;

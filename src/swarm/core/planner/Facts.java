@@ -7,7 +7,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
 import swarm.core.model.Version;
 
-/// The leader's knowledge about a slot, besides the [StoredSlot]. Elapsed time is given as a fact.
+/// The leader's knowledge about a slot, besides the [SlotPlan]. Elapsed time is given as a fact.
 ///
 /// - `own`, `next`: the policies of the slot's version and of its next version.
 /// - `release`: the service's version, if the slot has another. Empty for a job.

@@ -3,7 +3,7 @@ package swarm.core.planner;
 import java.util.Optional;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Action.Wait;
@@ -41,7 +41,7 @@ public final class Planner {
     /// Why the slot needs another task.
     private enum Reason { NONE, EMPTY, LOST, DRAIN, MISPLACED, TURN }
 
-    private final StoredSlot slot;
+    private final SlotPlan slot;
     private final Facts facts;
     private final Facts.Service service;
     private final Policy own;
@@ -50,7 +50,7 @@ public final class Planner {
     private final Task candidate;
     private final Task former;
 
-    public Planner(StoredSlot slot, Facts facts) {
+    public Planner(SlotPlan slot, Facts facts) {
         this.slot = slot;
         this.facts = facts;
         this.service = facts.service();
@@ -112,7 +112,7 @@ public final class Planner {
             return Optional.empty();
         }
         Release release = facts.release().get();
-        boolean stoppedForTurn = slot.phase() == Roles.Phase.SUPERSEDED;
+        boolean stoppedForTurn = slot.phase() == SlotRoles.Phase.SUPERSEDED;
         if (release.keepsTask() && !stoppedForTurn && !rollbackLeadsAway(release)) {
             return Optional.of(Step.RENUMBER);
         }
@@ -164,7 +164,7 @@ public final class Planner {
 
     /// A result may arrive after the order to stop. It still counts if no successor has started.
     private boolean formerEndedBeforeItsStop() {
-        if (slot.phase() == Roles.Phase.COMPLETED || slot.phase() == Roles.Phase.GIVEN_UP) {
+        if (slot.phase() == SlotRoles.Phase.COMPLETED || slot.phase() == SlotRoles.Phase.GIVEN_UP) {
             return false;
         }
         return hasDoneTheWork(former, own) || former.is(Stage.FAILED) && own.runsOnce();
@@ -352,7 +352,7 @@ public final class Planner {
     }
 
     private boolean isDelayed() {
-        return slot.phase() == Roles.Phase.DELAYED && !slot.changesVersion();
+        return slot.phase() == SlotRoles.Phase.DELAYED && !slot.changesVersion();
     }
 
     // From the current task to the candidate

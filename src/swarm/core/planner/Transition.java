@@ -3,15 +3,15 @@ package swarm.core.planner;
 import java.util.Optional;
 import java.util.function.Supplier;
 import swarm.core.model.NodeId;
-import swarm.core.model.Roles.Phase;
+import swarm.core.model.SlotRoles.Phase;
 import swarm.core.model.TaskId;
 import swarm.core.model.Version;
-import swarm.core.planner.StoredSlot.Candidate;
+import swarm.core.planner.SlotPlan.Candidate;
 
 /// Applies a step of the [Planner] to a slot, under the facts from which it was decided. `newId`
 /// names the task that a step creates.
 public record Transition(Facts facts, Supplier<TaskId> newId) {
-    public StoredSlot apply(StoredSlot slot, Action.Step step) {
+    public SlotPlan apply(SlotPlan slot, Action.Step step) {
         return switch (step) {
             case CREATE -> create(slot);
             case START -> start(slot);
@@ -36,20 +36,20 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         };
     }
 
-    private StoredSlot create(StoredSlot slot) {
+    private SlotPlan create(SlotPlan slot) {
         return withCandidate(slot, newId.get());
     }
 
-    private static StoredSlot withCandidate(StoredSlot slot, TaskId id) {
+    private static SlotPlan withCandidate(SlotPlan slot, TaskId id) {
         return slot.withRoles(slot.current(), Optional.of(new Candidate(id, slot.nextVersion())));
     }
 
-    private StoredSlot start(StoredSlot slot) {
-        StoredSlot started = facts.next().hasHome() ? with(slot, homeAfterStart(slot)) : slot;
+    private SlotPlan start(SlotPlan slot) {
+        SlotPlan started = facts.next().hasHome() ? with(slot, homeAfterStart(slot)) : slot;
         return slot.current().isEmpty() ? promote(started) : started;
     }
 
-    private Home homeAfterStart(StoredSlot slot) {
+    private Home homeAfterStart(SlotPlan slot) {
         NodeId node = facts.candidate().node();
         if (slot.home().isEmpty()) {
             return Home.at(node).withClaimant(slot.candidate().map(Candidate::id));
@@ -57,30 +57,30 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         return home(slot).afterVisit(node);
     }
 
-    private StoredSlot promote(StoredSlot slot) {
+    private SlotPlan promote(SlotPlan slot) {
         Candidate candidate = slot.candidate().orElseThrow();
-        StoredSlot vacant = stop(slot).withPhase(Phase.OPEN);
+        SlotPlan vacant = stop(slot).withPhase(Phase.OPEN);
         vacant = vacant.withHome(vacant.home().map(home -> home.withMoved(false)));
-        StoredSlot filled = vacant.withRoles(Optional.of(candidate.id()), Optional.empty());
+        SlotPlan filled = vacant.withRoles(Optional.of(candidate.id()), Optional.empty());
         return candidate.version().equals(slot.nextVersion()) ? endTurn(filled) : filled;
     }
 
     /// Each version has its own attempts.
-    private StoredSlot endTurn(StoredSlot slot) {
+    private SlotPlan endTurn(SlotPlan slot) {
         if (!slot.changesVersion()) {
             return slot.onTurn(new Turn.None());
         }
         return takeVersion(slot, slot.nextVersion(), facts.next()).withAttempts(0);
     }
 
-    private StoredSlot takeRelease(StoredSlot slot) {
+    private SlotPlan takeRelease(SlotPlan slot) {
         Facts.Release release = facts.release().orElseThrow();
         return takeVersion(slot, release.version(), release.policy());
     }
 
     /// Each version makes the move of the version before it final.
-    private StoredSlot takeVersion(StoredSlot slot, Version version, Policy policy) {
-        StoredSlot updated = slot.onTurn(new Turn.None()).withVersion(version);
+    private SlotPlan takeVersion(SlotPlan slot, Version version, Policy policy) {
+        SlotPlan updated = slot.onTurn(new Turn.None()).withVersion(version);
         if (slot.home().isEmpty()) {
             return updated;
         }
@@ -90,42 +90,42 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         return with(updated, home(slot).withBeforeUpdate(former));
     }
 
-    private StoredSlot countAttempt(StoredSlot slot) {
+    private SlotPlan countAttempt(SlotPlan slot) {
         return facts.own().limitsAttempts() ? slot.withAttempts(slot.attempts() + 1) : slot;
     }
 
-    private StoredSlot stop(StoredSlot slot) {
+    private SlotPlan stop(SlotPlan slot) {
         if (slot.current().isEmpty()) {
             return slot;
         }
-        StoredSlot rest = slot.withRoles(Optional.empty(), slot.candidate());
+        SlotPlan rest = slot.withRoles(Optional.empty(), slot.candidate());
         return endClaim(rest, slot.current().orElseThrow());
     }
 
     /// Beside a current task, a restart delay is the candidate's, and ends with it.
-    private StoredSlot drop(StoredSlot slot) {
+    private SlotPlan drop(SlotPlan slot) {
         if (slot.candidate().isEmpty()) {
             return slot;
         }
-        StoredSlot rest = slot.withRoles(slot.current(), Optional.empty());
-        StoredSlot dropped = endClaim(rest, slot.candidate().orElseThrow().id());
+        SlotPlan rest = slot.withRoles(slot.current(), Optional.empty());
+        SlotPlan dropped = endClaim(rest, slot.candidate().orElseThrow().id());
         return slot.current().isPresent() ? dropped.onDelayOver() : dropped;
     }
 
-    private static StoredSlot endClaim(StoredSlot slot, TaskId id) {
+    private static SlotPlan endClaim(SlotPlan slot, TaskId id) {
         boolean claims = slot.home().isPresent() && home(slot).claimant().equals(Optional.of(id));
         return claims ? with(slot, home(slot).withClaimant(Optional.empty())) : slot;
     }
 
-    private static StoredSlot settle(StoredSlot slot, NodeId node) {
+    private static SlotPlan settle(SlotPlan slot, NodeId node) {
         return with(slot, slot.home().isEmpty() ? Home.at(node) : home(slot).leftFor(node));
     }
 
-    private static StoredSlot with(StoredSlot slot, Home home) {
+    private static SlotPlan with(SlotPlan slot, Home home) {
         return slot.withHome(Optional.of(home));
     }
 
-    private static Home home(StoredSlot slot) {
+    private static Home home(SlotPlan slot) {
         return slot.home().orElseThrow();
     }
 }

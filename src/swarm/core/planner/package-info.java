@@ -1,7 +1,7 @@
 /// The decisions about one slot, of a service of any mode.
 ///
 /// The caller collects the [Facts], asks the [Planner] for an [Action], and stores the
-/// [StoredSlot] that the [Transition] returns. It repeats this until the action is a wait.
+/// [SlotPlan] that the [Transition] returns. It repeats this until the action is a wait.
 ///
 /// Leaves to others: the choice among nodes (the scheduler), the order of slots (the updater and
 /// the rebalancer), the number of slots, and all timers.

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import swarm.core.model.NodeId;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.store.View;
@@ -55,7 +55,7 @@ final class Deadlocks {
             List<Replacement> fitting = fitting(group, batch.view);
             old.forEach(task -> nodeOf(task).add(task));
             if (fitting.size() == group.size()) {
-                group.forEach(next -> next.slot().withFit(Roles.Fit.BLOCKED).save()
+                group.forEach(next -> next.slot().withFit(SlotRoles.Fit.BLOCKED).save()
                         .ifPresent(batch.changes::add));
                 return;
             }

@@ -8,16 +8,16 @@ import java.util.TreeMap;
 import swarm.core.model.DataWait;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
-import swarm.core.model.Roles;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeChoice;
 
-/// Places each [Replacement]. If no node takes it, the slot learns why, as a [Roles.Fit].
+/// Places each [Replacement]. If no node takes it, the slot learns why, as a [SlotRoles.Fit].
 ///
 /// Departs: Docker places a task with data like any other, and it finds an empty volume.
 final class Replacements {
@@ -38,7 +38,7 @@ final class Replacements {
         next.replaced().forEach(old -> nodeOf(old).remove(old));
         Optional<Refusal> refusal =
                 next.goesHome() ? placeAtHome(next, batch) : choose(next, batch);
-        Optional<Roles.Fit> fit = refusal.map(found -> fit(next, found));
+        Optional<SlotRoles.Fit> fit = refusal.map(found -> fit(next, found));
         next.replaced().forEach(old -> nodeOf(old).add(old));
         placer.dropRanking();
         if (fit.isEmpty()) {
@@ -111,19 +111,19 @@ final class Replacements {
 
     /// An address cannot be shared for the time of the preparation, so the old task must free its
     /// own. A blocked candidate stays so while the tasks in its way stop.
-    private Roles.Fit fit(Replacement next, Refusal refusal) {
+    private SlotRoles.Fit fit(Replacement next, Refusal refusal) {
         View view = next.slot().view();
-        if (next.slot().fit() == Roles.Fit.BLOCKED) {
-            return Roles.Fit.BLOCKED;
+        if (next.slot().fit() == SlotRoles.Fit.BLOCKED) {
+            return SlotRoles.Fit.BLOCKED;
         }
         if (refusal.lacksAddress()) {
             List<Need> needed = Need.addresses(next.task().spec(), view);
             boolean freesAddresses = next.stopsFirst().stream()
                     .anyMatch(old -> Need.addresses(old.spec(), view).containsAll(needed));
-            return freesAddresses ? Roles.Fit.BLOCKED : Roles.Fit.UNKNOWN;
+            return freesAddresses ? SlotRoles.Fit.BLOCKED : SlotRoles.Fit.UNKNOWN;
         }
-        return fitsWithoutTurn(next, refusal.pin().map(Refusal.Pin::node)) ? Roles.Fit.REFUSED
-                : Roles.Fit.UNKNOWN;
+        return fitsWithoutTurn(next, refusal.pin().map(Refusal.Pin::node)) ? SlotRoles.Fit.REFUSED
+                : SlotRoles.Fit.UNKNOWN;
     }
 
     private boolean fitsWithoutTurn(Replacement next, Optional<NodeId> awaited) {

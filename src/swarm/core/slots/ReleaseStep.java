@@ -2,7 +2,7 @@ package swarm.core.slots;
 
 import java.util.Optional;
 import swarm.core.model.Placement;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.Version;
@@ -31,10 +31,10 @@ public record ReleaseStep(SlotState slot) {
     private SlotState begunAgain() {
         Version version = slot.service().specVersion();
         // A candidate that has done the work becomes the last task, and so completes the slot.
-        Roles.OwnSpec own = new Roles.OwnSpec(version, slot.lateResult(version).map(Task::id),
-                Optional.empty(), false);
+        SlotRoles.OwnSpec own = new SlotRoles.OwnSpec(version,
+                slot.lateResult(version).map(Task::id), Optional.empty(), false);
         SlotState fresh =
-                slot.withRoles(slot.roles().withRestarts(Roles.Restarts.NONE).withOwn(own));
+                slot.withRoles(slot.roles().withRestarts(SlotRoles.Restarts.NONE).withOwn(own));
         if (slot.last().isPresent()) {
             return fresh.withStage(UpdateProgress.Stage.DELAY);
         }
@@ -45,11 +45,11 @@ public record ReleaseStep(SlotState slot) {
     }
 
     private SlotState renumbered() {
-        Roles.OwnSpec own = slot.roles().own();
+        SlotRoles.OwnSpec own = slot.roles().own();
         Placement placement = slot.service().spec().taskTemplate().placementOrAnywhere();
         boolean samePlacement =
                 slot.last().orElseThrow().spec().placementOrAnywhere().equals(placement);
-        Roles.OwnSpec next = new Roles.OwnSpec(slot.service().specVersion(), own.task(),
+        SlotRoles.OwnSpec next = new SlotRoles.OwnSpec(slot.service().specVersion(), own.task(),
                 samePlacement ? Optional.empty() : Optional.of(placement), own.unproved());
         return slot.withRoles(slot.roles().withOwn(next)).withoutProgress();
     }

@@ -12,9 +12,9 @@ import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.RestartPolicy.Condition;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -26,7 +26,7 @@ import swarm.core.planner.Facts;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Planner;
 import swarm.core.planner.Policy;
-import swarm.core.planner.StoredSlot;
+import swarm.core.planner.SlotPlan;
 import swarm.core.planner.Turn;
 
 /// Collects the input of the [Planner] from a slot, its nodes and its timers.
@@ -79,10 +79,10 @@ public final class SlotFacts {
         return nodes.lostWait(node);
     }
 
-    StoredSlot stored() {
-        Roles roles = slot.roles();
-        return new StoredSlot(roles.own().version(), turn, slot.current().map(Task::id),
-                slot.candidate().map(task -> new StoredSlot.Candidate(task.id(), versionOf(task))),
+    SlotPlan stored() {
+        SlotRoles roles = slot.roles();
+        return new SlotPlan(roles.own().version(), turn, slot.current().map(Task::id),
+                slot.candidate().map(task -> new SlotPlan.Candidate(task.id(), versionOf(task))),
                 roles.restarts().phase(), roles.restarts().attempts(), new SlotHome(slot).read());
     }
 
@@ -97,7 +97,7 @@ public final class SlotFacts {
                 slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT), former(),
                 slot.lateResult(next.specVersion()).map(Task::id),
                 stopping.stream().map(this::asStopping).toList(), states,
-                slot.roles().home().waited() != Roles.HomeWait.NOT_OVER);
+                slot.roles().home().waited() != SlotRoles.HomeWait.NOT_OVER);
     }
 
     private Optional<Facts.Release> release(Collection<NodeId> named) {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Roles;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Home;
-import swarm.core.planner.StoredSlot;
+import swarm.core.planner.SlotPlan;
 
 /// Converts between the planner's [Home] and a slot's record, which also names the volumes that the
 /// home is for, and the data that the slot has left.
@@ -22,7 +22,7 @@ record SlotHome(SlotState slot) {
         if (record.home().isEmpty() || !record.belongsTo(slot.current().orElseGet(slot::ownTask))) {
             return Optional.empty();
         }
-        Roles.HomeState state = slot.roles().home();
+        SlotRoles.HomeState state = slot.roles().home();
         return Optional.of(new Home(record.node(), state.moved(), state.claimant(), record.away(),
                 state.beforeUpdate()));
     }
@@ -34,7 +34,7 @@ record SlotHome(SlotState slot) {
         }
         if (after.isEmpty()) {
             return slot.withRecord(slot.record().withoutHome(slot.service().id()))
-                    .withRoles(slot.roles().withHome(Roles.HomeState.NONE));
+                    .withRoles(slot.roles().withHome(SlotRoles.HomeState.NONE));
         }
         Home home = after.get();
         if (before.map(Home::node).equals(Optional.of(home.node()))) {
@@ -42,7 +42,7 @@ record SlotHome(SlotState slot) {
         }
         if (slot.view().node(home.node()).isEmpty()) {
             return with(slot.record().withRemovedHome(slot.current().orElseThrow()), home,
-                    home.visited(), Roles.HomeWait.NOT_OVER);
+                    home.visited(), SlotRoles.HomeWait.NOT_OVER);
         }
         Node node = slot.view().node(home.node()).get();
         Task task = step == Step.ADOPT_HOME ? slot.current().orElseThrow() : slot.nextTask();
@@ -55,7 +55,7 @@ record SlotHome(SlotState slot) {
                 visited.remove(before.get().node());
             }
         }
-        return with(record, home, visited, Roles.HomeWait.NOT_OVER);
+        return with(record, home, visited, SlotRoles.HomeWait.NOT_OVER);
     }
 
     /// Returns the slot with what follows from a task that has run at home: the home is this
@@ -73,11 +73,11 @@ record SlotHome(SlotState slot) {
     }
 
     SlotState movedTo(Node node) {
-        Home home = StoredSlot.empty(Version.NONE).onMove(node.id()).home().orElseThrow();
+        Home home = SlotPlan.empty(Version.NONE).onMove(node.id()).home().orElseThrow();
         long newest = slot.lastPlaced().map(task -> task.firstVersion().index()).orElse(0L);
         SlotRecord record = at(node, slot.nextTask())
                 .withHolder(Optional.of(new SlotRecord.Holder(newest, List.of())));
-        return with(record, home, List.of(), Roles.HomeWait.NOT_OVER);
+        return with(record, home, List.of(), SlotRoles.HomeWait.NOT_OVER);
     }
 
     private SlotRecord at(Node node, Task task) {
@@ -101,11 +101,11 @@ record SlotHome(SlotState slot) {
     }
 
     private SlotState with(SlotRecord record, Home home, List<NodeId> visited,
-            Roles.HomeWait waited) {
+            SlotRoles.HomeWait waited) {
         SlotRecord.Holder holder = new SlotRecord.Holder(
                 record.holder().map(SlotRecord.Holder::task).orElse(0L), List.copyOf(visited));
-        Roles.HomeState state =
-                new Roles.HomeState(home.moved(), home.claimant(), home.beforeUpdate(), waited);
+        SlotRoles.HomeState state =
+                new SlotRoles.HomeState(home.moved(), home.claimant(), home.beforeUpdate(), waited);
         return slot.withRecord(record.withHolder(Optional.of(holder)))
                 .withRoles(slot.roles().withHome(state));
     }

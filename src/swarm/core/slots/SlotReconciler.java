@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import swarm.core.model.Node;
-import swarm.core.model.Roles;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -15,7 +15,7 @@ import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Facts;
 import swarm.core.planner.Planner;
-import swarm.core.planner.StoredSlot;
+import swarm.core.planner.SlotPlan;
 import swarm.core.planner.Transition;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
@@ -43,7 +43,7 @@ public final class SlotReconciler {
     public List<Change> decide(boolean wanted) {
         for (int i = 0; i < STEPS_MAX; i++) {
             SlotFacts input = new SlotFacts(slot, timers);
-            StoredSlot stored = input.stored();
+            SlotPlan stored = input.stored();
             Facts facts = input.facts(wanted);
             if (!(new Planner(stored, facts).decide() instanceof Step step)) {
                 break;
@@ -66,7 +66,7 @@ public final class SlotReconciler {
         return task.id();
     }
 
-    private void take(Step step, StoredSlot before, StoredSlot after) {
+    private void take(Step step, SlotPlan before, SlotPlan after) {
         Optional<Task> candidate = slot.candidate();
         if (step == Step.START) {
             Task task = candidate.orElseThrow();
@@ -83,32 +83,32 @@ public final class SlotReconciler {
         } else if (step == Step.RESET) {
             slot = slot.withTransfer(Optional.empty());
             // A slot without tasks forgets its wait, so one with history must do so too.
-            Roles.HomeState home = slot.roles().home().withWaited(Roles.HomeWait.NOT_OVER);
+            SlotRoles.HomeState home = slot.roles().home().withWaited(SlotRoles.HomeWait.NOT_OVER);
             slot = slot.withRoles(
-                    slot.roles().withOwn(Roles.OwnSpec.of(after.version())).withHome(home));
+                    slot.roles().withOwn(SlotRoles.OwnSpec.of(after.version())).withHome(home));
         } else if (before.hasTurn() && !after.hasTurn()) {
             slot = slot.withStage(UpdateProgress.Stage.DELAY);
         }
         retireTasksWithoutRole(step);
     }
 
-    private Roles roles(StoredSlot before, StoredSlot after) {
-        Roles roles = slot.roles();
+    private SlotRoles roles(SlotPlan before, SlotPlan after) {
+        SlotRoles roles = slot.roles();
         long counted = roles.restarts().counted();
         if (after.current().isPresent() && !after.current().equals(before.current())) {
             counted = slot.candidate().orElseThrow().status().attempts();
             boolean isFirst = slot.last().isEmpty() || !after.version().equals(before.version());
             boolean unproved = isFirst && !slot.service().isJob() || roles.own().unproved();
-            roles = roles.withOwn(new Roles.OwnSpec(after.version(), after.current(),
+            roles = roles.withOwn(new SlotRoles.OwnSpec(after.version(), after.current(),
                     Optional.empty(), unproved));
         }
-        Roles.Fit fit =
-                after.candidate().equals(before.candidate()) ? slot.fit() : Roles.Fit.UNKNOWN;
+        SlotRoles.Fit fit =
+                after.candidate().equals(before.candidate()) ? slot.fit() : SlotRoles.Fit.UNKNOWN;
         long waitedMs = after.phase() == before.phase() ? roles.restarts().waitedMs() : 0;
         return roles
                 .withTasks(after.current(),
-                        after.candidate().map(task -> new Roles.Candidate(task.id(), fit)))
-                .withRestarts(new Roles.Restarts(after.phase(), after.attempts(),
+                        after.candidate().map(task -> new SlotRoles.Candidate(task.id(), fit)))
+                .withRestarts(new SlotRoles.Restarts(after.phase(), after.attempts(),
                         roles.restarts().expired(), waitedMs, counted));
     }
 

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Roles;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -19,10 +19,15 @@ import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
-/// A slot as of one view: its tasks, oldest first, its record and its roles. Tasks that are being
-/// removed do not count. The methods `withX` return changed copies, which [#save] can store.
+/// All that one view has about a slot. The methods `withX` return changed copies, which [#save] can
+/// store.
+///
+/// - `service`: the service as it is now, whose version the slot may have yet to take.
+/// - `tasks`: oldest first, without those that are being removed.
+/// - `record`: the stored one, or an empty one.
+/// - `roles`: those of the record, or those that the slot's only task shows.
 public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord record,
-        Roles roles, View view) {
+        SlotRoles roles, View view) {
 
     /// Reads a slot, with its progress in the service's present update.
     public static SlotState of(Service service, Slot slot, View view) {
@@ -31,8 +36,8 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         String key = SlotRecord.key(service.spec().name(), slot);
         SlotRecord record =
                 view.slotRecord(key).orElseGet(() -> SlotRecord.empty(key, service.id()));
-        Roles roles = tasks.isEmpty() ? Roles.empty(service.id(), service.specVersion())
-                : record.rolesIn(service.id()).orElseGet(() -> Roles.ofFirst(tasks.getLast()));
+        SlotRoles roles = tasks.isEmpty() ? SlotRoles.empty(service.id(), service.specVersion())
+                : record.rolesIn(service.id()).orElseGet(() -> SlotRoles.ofFirst(tasks.getLast()));
         return PresentProgress.of(new SlotState(service, slot, tasks, record, roles, view));
     }
 
@@ -63,7 +68,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         if (!onlyFirstTask || awaitsProof) {
             return false;
         }
-        Roles evident = Roles.ofFirst(tasks.getFirst());
+        SlotRoles evident = SlotRoles.ofFirst(tasks.getFirst());
         return roles.equals(evident.withOwn(evident.own().withUnproved(roles.own().unproved())));
     }
 
@@ -72,7 +77,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     }
 
     public Optional<Task> candidate() {
-        return task(roles.candidate().map(Roles.Candidate::task));
+        return task(roles.candidate().map(SlotRoles.Candidate::task));
     }
 
     /// Returns the candidate if it is allowed to start, so that its program may run.
@@ -97,7 +102,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     public boolean hasRole(Task task) {
         Optional<TaskId> id = Optional.of(task.id());
         return roles.current().equals(id)
-                || roles.candidate().map(Roles.Candidate::task).equals(id);
+                || roles.candidate().map(SlotRoles.Candidate::task).equals(id);
     }
 
     /// Returns the tasks that have no role, and have not been told to stop yet.
@@ -126,8 +131,8 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 && !task.status().err().isEmpty()).isPresent();
     }
 
-    public Roles.Fit fit() {
-        return roles.candidate().map(Roles.Candidate::fit).orElse(Roles.Fit.UNKNOWN);
+    public SlotRoles.Fit fit() {
+        return roles.candidate().map(SlotRoles.Candidate::fit).orElse(SlotRoles.Fit.UNKNOWN);
     }
 
     /// Returns whether the slot gets no further task until its service changes.
@@ -207,7 +212,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 && home(task).isPresent();
     }
 
-    public SlotState withRoles(Roles next) {
+    public SlotState withRoles(SlotRoles next) {
         return new SlotState(service, slot, tasks, record, next, view);
     }
 
@@ -219,9 +224,9 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return new SlotState(service, slot, next, record, roles, view);
     }
 
-    public SlotState withFit(Roles.Fit fit) {
+    public SlotState withFit(SlotRoles.Fit fit) {
         return withRoles(roles.withTasks(roles.current(),
-                roles.candidate().map(candidate -> new Roles.Candidate(candidate.task(), fit))));
+                roles.candidate().map(old -> new SlotRoles.Candidate(old.task(), fit))));
     }
 
     /// Returns the slot at another stage of its update or rebalance. TURN gives it its turn.

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import swarm.core.model.Node;
-import swarm.core.model.Roles;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Volume;
 import swarm.core.store.Change;
@@ -47,9 +47,9 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
     }
 
     /// As after `service move`, the slot does not wait for its task on the former node.
-    private static Roles moved(Roles roles) {
-        return roles.withHome(new Roles.HomeState(true, Optional.empty(), Optional.empty(),
-                Roles.HomeWait.NOT_OVER));
+    private static SlotRoles moved(SlotRoles roles) {
+        return roles.withHome(new SlotRoles.HomeState(true, Optional.empty(), Optional.empty(),
+                SlotRoles.HomeWait.NOT_OVER));
     }
 
     /// The labels pass on, because constraints would otherwise keep the slots from their homes. A

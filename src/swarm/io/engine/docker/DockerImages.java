@@ -94,7 +94,8 @@ public final class DockerImages {
     /// Returns the engine's description of an image, found by its name or by its digest.
     EngineResponse find(String image) throws IOException {
         EngineResponse named = api.ask(path(image) + "/json");
-        return named.status() != 404 || !hasDigest(image) ? named : withDigest(digestOrWhole(image));
+        return named.status() != 404 || !hasDigest(image) ? named
+                : withDigest(digestOrWhole(image));
     }
 
     private EngineResponse withDigest(String digest) throws IOException {

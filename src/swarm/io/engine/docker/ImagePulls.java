@@ -139,7 +139,8 @@ final class ImagePulls {
 
         String progress() {
             if (!source.isEmpty()) {
-                return "image " + ImageReference.of(wanted.image()).withoutDigest() + ": receiving from " + source;
+                return "image " + ImageReference.of(wanted.image()).withoutDigest()
+                        + ": receiving from " + source;
             }
             long silentMs = Time.now() - heardAt;
             return "still pulling" + (silentMs < SILENT_MS ? "" : ", silent for "
@@ -192,7 +193,8 @@ final class ImagePulls {
 
         private EngineAnswer fetch(Timeouts timeouts) throws IOException {
             Headers headers = ImageOrigins.credentials(wanted.registryAuth());
-            String target = "/images/create?fromImage=" + Request.escaped(ImageReference.withDefaultTag(wanted.image()));
+            String target = "/images/create?fromImage="
+                    + Request.escaped(ImageReference.withDefaultTag(wanted.image()));
             try (ClientResponse call = api.send(timeouts, "POST", target, headers, new byte[0])) {
                 if (call.status() != 200) {
                     return refused(EngineResponse.by(call).message());

@@ -3,11 +3,19 @@ package swarm.core.model;
 import java.util.Optional;
 import swarm.json.Since;
 
-/// The decisions about one slot of `service`, as its [SlotRecord] stores them.
+/// The decisions about one slot that end with its service, as its [SlotRecord] stores them.
 ///
-/// The `current` task does the work, and the `candidate` is to take its place. A task that loses
-/// its role is shut down in the same transaction, so the other tasks have ended or are stopping.
-public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
+/// - `service`: the service that they belong to. A later one with the same name ignores them.
+/// - `own`: the version of the spec that the slot runs.
+/// - `current`: the task that does the work.
+/// - `candidate`: the task that is to take its place.
+/// - `restarts`: the attempts of the own version, and whether another may follow.
+/// - `home`: what is pending about the record's home.
+/// - `progress`: the slot's stage in an update or a rebalance; empty before its turn.
+///
+/// A task that loses its role is shut down in the same transaction, so the other tasks have ended
+/// or are stopping.
+public record SlotRoles(ServiceId service, OwnSpec own, Optional<TaskId> current,
         Optional<Candidate> candidate, Restarts restarts, HomeState home,
         Optional<UpdateProgress> progress) {
 
@@ -56,7 +64,17 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
 
     /// Whether a further task of the slot's version may start: now, after the delay, or never.
     public enum Phase {
-        OPEN, DELAYED, COMPLETED, GIVEN_UP, ABANDONED, SUPERSEDED;
+        OPEN,
+        /// The restart delay runs.
+        DELAYED,
+        /// A task has exited with 0, and the restart policy asks for no other.
+        COMPLETED,
+        /// A task has failed, and the restart policy allows no further attempt.
+        GIVEN_UP,
+        /// The swarm has stopped or lost a task that must not run twice.
+        ABANDONED,
+        /// An update has stopped such a task. A rollback runs the slot again.
+        SUPERSEDED;
 
         public boolean isFinished() {
             return this != OPEN && this != DELAYED;
@@ -84,14 +102,14 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
     }
 
     /// Returns the roles of a slot without tasks.
-    public static Roles empty(ServiceId service, Version version) {
-        return new Roles(service, OwnSpec.of(version), Optional.empty(), Optional.empty(),
+    public static SlotRoles empty(ServiceId service, Version version) {
+        return new SlotRoles(service, OwnSpec.of(version), Optional.empty(), Optional.empty(),
                 Restarts.NONE, HomeState.NONE, Optional.empty());
     }
 
     /// Returns the roles of a slot that has only its first task.
-    public static Roles ofFirst(Task task) {
-        Roles none = empty(task.serviceId(), task.specVersion());
+    public static SlotRoles ofFirst(Task task) {
+        SlotRoles none = empty(task.serviceId(), task.specVersion());
         if (!task.mayStart()) {
             return none.withTasks(Optional.empty(), Optional.of(Candidate.of(task)));
         }
@@ -102,23 +120,23 @@ public record Roles(ServiceId service, OwnSpec own, Optional<TaskId> current,
         return progress.isPresent() && progress.get().stage() == stage;
     }
 
-    public Roles withOwn(OwnSpec next) {
-        return new Roles(service, next, current, candidate, restarts, home, progress);
+    public SlotRoles withOwn(OwnSpec next) {
+        return new SlotRoles(service, next, current, candidate, restarts, home, progress);
     }
 
-    public Roles withTasks(Optional<TaskId> current, Optional<Candidate> candidate) {
-        return new Roles(service, own, current, candidate, restarts, home, progress);
+    public SlotRoles withTasks(Optional<TaskId> current, Optional<Candidate> candidate) {
+        return new SlotRoles(service, own, current, candidate, restarts, home, progress);
     }
 
-    public Roles withRestarts(Restarts next) {
-        return new Roles(service, own, current, candidate, next, home, progress);
+    public SlotRoles withRestarts(Restarts next) {
+        return new SlotRoles(service, own, current, candidate, next, home, progress);
     }
 
-    public Roles withHome(HomeState next) {
-        return new Roles(service, own, current, candidate, restarts, next, progress);
+    public SlotRoles withHome(HomeState next) {
+        return new SlotRoles(service, own, current, candidate, restarts, next, progress);
     }
 
-    public Roles withProgress(Optional<UpdateProgress> next) {
-        return new Roles(service, own, current, candidate, restarts, home, next);
+    public SlotRoles withProgress(Optional<UpdateProgress> next) {
+        return new SlotRoles(service, own, current, candidate, restarts, home, next);
     }
 }
