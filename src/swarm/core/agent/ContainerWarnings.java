@@ -8,8 +8,8 @@ import swarm.core.model.Mount;
 import swarm.core.model.Problem;
 
 /// Finds what the user should know about a container that was created without an error: the
-/// settings that its engine has dropped, and a volume that misses the image's data. Departs: Docker
-/// reports neither.
+/// settings that its engine has dropped, a volume that misses the image's data, and secrets that
+/// other containers can read. Departs: Docker reports none of them.
 final class ContainerWarnings {
     /// Part of the engine's warning on a host without the memory controller.
     private static final String NO_MEMORY_LIMIT = "does not support memory limit";
@@ -20,6 +20,10 @@ final class ContainerWarnings {
         List<Problem> warnings = new ArrayList<>();
         created.warnings().forEach(text -> warnings.add(ofEngine(text)));
         missedVolume(mounts, created.imageVolumes()).ifPresent(warnings::add);
+        if (created.sharesFiles()) {
+            warnings.add(Problem.Kind.FILES_SHARED.of("its secrets and configs are in /dev/shm, "
+                    + "where a container with --ipc=host or a mount of /dev can read them."));
+        }
         return warnings;
     }
 

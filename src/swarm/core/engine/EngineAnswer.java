@@ -32,10 +32,11 @@ public sealed interface EngineAnswer {
 
     /// The id of the new container, and the engine's warnings about it. `imageVolumes` are the
     /// paths of its image's VOLUME instructions; they are looked up only if it has mounts.
-    record Created(String containerId, List<String> warnings, List<String> imageVolumes)
-            implements EngineAnswer {
+    /// `sharesFiles` means that its secrets and configs are in the host's `/dev/shm`.
+    record Created(String containerId, List<String> warnings, List<String> imageVolumes,
+            boolean sharesFiles) implements EngineAnswer {
         public Created(String containerId) {
-            this(containerId, List.of(), List.of());
+            this(containerId, List.of(), List.of(), false);
         }
     }
 

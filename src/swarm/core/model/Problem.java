@@ -80,6 +80,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task mounts a volume, but not where its image keeps data.
         VOLUME_TARGET("If the target is wrong, copy the data out of the container before you "
                 + "correct it. Otherwise mount a volume or a tmpfs at that path too."),
+        /// The task's secrets and configs are in a tmpfs that other containers can have.
+        FILES_SHARED("Run the daemon there as root, or mount a tmpfs on secrets/ in its state "
+                + "directory. Then restart it, and replace the tasks."),
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
@@ -182,7 +185,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public boolean advice() {
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
-                Kind.VOLUME_TARGET).anyMatch(this::is);
+                Kind.VOLUME_TARGET, Kind.FILES_SHARED).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

@@ -300,8 +300,9 @@ public final class DockerEngine implements Engine {
             }
             List<String> warnings =
                     made.object("Id").arr("Warnings").stream().map(Json::asStr).toList();
-            return networks.connected(new EngineAnswer.Created(id, warnings, imageVolumes),
-                    request);
+            boolean sharesFiles = !request.files().isEmpty() && dir.startsWith(TmpfsFiles.SHARED);
+            return networks.connected(
+                    new EngineAnswer.Created(id, warnings, imageVolumes, sharesFiles), request);
         }
         return !request.files().isEmpty() && TmpfsFiles.named(made.message())
                 ? unseen(made.message()) : made.asRefusal();
