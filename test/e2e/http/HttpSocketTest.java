@@ -272,8 +272,9 @@ final class HttpSocketTest {
             try (HttpFixture.RawClient client = fixture.connect("s")) {
                 client.send(whole.substring(0, random.nextInt(whole.length())));
             }
+            // The server must give each place back: it has fewer than there are clients.
+            assertEquals("/target", text(get(client(0), "/target")));
         }
-        assertEquals("/target", text(get(client(0), "/target")));
         assertEquals(List.of(), fixture.errors);
     }
 
