@@ -57,6 +57,8 @@ public final class ExpectedSlot {
     final TreeSet<Integer> closed = new TreeSet<>();
     /// Whether its host was lost for longer than it waits, so that it may run twice at once.
     public boolean lost;
+    /// Whether its host was away for so long that an update need not wait for it.
+    public boolean longAway;
     /// Until when it may start away from its home, in virtual ms.
     long mayLeaveUntil;
     /// Whether the constraints of an update exclude its home, until a rollback.
@@ -250,6 +252,7 @@ public final class ExpectedSlot {
         givenUp.clear();
         nextHost = Optional.empty();
         lost = false;
+        longAway = false;
         mayLeaveUntil = 0;
         excluded = false;
         homeIsFull = false;

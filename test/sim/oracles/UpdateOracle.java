@@ -57,6 +57,7 @@ public final class UpdateOracle {
 
     /// A global service has no replica on a host that is away or excluded.
     private static boolean counts(ExpectedSlot slot) {
-        return !slot.displaced() && !slot.surplus && !(slot.service.global() && slot.disturbed);
+        boolean isTakenAway = slot.displaced() || slot.longAway;
+        return !isTakenAway && !slot.surplus && !(slot.service.global() && slot.disturbed);
     }
 }

@@ -27,6 +27,8 @@ final class HostOperations {
     private static final long RECONNECT_MS = 2_000;
     /// A silent node is down after three and a half heartbeats. A wait for data begins then.
     private static final long DOWN_MS = 3_500;
+    /// How long an update waits for the host of a replica that it has stopped.
+    private static final long UPDATE_WAIT_MS = 30_000;
     /// An election, and the time for which a new leader expects further nodes.
     private static final long ELECTION_MS = 3_500;
 
@@ -169,6 +171,7 @@ final class HostOperations {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
             long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            slot.longAway |= awayMs + RECONNECT_MS > UPDATE_WAIT_MS;
             if (awayMs > DOWN_MS) {
                 slot.onHostDown(host);
             }

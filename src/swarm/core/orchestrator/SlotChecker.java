@@ -42,7 +42,7 @@ final class SlotChecker {
         slot = new UpdateMonitor(slot, timers).apply();
         // An older manager cannot store these facts, and the slot would be written without end.
         if (moment.release() >= PROOF_AND_YIELD_SINCE) {
-            slot = UpdateMonitor.yieldTurn(VersionProof.apply(slot, timers));
+            slot = UpdateMonitor.yieldTurn(VersionProof.apply(slot, timers), timers);
         }
         List<Change> changes = new SlotReconciler(slot, timers, moment).decide(wanted);
         if (wanted && !timers.isEmpty()) {

@@ -1,6 +1,7 @@
 package swarm.core.orchestrator;
 
 import java.util.Optional;
+import swarm.core.model.Node;
 import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -18,6 +19,9 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
     private static final long BEYOND_DELAY_MS = 1_000;
     /// How long a task of a rebalance may wait for its node, whose daemon may be restarting.
     private static final long SCHEDULE_MS = 10_000;
+    /// How long an update waits for a node for a replica that it has stopped, before it stops
+    /// another. A daemon or an engine restarts in that time.
+    private static final long YIELD_MS = 30_000;
 
     SlotState apply() {
         if (slot.roles().progress().isEmpty()) {
@@ -35,14 +39,23 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
 
     /// Lets the update go on without a slot that is down for lack of a node. A blocked candidate
     /// only waits for the end of the task that its turn has stopped.
-    static SlotState yieldTurn(SlotState slot) {
+    static SlotState yieldTurn(SlotState slot, SlotTimers timers) {
         boolean hasTurn = slot.roles().isAt(Stage.TURN) && slot.record().transfer().isEmpty();
         boolean needsOldTasksRoom = slot.fit() == SlotRoles.Fit.BLOCKED;
         if (!hasTurn || slot.isServed() || !slot.lacksNode() || needsOldTasksRoom) {
             return slot;
         }
+        if (turnMayHaveStoppedTask(slot) && !timers.passed("yields", YIELD_MS)) {
+            return slot;
+        }
         return slot.withRoles(
                 slot.roles().withProgress(slot.roles().progress().map(UpdateProgress::asYielded)));
+    }
+
+    /// A lost task stays current, and a drain stops a task without any turn.
+    private static boolean turnMayHaveStoppedTask(SlotState slot) {
+        Optional<Node> node = slot.last().flatMap(slot.view()::nodeOf);
+        return slot.current().isEmpty() && node.isPresent() && !node.get().drained();
     }
 
     private boolean rebalanceIsStuck() {

@@ -49,6 +49,18 @@ final class ReleaseStoriesTest extends AppStories {
         assertEquals(List.of("new", "new", "new"), images());
     }
 
+    @Test void anUpdateStopsNoSecondReplicaWhileTheHostOfTheFirstIsBrieflyAway() {
+        onePerNode();
+        deploy("new");
+        NodeId away = newest().nodeId().orElseThrow();
+        leader.report(newest(), TaskState.READY);
+        leader.setStatus(away, Node.State.DOWN);
+        run(25);
+        assertEquals(List.of("old", "old"), images());
+        run(30);
+        assertEquals(List.of("new", "new"), images(), "a long absence delays no other replica");
+    }
+
     private boolean isNew(Task task) {
         return task.spec().container().image().equals("new");
     }
