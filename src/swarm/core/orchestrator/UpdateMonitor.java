@@ -37,12 +37,12 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
         };
     }
 
-    /// Lets the update go on without a slot that is down for lack of a node. A blocked candidate
+    /// Lets the update go on without a slot that is down and waits for a node. A blocked candidate
     /// only waits for the end of the task that its turn has stopped.
     static SlotState yieldTurn(SlotState slot, SlotTimers timers) {
         boolean hasTurn = slot.roles().isAt(Stage.TURN) && slot.record().transfer().isEmpty();
         boolean needsOldTasksRoom = slot.fit() == SlotRoles.Fit.BLOCKED;
-        if (!hasTurn || slot.isServed() || !slot.lacksNode() || needsOldTasksRoom) {
+        if (!hasTurn || slot.isServed() || !slot.waitsForNode() || needsOldTasksRoom) {
             return slot;
         }
         if (turnMayHaveStoppedTask(slot) && !timers.passed("yields", YIELD_MS)) {

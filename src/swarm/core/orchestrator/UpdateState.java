@@ -52,10 +52,10 @@ enum UpdateState {
             return isGlobal && slot.last().isPresent() ? UP_TO_DATE : UNCONCERNED;
         }
         return switch (slot.roles().progress().get().stage()) {
-            case TURN -> slot.hasYielded() && slot.lacksNode() ? MONITORED : BUSY;
-            case DELAY -> !slot.isServed() && slot.lacksNode() ? MONITORED : BUSY;
+            case TURN -> slot.hasYielded() && slot.waitsForNode() ? MONITORED : BUSY;
+            case DELAY -> !slot.isServed() && slot.waitsForNode() ? MONITORED : BUSY;
             case DELAY_AFTER_FAILURE -> BUSY;
-            case MONITOR -> slot.isServed() || slot.lacksNode() ? MONITORED : BUSY;
+            case MONITOR -> slot.isServed() || slot.waitsForNode() ? MONITORED : BUSY;
             case MONITOR_AFTER_FAILURE -> MONITORED;
             case DONE -> slot.isOutdated() ? afterFailure(slot) : DONE;
         };
@@ -91,7 +91,7 @@ enum UpdateState {
         if (slot.service().rollingBack() || slot.service().isGlobal() && slot.finished()) {
             return URGENT;
         }
-        return slot.lacksNode() ? WITHOUT_NODE : NOT_RUNNING;
+        return slot.waitsForNode() ? WITHOUT_NODE : NOT_RUNNING;
     }
 
     private static UpdateState afterFailure(SlotState slot) {
@@ -105,7 +105,7 @@ enum UpdateState {
         }
         // Each further turn would drop the task with which the slot recovers in its own version.
         boolean recovers = slot.candidate().filter(task -> !task.state().terminal()).isPresent();
-        return recovers && !slot.lacksNode() ? MONITORED : FAILED_BEFORE;
+        return recovers && !slot.waitsForNode() ? MONITORED : FAILED_BEFORE;
     }
 
     /// A completed update cannot pause to show an old version. So a slot whose node has returned

@@ -131,6 +131,15 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 && !task.status().err().isEmpty()).isPresent();
     }
 
+    /// Returns whether the candidate cannot start until a node changes: it has none, or a task on a
+    /// lost one may still write to its data.
+    public boolean waitsForNode() {
+        Optional<Task> prepared = candidate().filter(task -> task.state() == TaskState.READY
+                && !task.mayStart() && storage(task).hasData());
+        Optional<Node> lost = last().flatMap(view::nodeOf).filter(node -> !node.reports());
+        return lacksNode() || prepared.isPresent() && lost.isPresent();
+    }
+
     public SlotRoles.Fit fit() {
         return roles.candidate().map(SlotRoles.Candidate::fit).orElse(SlotRoles.Fit.UNKNOWN);
     }

@@ -61,6 +61,22 @@ final class ReleaseStoriesTest extends AppStories {
         assertEquals(List.of("new", "new"), images(), "a long absence delays no other replica");
     }
 
+    @Test void releasesPassAReplicaThatWaitsForALostWriter() {
+        leader.node("n2");
+        create(2, DataFixture.NFS, "", PAUSES);
+        change("\"Labels\":\\{\\}", "\"Labels\":{\"swarm.data-wait\":\"forever\"}");
+        run(10);
+        leader.setStatus(n1, Node.State.DOWN);
+        deploy("new");
+        run(20);
+        assertEquals(List.of("new"), images());
+        assertEquals("updating", updateState());
+        leader.setStatus(n1, Node.State.READY);
+        run(20);
+        assertEquals(List.of("new", "new"), images());
+        assertEquals("completed", updateState());
+    }
+
     private boolean isNew(Task task) {
         return task.spec().container().image().equals("new");
     }
