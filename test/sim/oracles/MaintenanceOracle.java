@@ -302,7 +302,9 @@ public final class MaintenanceOracle {
         } else {
             end(run, "stops");
             Violation.unless(mayStop(run), run + " is stopped without a reason");
-            if (runsOf(slot).stream().noneMatch(Run::current)) {
+            boolean hasSuccessor = runsOf(slot).stream()
+                    .anyMatch(other -> other.current() || other.wasHealthy() && !isStopping(other));
+            if (!hasSuccessor) {
                 slot.service.update.onStop(run, world.ms());
             }
             onInterruption(run);
