@@ -51,6 +51,19 @@ final class VolumeRemediesTest {
         assertEquals(List.of(), site.problems());
     }
 
+    @ParameterizedTest @CsvSource({"a", "c"})
+    void pinnedJobThatReadsOneOfTwoCopiesWaitsForTheChoice(String host) {
+        VolumeSite site = new VolumeSite(true);
+        List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
+        site.create("dump", "--mode replicated-job " + READ);
+        assertEquals("", site.hosts("dump"));
+        String remedy = "service update --constraint-add node.hostname==" + host + " dump";
+        assertTrue(site.problems().getFirst().contains("`swarm " + remedy + "`"));
+        site.type(remedy.replace("update", "update -d"));
+        assertEquals(host, site.hosts("dump"));
+        assertEquals(List.of(), site.problems());
+    }
+
     @Test void pinnedReplicasWithACacheAreToldHowToRunOnFewerNodes() {
         VolumeSite site = new VolumeSite(true);
         site.create("web", "--replicas 5 " + WRITE);

@@ -82,13 +82,16 @@ public record VolumeChoice(Task task, Service service, List<List<Copy>> offers,
                 node -> homes.contains(node.id()));
     }
 
-    /// Returns whether a pinned writer with one replica could have different data on its nodes.
+    /// Returns whether the nodes of a pinned task could have different data, and nothing tells
+    /// which it needs: as a writer with one replica, or as a job whose volume no slot has written.
     public boolean isAmbiguous() {
         boolean writesLocally = offers.stream().map(List::getFirst)
                 .anyMatch(copy -> !copy.isShared() && copy.isWrittenBy(task));
         boolean isSingle = !(service.spec().modeOrReplicated() instanceof ServiceMode.Replicated m)
                 || m.replicas().orElse(1L) == 1;
-        return pinned && isSingle && writesLocally && nodes().size() > 1;
+        boolean visitsUnknownData = service.isJob() && offers.stream().anyMatch(offer ->
+                offer.stream().noneMatch(copy -> copy.isShared() || copy.wasWritten()));
+        return pinned && (isSingle && writesLocally || visitsUnknownData) && nodes().size() > 1;
     }
 
     /// Returns whether a task's placement allows several nodes. If not, the user has chosen.
