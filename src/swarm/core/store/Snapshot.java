@@ -15,6 +15,9 @@ import swarm.json.Since;
 /// Converts a view to bytes and back, with one line for each object and each kept outcome. A view
 /// is immutable, so a worker thread takes the snapshot, never the manager's own thread.
 public final class Snapshot {
+    /// The first release that reads a [Part.Size].
+    private static final int SIZE_SINCE = 7;
+
     private Snapshot() { }
 
     /// One line of a snapshot.
@@ -30,6 +33,9 @@ public final class Snapshot {
                 }
             }
         }
+
+        /// The number of all lines, which shows whether a backup was cut off. The second line.
+        @Since(SIZE_SINCE) record Size(long lines) implements Part { }
 
         /// An object as stored.
         record Stored(StoredObject object) implements Part { }
@@ -58,6 +64,9 @@ public final class Snapshot {
         view.services().forEach(service -> parts.add(new Part.Stored(service)));
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));
+        if (view.release() >= SIZE_SINCE) {
+            parts.add(1, new Part.Size(parts.size() + 1));
+        }
         return parts.stream().map(part -> line(shortened(part, view)));
     }
 
@@ -73,31 +82,42 @@ public final class Snapshot {
 
     /// Restores a view from its lines. The pieces may be cut anywhere.
     ///
-    /// @throws JsonException if a line was not made by [#write]
+    /// @throws JsonException if a line was not made by [#write], or the end is missing
     public static View read(List<byte[]> pieces) throws JsonException {
         View view = View.empty();
         List<RequestResults.RequestResult> answers = new ArrayList<>();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
+        long linesRead = 0;
+        long linesWritten = 0;
         for (byte[] piece : pieces) {
             int begin = 0;
             for (int at = 0; at < piece.length; at++) {
                 if (piece[at] == '\n') {
                     line.write(piece, begin, at - begin);
-                    view = add(FirstRelease.read(Line.class, line.toByteArray()), view, answers);
+                    Part part = FirstRelease.read(Line.class, line.toByteArray()).part();
+                    view = add(part, view, answers);
+                    linesRead++;
+                    if (part instanceof Part.Size size) {
+                        linesWritten = size.lines();
+                    }
                     line.reset();
                     begin = at + 1;
                 }
             }
             line.write(piece, begin, piece.length - begin);
         }
+        if (line.size() > 0 || linesRead < linesWritten) {
+            throw JsonException.refused("its end is missing");
+        }
         return view.withAnswers(RequestResults.of(answers));
     }
 
     /// Returns the view with a line's content. An outcome is added to `answers` instead.
-    private static View add(Line line, View view, List<RequestResults.RequestResult> answers)
+    private static View add(Part part, View view, List<RequestResults.RequestResult> answers)
             throws JsonException {
-        return switch (line.part()) {
+        return switch (part) {
             case Part.Head head -> view.after(head.index(), (int) head.format());
+            case Part.Size _ -> view;
             case Part.Stored stored -> view.with(SharedParts.of(stored.object(), view));
             case Part.BriefTask(Task brief) -> view.with(SharedParts.of(
                     SharedParts.whole(brief, view).orElseThrow(() -> JsonException.refused(

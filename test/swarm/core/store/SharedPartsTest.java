@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,6 +28,7 @@ import swarm.core.model.Version;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 
 /// A follower, and a manager after its restart, has each spec and each network in memory once.
 class SharedPartsTest {
@@ -70,6 +73,20 @@ class SharedPartsTest {
         List<byte[]> lines = Snapshot.write(view.after(view.index(), 5));
         assertFalse(new String(lines.getLast(), UTF_8).contains("Image"));
         assertThrows(JsonException.class, () -> Snapshot.read(List.of(lines.getLast())));
+    }
+
+    @Test
+    void snapshotThatIsCutOffIsRefused() throws JsonException {
+        replay(new Change.Create(task("old")));
+        List<byte[]> lines = Snapshot.write(view.after(view.index(), Since.RELEASE));
+        assertEquals(view.tasks().size(), Snapshot.read(lines).tasks().size());
+        for (int kept = 2; kept < lines.size(); kept++) {
+            List<byte[]> firstLines = lines.subList(0, kept);
+            assertThrows(JsonException.class, () -> Snapshot.read(firstLines));
+        }
+        List<byte[]> withoutSize = new ArrayList<>(Snapshot.write(view));
+        withoutSize.add(Arrays.copyOf(withoutSize.removeLast(), 10));
+        assertThrows(JsonException.class, () -> Snapshot.read(withoutSize));
     }
 
     @Test
