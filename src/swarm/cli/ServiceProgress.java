@@ -188,12 +188,19 @@ final class ServiceProgress {
         Json.Obj status = task.obj("Status");
         String node = nodes.stream().filter(one -> one.str("ID").equals(task.str("NodeID")))
                 .map(one -> " on " + one.obj("Description").str("Hostname")).findFirst().orElse("");
-        show(ReportedProblems.has(task, Problem.Kind.DATA_LEFT) ? "moved" : "last failure",
-                "task" + (task.num("Slot") > 0 ? " " + task.num("Slot") : "") + node + ": "
-                + status.str("Err"));
+        show(headingOfError(task), "task" + (task.num("Slot") > 0 ? " " + task.num("Slot") : "")
+                + node + ": " + status.str("Err"));
         if (status.str("State").equals("failed")) {
             show("its output", "swarm service logs " + service.obj("Spec").str("Name"));
         }
+    }
+
+    /// A task that waits for its image has the progress as its error.
+    private static String headingOfError(Json.Obj task) {
+        if (ReportedProblems.has(task, Problem.Kind.DATA_LEFT)) {
+            return "moved";
+        }
+        return task.obj("Status").str("State").equals("preparing") ? "waiting" : "last failure";
     }
 
     private void show(String name, String text) {

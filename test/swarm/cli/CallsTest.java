@@ -371,6 +371,21 @@ class CallsTest {
     }
 
     @Test
+    void slowImageIsNotCalledAFailure() {
+        Json.Obj task = Json.obj().with("Slot", 1).with("NodeID", "aaaaone0123456789abcdefgh")
+                .with("DesiredState", "running");
+        Json.Obj runs = Json.obj().with("State", "running");
+        Json.Obj pulls = runs.with("State", "preparing").with("Err", "still pulling: web");
+        world.respondWith("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
+                + "\"service\":{\"prog2prog20123456789abcde\":true}}", 200,
+                new Json.Arr(List.of(task.with("Status", pulls))),
+                new Json.Arr(List.of(task.with("Status", runs))));
+        assertEquals(0, run("service", "update", "prog2"), world.err.toString());
+        String out = ScriptedEnvironment.text(world.out);
+        assertTrue(out.contains("\nwaiting: task 1 on node1: still pulling: web\n"), out);
+    }
+
+    @Test
     void serviceThatCannotRunPrintsEachFailureOnce() {
         ArrayList<Json> tasks = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
