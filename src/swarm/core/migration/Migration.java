@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import swarm.core.model.ImageReference;
+import swarm.core.model.Service;
+import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
@@ -20,8 +23,9 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Finds the tasks and slots of an old form in a leader's first view, and converts them:
+/// Finds the services, tasks and slots of an old form in a leader's first view, and converts them:
 ///
+/// - A service knows its former images by their digests alone.
 /// - A task without a node may not start yet.
 /// - The error of a task has a kind.
 /// - A slot with more than its first task has stored roles.
@@ -30,8 +34,15 @@ import swarm.core.store.View;
 /// Tasks come first, because the roles are derived from them. An interrupted conversion is
 /// continued by the next leader.
 public final class Migration implements ControlLoop {
+    private final TreeSet<ServiceId> services = new TreeSet<>();
     private final TreeSet<TaskId> tasks = new TreeSet<>();
     private final TreeSet<Slot> slots = new TreeSet<>();
+
+    @Override public void onStart(Service service, View view, Moment moment) {
+        if (!converted(service).formerDigests().equals(service.formerDigests())) {
+            services.add(service.id());
+        }
+    }
 
     @Override public void onStart(Task task, View view, Moment moment) {
         if (!converted(task).equals(task)) {
@@ -45,7 +56,7 @@ public final class Migration implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) { }
 
     public boolean isDone() {
-        return tasks.isEmpty() && slots.isEmpty();
+        return services.isEmpty() && tasks.isEmpty() && slots.isEmpty();
     }
 
     @Override public long deadline() {
@@ -63,7 +74,16 @@ public final class Migration implements ControlLoop {
             view.task(tasks.removeFirst())
                     .ifPresent(task -> changes.add(new Change.TaskUpdate(converted(task))));
         }
+        if (changes.isEmpty() && !services.isEmpty()) {
+            view.service(services.removeFirst())
+                    .ifPresent(service -> changes.add(new Change.Update(converted(service))));
+        }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
+    }
+
+    /// Version 0.5.0 has stored one former image, with its name.
+    private static Service converted(Service service) {
+        return service.withFormerDigests(ImageReference.digestOrWhole(service.formerDigests()));
     }
 
     private static Task converted(Task task) {

@@ -210,6 +210,11 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 digestsBefore(former), Optional.empty());
     }
 
+    public Service withFormerDigests(String digests) {
+        return new Service(id, version, createdAt, updatedAt, spec, previousSpec, endpoint,
+                updateStatus, jobStatus, specVersion, digests, specWrittenAt);
+    }
+
     /// Returns whether the service has the image with this digest, or is known to have had it.
     public boolean hasHad(String digest) {
         return digests().contains(digest);
@@ -217,11 +222,7 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
 
     /// Returns the digests of the former images and of the present one, oldest first.
     private SequencedSet<String> digests() {
-        SequencedSet<String> all = new LinkedHashSet<>();
-        for (String former : formerDigests.split(" ")) {
-            // Version 0.5.0 stores the image's name too.
-            all.addLast(ImageReference.digestOrWhole(former));
-        }
+        SequencedSet<String> all = new LinkedHashSet<>(List.of(formerDigests.split(" ")));
         previousSpec.ifPresent(previous -> all.addLast(digest(previous)));
         all.addLast(digest(spec));
         all.remove("");

@@ -119,7 +119,7 @@ class ImageChoiceTest {
 
     @Test
     void serviceOfAnEarlierReleaseKeepsItsPreviousAndItsRolledBackImage() throws JsonException {
-        assertEquals("a b c", stored("c", Optional.of(stored("b")), "app:1@a")
+        assertEquals("a b c", stored("c", Optional.of(stored("b")), "a")
                 .withSpec(stored("d"), Optional.empty()).formerDigests());
     }
 }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.core.migration.Migration;
 import swarm.core.model.Node;
+import swarm.core.model.Service;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -158,6 +159,20 @@ final class StoredRolesTest {
         db.leader.apply(migration.decide(db.leader.view, db.leader.moment()).getFirst().changes()
                 .toArray(Change[]::new));
         assertEquals(typed.problem(), db.pending().problem());
+    }
+
+    @Test void formerImageOfAnEarlierReleaseLosesItsName() {
+        DataFixture db = new DataFixture("", "");
+        Service stored = db.leader.view.services().iterator().next();
+        db.leader.apply(new Change.Update(stored.withFormerDigests("app:1@sha256:a")));
+        Migration migration = new Migration();
+        migration.onStart(db.leader.view.service(stored.id()).orElseThrow(), db.leader.view,
+                db.leader.moment());
+        db.leader.apply(migration.decide(db.leader.view, db.leader.moment()).getFirst().changes()
+                .toArray(Change[]::new));
+        Service converted = db.leader.view.service(stored.id()).orElseThrow();
+        assertTrue(converted.hasHad("sha256:a"));
+        assertEquals(stored.specVersion(), converted.specVersion());
     }
 
     @Test void restoredHostStartsItsSlotAtOnce() {
