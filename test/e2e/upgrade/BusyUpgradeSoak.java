@@ -185,7 +185,12 @@ class BusyUpgradeSoak extends StackHosts {
 
     private Container awaitStarting(String service) throws IOException {
         String filters = "-f health=starting -f name=^" + service;
-        Lab.await("one task of " + service + " starts", () -> matching(filters).size() == 1);
+        try {
+            Lab.await("one task of " + service + " starts", () -> matching(filters).size() == 1);
+        } catch (AssertionError late) {
+            throw new AssertionError(matching(filters) + " are starting:\n"
+                    + docker("service ps --no-trunc " + service) + "\n" + docker("node ls"), late);
+        }
         return matching(filters).getFirst();
     }
 
