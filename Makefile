@@ -130,7 +130,7 @@ bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME
 		bench.Bench '$(NAME)'
 
 tidy: build/tests.stamp   ## check the rules of src/STYLE.md
-	@$(RUN) tidy.TidyTest tidy.PurityTest tidy.TripTest
+	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
 
 man:                      ## check that the manual pages format without a warning
 	@for page in man/*.[1-9]; do \

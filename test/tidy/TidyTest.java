@@ -13,20 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The tree has no findings, and each violation that is planted in a small
-/// tree is the only finding.
+/// Each violation that is planted in a small tree is the only finding.
 class TidyTest {
     private static final String HEAD = "package swarm.a;\n\n/// What it is.\n";
 
     @TempDir
     private Path scratch;
-
-    @Test
-    void treeIsTidy() throws IOException {
-        Path root = Path.of(System.getProperty("test.dir")).getParent();
-        PurityTest.assertNone(
-                Tidy.check(root, Edges.read(root.resolve("test/tidy/edges.txt"))));
-    }
 
     @TestFactory
     Stream<DynamicTest> findsInLinesNamesAndSizes() {
