@@ -90,6 +90,13 @@ class SlotStoriesTest {
     }
 
     @Test
+    void updateThatCompletesBesideALostTaskHasDoneTheWork() {
+        running("on-failure start-first").then("update", "the candidate is placed on node2")
+                .untilStart().then("node1 is down", "the candidate exits with 0")
+                .expect(NOTHING, Wait.COMPLETED).expectStarts(2);
+    }
+
+    @Test
     void lostTaskIsReplacedAfterFailedUpdates() {
         running("1-attempt").then("update", REJECTED, "update", REJECTED).expect(V1, Wait.NONE)
                 .then("node1 is down").expect("v1 on node2", Wait.NONE);

@@ -10,6 +10,7 @@ import sim.worlds.DataUser;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -19,7 +20,8 @@ import swarm.core.store.View;
 /// - A slot leaves the node with its data, or a node on which its task may still write, only if
 ///   that was drained, removed, excluded, or lost for long. A node that rejects it counts as lost.
 /// - A healthy task is stopped only for a prepared successor, in an update or after its wait.
-/// - A rollback returns to the data.
+/// - A rollback returns to the data. If an update ends it first, a slot that has moved may stay,
+///   but must name its old data.
 /// - At rest a slot is with its data, if its program needs that or it had no reason to leave.
 ///
 /// [WriterOracle] checks the containers.
@@ -42,6 +44,8 @@ public final class DataOracle {
         private boolean givenUp;
         /// Whether it has been lost for long enough.
         private boolean awaited;
+        /// Whether the slot may have a new home, which a rollback was ended too soon to undo.
+        private boolean mayStayAway;
 
         Settled(Task task, Node node, long nowUs) {
             this.task = task;
@@ -134,6 +138,7 @@ public final class DataOracle {
         slots.values().forEach(slot -> follow(slot, tasks, view));
         origins.values().forEach(slot -> follow(slot, tasks, view));
         followConstraint(service);
+        followEndedRollback(service);
         for (Task task : tasks) {
             boolean mayStart = task.desiredState() == TaskState.RUNNING;
             if (task.nodeId().isPresent() && (mayStart || !shared()) && placed.add(task.id())) {
@@ -215,10 +220,27 @@ public final class DataOracle {
         }
     }
 
+    private void followEndedRollback(Service service) {
+        boolean before = last.service(service.id()).filter(Service::rollingBack).isPresent();
+        if (before && !service.isRolledBack()) {
+            slots.forEach((number, slot) -> slot.mayStayAway |= homesOf(number).size() > 1);
+        }
+    }
+
     private void checkPlacement(Task task, View view) {
         Settled slot = slots.get(task.slot());
-        if (slot != null && !slot.givenUp && !slot.awaited
-                && !task.nodeId().equals(slot.task.nodeId())) {
+        if (slot == null || slot.givenUp || slot.awaited
+                || task.nodeId().equals(slot.task.nodeId())) {
+            return;
+        }
+        if (slot.mayStayAway) {
+            boolean accepted = task.spec().forceUpdate() > slot.task.spec().forceUpdate();
+            boolean named = view.slotRecord(SlotRecord.key(task))
+                    .flatMap(record -> record.noteFor(task)).isPresent();
+            Violation.unless(accepted || named,
+                    task.containerName() + " does not name its data on " + slot.node.id());
+            slot.givenUp = true;
+        } else {
             Violation.unless(shared() ? plan.overlaps() || view.task(slot.task.id())
                             .filter(old -> !old.state().terminal()).isEmpty()
                             : !task.spec().allows(slot.node),

@@ -38,7 +38,13 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         /// Returns whether the move is still reported for a task. A forced update accepts it.
         public boolean concerns(Task task) {
             return specVersion.equals(task.specVersion())
-                    || forceUpdate.equals(Optional.of(task.spec().forceUpdate()));
+                    || forceUpdate.filter(count -> task.spec().forceUpdate() <= count).isPresent();
+        }
+
+        /// A rollback can lower `ForceUpdate`. The next forced update still accepts the move.
+        public Move lowered(Task task) {
+            return new Move(hostname, sources, specVersion, node,
+                    forceUpdate.map(count -> Math.min(count, task.spec().forceUpdate())));
         }
     }
 

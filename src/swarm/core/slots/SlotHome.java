@@ -68,8 +68,10 @@ record SlotHome(SlotState slot) {
             return slot;
         }
         Home home = read().orElseThrow().withClaimant(Optional.empty());
-        return with(at(node.get(), current.get()).withMove(slot.record().move()), home,
-                home.visited(), slot.roles().home().waited());
+        Optional<SlotRecord.Move> move =
+                slot.record().move().map(left -> left.lowered(current.get()));
+        return with(at(node.get(), current.get()).withMove(move), home, home.visited(),
+                slot.roles().home().waited());
     }
 
     SlotState movedTo(Node node) {

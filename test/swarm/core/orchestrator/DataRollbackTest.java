@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
@@ -149,6 +150,47 @@ final class DataRollbackTest {
         db.rollBack();
         assertRolledBack(db);
         db.assertRunsOn(db.spare);
+    }
+
+    /// The update is also a forced one, so its rollback lowers `ForceUpdate`.
+    @Test void slotThatAnEndedRollbackHasNotReachedNamesItsOldData() {
+        String slowly = "'RollbackConfig':{'Parallelism':1,'Delay':60000000000}";
+        for (long replicas : List.of(0L, 2L)) {
+            DataFixture db = new DataFixture(spec(2, "i", "", slowly));
+            db.leader.update(DB, spec(2, "i", "'ForceUpdate':1," + NOT_HOME, slowly));
+            db.run(2 * PROVED_MS);
+            db.rollBack();
+            db.run(3_000);
+            db.leader.update(DB, spec(replicas, "i", "", slowly));
+            db.run(3_000);
+            db.leader.update(DB, spec(2, "i", "", slowly));
+            db.run(2 * PROVED_MS);
+            assertEquals(List.of(db.home, db.spare), List.copyOf(db.nodesBySlot().values()));
+            assertEquals(List.of(2L), slotsThatNameOldData(db));
+            db.leader.update(DB, spec(2, "i", "'ForceUpdate':1", slowly));
+            db.run(PROVED_MS);
+            assertEquals(List.of(), slotsThatNameOldData(db));
+        }
+    }
+
+    @Test void moveThatARollbackDoesNotUndoIsStillNamed() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.update(DB, spec(1, "i", "'ForceUpdate':1", ""));
+        db.run(10_000);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.run(120_000 + PROVED_MS);
+        db.rollBack();
+        Task unstarted = db.newest();
+        assertEquals(TaskState.ASSIGNED, unstarted.state());
+        assertTrue(db.leader.view.slotRecord("db/1").orElseThrow().noteFor(unstarted).isPresent());
+        assertRolledBack(db);
+        db.assertRunsOn(db.spare);
+        assertEquals(List.of(1L), slotsThatNameOldData(db));
+    }
+
+    private static List<Long> slotsThatNameOldData(DataFixture db) {
+        return db.running().stream().filter(task -> db.leader.view.slotRecord(SlotRecord.key(task))
+                .orElseThrow().noteFor(task).isPresent()).map(Task::slot).toList();
     }
 
     /// The node `n0` joins later and wins every tie.
