@@ -27,9 +27,8 @@ public final class SoakItems {
             "TestEngine\\.(start\\w*|address)|onEngines|engine\\.sh|iptables|nft";
     /// The harnesses that have an engine only if their user says one of these words.
     private static final List<String> GENERAL = List.of("TestEngine", "TestCluster", "TestNetwork");
-    /// Several times what the longest item of its kind takes on two busy cores.
-    private static final Duration CLASS_DEADLINE = Duration.ofMinutes(30);
-    private static final Duration DEADLINE = Duration.ofMinutes(15);
+    /// Several times what the longest item takes on two busy cores.
+    private static final Duration DEADLINE = Duration.ofMinutes(30);
     private static final int BATCHES = 10;
     private static final int SEEDS = 10;
     private static final long MINUTES_MAX = 99_999;
@@ -50,7 +49,7 @@ public final class SoakItems {
         List<String> simulator = List.of(args[3].split("\\s+"));
         soak.addTests(brief);
         soak.addSearches(simulator);
-        soak.addBugs(brief, simulator);
+        soak.addBugs(brief);
         soak.addSeeds(simulator, Long.parseLong(tree, 16));
         soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
         if (soak.items.isEmpty()) {
@@ -63,46 +62,45 @@ public final class SoakItems {
 
     private void addTests(List<String> java) throws IOException {
         for (String name : Run.classes("Soak", "")) {
-            add("class " + name, CLASS_DEADLINE, java, "run.Run", name);
+            add("class " + name, java, "run.Run", name);
         }
         List<String> onNewest = Stream.concat(Stream.of(NEWEST), java.stream()).toList();
         for (String name : engineClasses()) {
-            add("newest " + name, CLASS_DEADLINE, onNewest, "run.Run", name);
+            add("newest " + name, onNewest, "run.Run", name);
         }
         for (String name : Bench.names()) {
-            add("bench " + name, DEADLINE, java, BenchRound.class.getName(), name);
+            add("bench " + name, java, BenchRound.class.getName(), name);
         }
     }
 
     private void addSearches(List<String> java) {
         for (String name : Explore.names()) {
-            add("explore " + name, CLASS_DEADLINE, java, Explore.class.getName(), name);
+            add("explore " + name, java, Explore.class.getName(), name);
         }
     }
 
-    /// A unit test ends before the simulator's optimizing compiler has paid off.
-    private void addBugs(List<String> brief, List<String> simulator) throws IOException {
+    /// Most bugs are caught before the simulator's optimizing compiler would have paid off.
+    private void addBugs(List<String> java) throws IOException {
         for (String block : Files.readString(TESTS.resolve("sim/mutants.txt")).split("\n\n+")) {
-            List<String> java = block.matches("(?s).*\nby \\S+Test\n.*") ? brief : simulator;
             block.lines().filter(line -> !line.startsWith("#")).findFirst()
-                    .ifPresent(name -> add("bug " + name, DEADLINE, java, "sim.Mutants", name));
+                    .ifPresent(name -> add("bug " + name, java, "sim.Mutants", name));
         }
     }
 
     private void addSeeds(List<String> java, long firstSeed) {
         for (int batch = 0; batch < BATCHES; batch++) {
             String seed = "" + (firstSeed + batch * SEEDS);
-            add("seeds from " + seed, DEADLINE, java, "sim.Simulate", seed, "" + SEEDS);
+            add("seeds from " + seed, java, "sim.Simulate", seed, "" + SEEDS);
         }
     }
 
     /// Adds an item that runs in a world of its own, which ends with this process.
-    private void add(String name, Duration deadline, List<String> java, String... args) {
+    private void add(String name, List<String> java, String... args) {
         List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", "sh",
                 TESTS + "/run/world.sh", "env", "MAKEFLAGS=", "SWARM_TEST_REQUIRED=1"));
         command.addAll(java);
         command.addAll(List.of(args));
-        items.add(new Item(name, deadline, command));
+        items.add(new Item(name, DEADLINE, command));
     }
 
     /// Returns the test classes that touch an engine or a firewall, also through other classes. The
