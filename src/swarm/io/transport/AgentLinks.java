@@ -29,6 +29,8 @@ public final class AgentLinks {
 
     /// The newest link of each connected agent.
     private final Map<AgentId, Connection> callers = new ConcurrentHashMap<>();
+    /// Set once, by `onLinkChange`.
+    private volatile Consumer<NodeId> linkChanged = _ -> { };
 
     /// `manager` receives the agents' messages, and may wait for room.
     public AgentLinks(Consumer<ManagerInput> manager) {
@@ -44,6 +46,12 @@ public final class AgentLinks {
         Connection(FrameChannel link, AgentFrames frames) {
             this.out = Outbox.start(link, frames::encode);
         }
+    }
+
+    /// Sets the listener for a node that has a new link, or has lost its last one. Earlier messages
+    /// to that node may be lost. The listener must not wait.
+    void onLinkChange(Consumer<NodeId> listener) {
+        linkChanged = listener;
     }
 
     /// Opens a link within this process, for the agent of the manager's own node.
@@ -119,6 +127,7 @@ public final class AgentLinks {
             older.older.ifPresent(oldest -> oldest.out.close());
             older.older = Optional.empty();
         });
+        linkChanged.accept(agent.node());
     }
 
     /// Connections can arrive out of order: an outdated one may replace the current one and close
@@ -130,6 +139,7 @@ public final class AgentLinks {
             connection.older.ifPresent(older -> older.out.close());
         }
         if (!callers.containsKey(agent)) {
+            linkChanged.accept(agent.node());
             manager.accept(new ManagerInput.AgentDisconnected(agent));
         }
     }

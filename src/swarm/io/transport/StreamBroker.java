@@ -25,6 +25,9 @@ import swarm.io.wire.Link;
 /// request over its agent's link, and opens a new link to deliver the stream ([StreamSender]). So
 /// it need not be reachable itself.
 ///
+/// A request can be lost with its link, so it is repeated on each new link of the node. Only the
+/// first delivery is accepted. A node without a link has refused.
+///
 /// Threads: the thread that wants the stream waits for the node and reads the node's link. The
 /// thread that accepted the link keeps it open until the first one has finished.
 public final class StreamBroker {
@@ -35,8 +38,8 @@ public final class StreamBroker {
     private final Map<String, Subscription> awaited = new ConcurrentHashMap<>();
 
     /// `nodes` are those that may still connect.
-    private record Subscription(Set<NodeId> nodes, CompletableFuture<Link> link,
-            CountDownLatch done) { }
+    private record Subscription(Set<NodeId> nodes, AgentMessage.ToAgent request,
+            CompletableFuture<Link> link, CountDownLatch done) { }
 
     /// Reads or writes the frames of a stream.
     public interface Handler {
@@ -48,6 +51,8 @@ public final class StreamBroker {
         this.addr = addr;
         this.agents = agents;
         this.random = random;
+        agents.onLinkChange(node ->
+                awaited.forEach((stream, expected) -> ask(node, stream, expected)));
     }
 
     /// Sends a request to these nodes, and reads what the first one that connects delivers. The
@@ -62,14 +67,11 @@ public final class StreamBroker {
         }
         String stream = Ids.random(random);
         Subscription expected = new Subscription(new ConcurrentSkipListSet<>(nodes),
-                new CompletableFuture<>(), new CountDownLatch(1));
+                request.apply(stream, addr.get()), new CompletableFuture<>(),
+                new CountDownLatch(1));
         awaited.put(stream, expected);
         try {
-            for (NodeId node : nodes) {
-                if (!agents.send(node, request.apply(stream, addr.get()))) {
-                    refuse(node, stream);
-                }
-            }
+            nodes.forEach(node -> ask(node, stream, expected));
             reader.handle(expected.link().get(connectMs, TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return false;
@@ -80,6 +82,16 @@ public final class StreamBroker {
             expected.done().countDown();
         }
         return true;
+    }
+
+    private void ask(NodeId node, String stream, Subscription expected) {
+        if (!expected.nodes().contains(node)) {
+            return;
+        }
+        boolean sent = agents.send(node, expected.request());
+        if (!sent) {
+            refuse(node, stream);
+        }
     }
 
     /// Whether a request can be sent to the node now.

@@ -1,31 +1,72 @@
 package swarm.io.transport;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import e2e.Lab;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
+import swarm.io.wire.FrameChannel;
 
-/// The manager's wait for a node that delivers a stream.
+/// The manager's wait for a node that delivers a stream. Each test begins when two nodes were
+/// asked: one has received the request, and the other has no link.
+@Timeout(60)
 class StreamBrokerTest {
     private static final NodeId NODE = new NodeId("n1");
 
-    @Test
-    void waitEndsWhenAllAskedNodesHaveRefused() throws IOException {
-        AgentLinks agents = new AgentLinks(_ -> { });
-        agents.connectLocalAgent(NODE, "").send("boot".getBytes(StandardCharsets.US_ASCII));
-        while (!agents.send(NODE, new AgentMessage.SendImage("", "", "", false))) {
-            Thread.onSpinWait();
-        }
-        StreamBroker broker = new StreamBroker(() -> "", agents, new Random(1));
-        assertFalse(broker.receive(List.of(NODE, new NodeId("away")), (stream, addr) -> {
-            broker.refuse(NODE, stream);
-            return new AgentMessage.SendImage(stream, addr, "app", false);
-        }, Long.MAX_VALUE, _ -> { }));
+    private final AgentLinks agents = new AgentLinks(_ -> { });
+    private final StreamBroker broker = new StreamBroker(() -> "", agents, new Random(1));
+    private final FutureTask<Boolean> delivered = new FutureTask<>(() ->
+            broker.receive(List.of(NODE, new NodeId("away")),
+                    (stream, addr) -> new AgentMessage.SendImage(stream, addr, "app", false),
+                    Long.MAX_VALUE, _ -> { }));
+    private FrameChannel link;
+    private AgentMessage.SendImage request;
+
+    @BeforeEach
+    void ask() throws Exception {
+        link = connect();
+        Lab.await("the node has a link", () -> broker.reaches(NODE));
+        Thread.startVirtualThread(delivered);
+        request = (AgentMessage.SendImage) AgentMessage.ToAgent.fromBytes(link.receive());
+    }
+
+    @AfterEach
+    void close() {
+        delivered.cancel(true);
+        link.close();
         agents.close();
+    }
+
+    @Test
+    void waitEndsWhenAllAskedNodesHaveRefused() throws Exception {
+        broker.refuse(NODE, request.stream());
+        assertFalse(delivered.get());
+    }
+
+    @Test
+    void waitEndsWhenTheNodeLosesItsLink() throws Exception {
+        link.close();
+        assertFalse(delivered.get());
+    }
+
+    @Test
+    void requestIsRepeatedOnANewLink() throws Exception {
+        assertEquals(request, AgentMessage.ToAgent.fromBytes(connect().receive()));
+    }
+
+    private FrameChannel connect() throws IOException {
+        FrameChannel opened = agents.connectLocalAgent(NODE, "");
+        opened.send("boot".getBytes(StandardCharsets.US_ASCII));
+        return opened;
     }
 }
