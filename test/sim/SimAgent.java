@@ -60,8 +60,8 @@ public final class SimAgent {
         AgentConfig config = new AgentConfig(host.node, SimHost.CLUSTER,
                 "host" + host.number, host.ip(), host.ip(), true, host.tls);
         try {
-            agent = new Agent(config, SavedTasks.fromBytes(host.savedTasks), host.random,
-                    host.clock.nowMs());
+            agent = new Agent(config, SavedTasks.fromBytes(host.savedTasks), host.savedNumbers,
+                    host.random, host.clock.nowMs());
         } catch (JsonException e) {
             throw new Violation("what an agent saved cannot be read: " + e.getMessage());
         }
@@ -69,7 +69,6 @@ public final class SimAgent {
 
     void start() {
         step(new AgentInput.TimeoutsRestored(host.savedTimeouts));
-        host.savedNumbers.ifPresent(saved -> step(new AgentInput.NumbersRestored(saved)));
         step(new AgentInput.DataPathRead(
                 new DataPath(host.ip(), false, List.of(host.ip()), 1_500, true)));
         host.savedRoutes.ifPresent(routes -> step(new AgentInput.RoutesRestored(routes)));
@@ -190,7 +189,7 @@ public final class SimAgent {
                 host.world.ports.onRoutes(host.savedRoutes.get());
             }
             case AgentOutput.Traffic(RouteOutput.SaveNumbers save) ->
-                host.savedNumbers = Optional.of(save.saved());
+                host.savedNumbers = save.saved();
             case AgentOutput.Traffic(RouteOutput.Probe probe) -> probe(probe.peers());
             case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();

@@ -66,7 +66,7 @@ public final class SimHost extends SimProcess {
     TlsInfo tls = TlsInfo.NONE;
     byte[] savedTasks = new byte[0];
     Optional<SavedRoutes> savedRoutes = Optional.empty();
-    Optional<PortNumbers.Saved> savedNumbers = Optional.empty();
+    PortNumbers.Saved savedNumbers = PortNumbers.Saved.NONE;
     NodeTimeouts savedTimeouts = NodeTimeouts.SHORTEST;
     private SavedEpoch savedEpoch;
 

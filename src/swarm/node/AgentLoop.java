@@ -79,8 +79,6 @@ final class AgentLoop implements AutoCloseable {
 
     void start() {
         self.savedTimeouts.ifPresent(saved -> mailbox.put(new AgentInput.TimeoutsRestored(saved)));
-        node.traffic().restoreNumbers().ifPresent(
-                saved -> mailbox.put(new AgentInput.NumbersRestored(saved)));
         reportDataPath();
         node.traffic().restore().ifPresent(
                 routes -> mailbox.put(new AgentInput.RoutesRestored(routes)));

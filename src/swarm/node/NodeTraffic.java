@@ -87,15 +87,15 @@ final class NodeTraffic implements AutoCloseable {
         }
     }
 
-    /// Returns the owners of this node's ports; empty if none were saved, or the file is damaged.
-    Optional<PortNumbers.Saved> restoreNumbers() {
+    /// Returns the owners of this node's ports; none if the file is missing or damaged.
+    PortNumbers.Saved restoreNumbers() {
         try {
             Optional<byte[]> saved = host.files().read(StateDir.PORTS);
-            return saved.isEmpty() ? Optional.empty()
-                    : Optional.of(RecordCodec.fromBytes(PortNumbers.Saved.class, saved.get()));
+            return saved.isEmpty() ? PortNumbers.Saved.NONE
+                    : RecordCodec.fromBytes(PortNumbers.Saved.class, saved.get());
         } catch (IOException | JsonException e) {
             host.log().warn("cannot read " + StateDir.PORTS + "; it is written again", e);
-            return Optional.empty();
+            return PortNumbers.Saved.NONE;
         }
     }
 

@@ -279,7 +279,8 @@ public final class SwarmNode implements AutoCloseable {
         AgentConfig config = new AgentConfig(state.node(), state.cluster(),
                 host.hostname(), state.addr(), AdvertiseAddress.bindable(state.addr()),
                 traffic.overlay.usable(), self.credentials.tlsInfo());
-        Agent machine = new Agent(config, restored(host.files()), host.random(), Time.now());
+        Agent machine = new Agent(config, restored(host.files()), traffic.restoreNumbers(),
+                host.random(), Time.now());
         return new AgentLoop(machine, mailbox, self,
                 new AgentLoop.Context(link, roles, traffic, router));
     }

@@ -47,6 +47,7 @@ import swarm.core.model.Peer;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.roles.SavedEpoch;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.RouteOutput;
 import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
@@ -231,7 +232,8 @@ public final class SimulatedAgents implements AutoCloseable {
             managers = joined.arr("Managers").stream().map(each -> each.asObj().str("Addr"))
                     .toList();
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
-                    "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, RANDOM, now());
+                    "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, PortNumbers.Saved.NONE,
+                    RANDOM, now());
             around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
                     () -> dialer, this::dialUnlessFull, this::receive,
                     problem -> lastError = problem.getMessage());

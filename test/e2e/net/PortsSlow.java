@@ -9,6 +9,8 @@ import e2e.TestCluster;
 import e2e.TestEngine;
 import e2e.TestNetwork;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import swarm.core.model.TaskNetwork;
+import swarm.io.disk.StateDir;
 
 /// Published ports in the kernel, on three hosts with engines. The hosts check source addresses
 /// strictly and drop what no rule accepts, and only the swarm's two ports are open between them.
@@ -199,6 +202,26 @@ class PortsSlow {
         cluster.start(host);
         cluster.awaitStates(TreeMap::new);
         lab.exec(1, "inner", "rm -f /asked; until [ -e /asked ]; do sleep 0.1; done").ok();
+    }
+
+    /// Another host may still send the clients of a removed service to its port.
+    @Order(5)
+    @Test void portOfARemovedServiceKeepsItsOwnerOverRestarts() throws IOException {
+        int tasks = cluster.runningTasks(0).size();
+        lab.create("removed", 1, "-p 7081:80");
+        lab.awaitTasks(tasks + 1);
+        String id = lab.docker("service inspect removed --format {{.ID}}").ok().text();
+        lab.docker("service rm removed").ok();
+        Path state = cluster.node(1).state();
+        Lab.await("the node has dropped its task",
+                () -> !Files.readString(state.resolve(StateDir.AGENT)).contains(id));
+        for (int restart = 0; restart < 2; restart++) {
+            cluster.node(1).swarm("daemon", "--stop").ok();
+            cluster.start(1);
+            cluster.awaitStates(TreeMap::new);
+        }
+        String owners = Files.readString(state.resolve(StateDir.PORTS));
+        assertTrue(owners.contains(id), owners);
     }
 
     @Order(5)

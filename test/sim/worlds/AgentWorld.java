@@ -31,6 +31,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.RouteOutput;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
@@ -161,7 +162,8 @@ public final class AgentWorld {
         AgentConfig config =
                 new AgentConfig(host.id, "cluster", host.id + ".host", "", "", true, TlsInfo.NONE);
         host.agentId = new AgentId(host.id, Ids.random(random));
-        host.agent = Optional.of(new Agent(config, restored(host), random, now));
+        host.agent = Optional.of(
+                new Agent(config, restored(host), PortNumbers.Saved.NONE, random, now));
         step(host, new AgentInput.Tick());
     }
 

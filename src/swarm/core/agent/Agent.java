@@ -26,6 +26,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.NodeRoutes;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Suspension;
@@ -82,10 +83,11 @@ public final class Agent {
     /// The deadline that the last step returned; at first the time of the start.
     private long promised;
 
-    public Agent(AgentConfig config, SavedTasks saved, RandomGenerator random, long now) {
+    public Agent(AgentConfig config, SavedTasks saved, PortNumbers.Saved numbers,
+            RandomGenerator random, long now) {
         self = config;
         promised = now;
-        routes = new NodeRoutes(config.node());
+        routes = new NodeRoutes(config.node(), numbers);
         session = new ManagerSession(random, now);
         watch = new EngineMonitor(config, session::timeouts, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
@@ -174,7 +176,6 @@ public final class Agent {
             case AgentInput.Probed probed ->
                 routes.tables().onProbed(probed.answered(), probed.filtered());
             case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved, now);
-            case AgentInput.NumbersRestored restored -> routes.onNumbersRestored(restored.saved());
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());

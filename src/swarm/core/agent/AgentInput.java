@@ -8,7 +8,6 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
 import swarm.runtime.NodeTimeouts;
 
@@ -47,9 +46,6 @@ public sealed interface AgentInput {
 
     /// The tables that were saved before the daemon was started. Comes before any message.
     record RoutesRestored(SavedRoutes routes) implements AgentInput { }
-
-    /// The saved owners of this node's ports. Comes before all other inputs.
-    record NumbersRestored(PortNumbers.Saved saved) implements AgentInput { }
 
     /// The node has another certificate, or trusts another root.
     record CertificateChanged(TlsInfo tlsInfo) implements AgentInput { }

@@ -40,9 +40,9 @@ public final class NodeRoutes {
     /// The wait after which the kernel has taken the open ports over from the proxy; 0 for none.
     private long handOver;
 
-    public NodeRoutes(NodeId node) {
+    public NodeRoutes(NodeId node, PortNumbers.Saved saved) {
         routes = new Routes(node);
-        numbers = new PortNumbers(node);
+        numbers = new PortNumbers(node, saved);
     }
 
     /// The tables, for the inputs that change nothing else.
@@ -98,10 +98,6 @@ public final class NodeRoutes {
         if (routes.observe(task, status.state(), inspected)) {
             waits.put(task.id(), await());
         }
-    }
-
-    public void onNumbersRestored(PortNumbers.Saved saved) {
-        numbers.restore(saved);
     }
 
     /// Returns a task's call. If it creates the container, the ports for other nodes are chosen.

@@ -1,6 +1,7 @@
 package swarm.core.routes;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,14 +48,13 @@ public final class PortNumbers {
 
     /// The stored form.
     @Since(4)
-    public record Saved(SortedMap<String, String> owners) { }
-
-    PortNumbers(NodeId node) {
-        this.node = node;
+    public record Saved(SortedMap<String, String> owners) {
+        public static final Saved NONE = new Saved(Collections.emptySortedMap());
     }
 
-    void restore(Saved saved) {
-        saved.owners().forEach(owners::putIfAbsent);
+    PortNumbers(NodeId node, Saved saved) {
+        this.node = node;
+        owners.putAll(saved.owners());
     }
 
     /// Follows a task. The ports that it has reported count, whoever has chosen them.

@@ -23,6 +23,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.routes.PortNumbers;
 
 /// An agent with a described engine and a link, to which a test gives one input at a time.
 abstract class SteppedAgent {
@@ -32,7 +33,7 @@ abstract class SteppedAgent {
 
     static Agent restored(SavedTasks saved) {
         return new Agent(new AgentConfig(new NodeId("n1"), "cluster", "host", "", "", true,
-                TlsInfo.NONE), saved, new Random(1), 0);
+                TlsInfo.NONE), saved, PortNumbers.Saved.NONE, new Random(1), 0);
     }
 
     @BeforeEach

@@ -27,6 +27,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Entry;
+import swarm.core.routes.PortNumbers;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Transaction;
@@ -42,8 +43,8 @@ final class ExampleTest {
     private final SingleManager singleManager = new SingleManager(10_000);
     private final SimEngine engine = new SimEngine(new Random(1));
     private final Agent agent = new Agent(new AgentConfig(SingleManager.NODE, "c", "node1",
-            "127.0.0.1", "127.0.0.1", false, TlsInfo.NONE), SavedTasks.NONE, new Random(2),
-            singleManager.now);
+            "127.0.0.1", "127.0.0.1", false, TlsInfo.NONE), SavedTasks.NONE, PortNumbers.Saved.NONE,
+            new Random(2), singleManager.now);
 
     @Test void exampleOfTheReadmeIsCorrect() throws IOException, JsonException {
         String readme = Files.readString(README);

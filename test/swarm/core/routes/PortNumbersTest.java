@@ -34,7 +34,7 @@ class PortNumbersTest {
     private static final PortConfig HTTP =
             new PortConfig("", "tcp", 80, 0, Optional.of(PortConfig.PublishMode.INGRESS));
 
-    private PortNumbers numbers = new PortNumbers(NODE);
+    private PortNumbers numbers = new PortNumbers(NODE, PortNumbers.Saved.NONE);
     private final AgentWorld world = new AgentWorld(new Random(1), List.of("n1"));
     private final AgentWorld.Host host = world.host("n1");
 
@@ -54,9 +54,9 @@ class PortNumbersTest {
     private void restart() throws JsonException {
         List<RouteOutput> out = new ArrayList<>();
         numbers.tick(out);
-        numbers = new PortNumbers(NODE);
-        numbers.restore(RecordCodec.fromBytes(PortNumbers.Saved.class, RecordCodec.toBytes(
-                ((RouteOutput.SaveNumbers) out.getFirst()).saved(), JsonView.LOG)));
+        byte[] file = RecordCodec.toBytes(((RouteOutput.SaveNumbers) out.getFirst()).saved(),
+                JsonView.LOG);
+        numbers = new PortNumbers(NODE, RecordCodec.fromBytes(PortNumbers.Saved.class, file));
     }
 
     @Test void noServiceGetsTheNumberOfAnotherAlsoAfterARestart() throws JsonException {
@@ -82,8 +82,8 @@ class PortNumbersTest {
 
     @Test void publishedPortIsSkippedAndAPortIsBoundOnce() {
         PortConfig usual = assign(task("t1", "web"));
-        List<PortConfig> ports = new PortNumbers(NODE).assign(task("t1", "web"),
-                List.of(HTTP, new PortConfig("", "", 80, 0, Optional.empty())),
+        List<PortConfig> ports = new PortNumbers(NODE, PortNumbers.Saved.NONE).assign(
+                task("t1", "web"), List.of(HTTP, new PortConfig("", "", 80, 0, Optional.empty())),
                 usual.publishedKey()::equals);
         assertEquals(1, ports.size());
         assertNotEquals(usual, ports.getFirst());

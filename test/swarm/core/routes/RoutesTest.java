@@ -133,7 +133,7 @@ class RoutesTest {
     }
 
     @Test void proxyLeavesANewPortToTheKernelAtOnceAndAnOpenOneWhenItHasTheRules() {
-        NodeRoutes node = new NodeRoutes(N1);
+        NodeRoutes node = new NodeRoutes(N1, PortNumbers.Saved.NONE);
         routes = node.tables();
         routes.onDataPath(new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
         send(true, TestObjects.peer(3, false));
@@ -147,7 +147,7 @@ class RoutesTest {
     }
 
     @Test void portOfALocalTaskIsClosedToStrangersBeforeItsContainerStarts() {
-        NodeRoutes node = new NodeRoutes(N1);
+        NodeRoutes node = new NodeRoutes(N1, PortNumbers.Saved.NONE);
         routes = node.tables();
         routes.onDataPath(new DataPath("10.77.0.1", false, List.of("10.77.0.1"), 1_500, true));
         send(true, TestObjects.peer(3, false));

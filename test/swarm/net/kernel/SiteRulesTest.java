@@ -19,6 +19,7 @@ import swarm.core.model.DataPath;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.NodeRoutes;
+import swarm.core.routes.PortNumbers;
 import swarm.core.routes.RouteOutput;
 import swarm.core.routes.RouteTables;
 import swarm.core.routes.SavedRoutes;
@@ -32,7 +33,7 @@ class SiteRulesTest {
     /// A node without a kernel. It keeps the rules of its ports and of the shared network.
     private static final class Node {
         final SiteRoutes site;
-        final NodeRoutes routes = new NodeRoutes(SiteRoutes.NODE);
+        final NodeRoutes routes = new NodeRoutes(SiteRoutes.NODE, PortNumbers.Saved.NONE);
         final Set<String> bound = new HashSet<>();
         Ruleset ports = new Ruleset();
         Ruleset shared = new Ruleset();
