@@ -131,8 +131,9 @@ public final class SlotReconciler {
         return excluded ? task.withStatus(task.status().rejectedAsUnfit(moment.wallClock())) : task;
     }
 
-    /// A replacement that was not needed after all leaves no history, unless its end matters.
-    /// Nor does a replica that was scaled away, or an unfinished task of a job's last iteration.
+    /// A replacement that was not needed after all leaves no history, unless its slot may have to
+    /// wait for its end. Nor does a replica that was scaled away, or an unfinished task of a job's
+    /// last iteration.
     private boolean staysAsHistory(Task task, Step step) {
         if (task.state().terminal()) {
             return true;
@@ -141,7 +142,14 @@ public final class SlotReconciler {
             return slot.service().isGlobal() && !slot.service().isJob();
         }
         boolean wasNotNeeded = step == Step.DROP || step == Step.RECALL;
-        return !wasNotNeeded || task.mayStart() && endMatters(task);
+        return !wasNotNeeded || task.mayStart() && isAwaited(task);
+    }
+
+    /// Returns whether the slot's next task may wait for one that was allowed to start. Stop-first
+    /// alone does not wait for a node that is down.
+    private boolean isAwaited(Task task) {
+        boolean canBeStopped = slot.view().nodeOf(task).filter(node -> !node.down()).isPresent();
+        return endMatters(task) || canBeStopped && !slot.service().startsFirst();
     }
 
     /// Returns whether a task may still write its data, or report its result.

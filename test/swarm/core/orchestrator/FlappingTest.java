@@ -80,7 +80,9 @@ final class FlappingTest {
         leader.setStatus(flaps, Node.State.READY);
         leader.runAgents();
         leader.pass(1_000);
-        assertEquals(before.subList(0, REPLICAS), leader.tasks(web), "all stand-ins are gone");
+        assertEquals(before.subList(0, REPLICAS), leader.tasks(web).stream()
+                .filter(task -> task.state() != TaskState.SHUTDOWN).toList(),
+                "all stand-ins have ended");
     }
 
     /// The node is Ready before it has reported that the reboot has ended its task.

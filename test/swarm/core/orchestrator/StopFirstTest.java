@@ -1,6 +1,7 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,51 @@ final class StopFirstTest {
         leader.report(waiting, TaskState.SHUTDOWN);
         assertDesired(TaskState.READY);
         leader.report(old, TaskState.SHUTDOWN);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    /// Lets the node return after the replacement of its task was allowed to start, and then fails
+    /// that task. Returns the replacement, which was dropped and runs.
+    private Task failAfterADroppedReplacement() {
+        Task old = running("");
+        leader.setStatus(node, Node.State.DOWN);
+        Task replacement = leader.tasks(WEB).stream().max(Task.BY_AGE).orElseThrow();
+        leader.setStatus(node, Node.State.READY);
+        assertTrue(leader.current(replacement).shouldStop());
+        leader.report(replacement, TaskState.RUNNING);
+        leader.report(old, TaskState.FAILED);
+        return replacement;
+    }
+
+    @Test void afterADroppedReplacementHasEnded() {
+        Task replacement = failAfterADroppedReplacement();
+        assertDesired(TaskState.READY);
+        leader.report(replacement, TaskState.SHUTDOWN);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    @Test void afterADroppedReplacementHasLostItsNode() {
+        Task replacement = failAfterADroppedReplacement();
+        leader.setStatus(replacement.nodeId().orElseThrow(), Node.State.DOWN);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    @Test void afterADroppedReplacementIsOverdue() {
+        failAfterADroppedReplacement();
+        leader.pass(GRACE_MS);
+        assertDesired(TaskState.READY);
+        leader.pass(60_000);
+        assertDesired(TaskState.RUNNING);
+    }
+
+    /// Its node may be silent, and the service would be down until that node is given up.
+    @Test void aDroppedTaskThatCannotHaveStartedIsNotAwaited() {
+        Task old = running("");
+        leader.update(WEB, spec("j", ""));
+        Task dropped = leader.tasks(WEB).stream().max(Task.BY_AGE).orElseThrow();
+        leader.update(WEB, spec("i", ""));
+        assertTrue(leader.current(dropped).shouldStop() && leader.current(dropped).occupiesNode());
+        leader.report(old, TaskState.FAILED);
         assertDesired(TaskState.RUNNING);
     }
 
