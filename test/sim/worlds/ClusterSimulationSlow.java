@@ -3,6 +3,7 @@ package sim.worlds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Runs whole swarms through one period of faults each, and one of them twice.
@@ -11,11 +12,27 @@ final class ClusterSimulationSlow {
     private static final int SEEDS = 2;
     /// A run always has at least one period of faults and the calm after it.
     private static final long ONE_FAULT_PERIOD = 1;
+    private static final int DATA_SEEDS = 3;
+    private static final long DATA_US = 600 * World.SECOND_US;
 
     @Test void everythingHoldsInAllSeeds() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             ClusterWorld world = run(seed);
             assertTrue(world.faults.total() > 0 && world.oracle.tasks() > 0, world.summary());
+        }
+    }
+
+    /// Among faults, a task rarely runs long enough to move its slot's home before a rollback.
+    @Test void slotsStayWithTheirDataWithoutFaults() {
+        for (long seed = 1; seed <= DATA_SEEDS; seed++) {
+            ClusterWorld world = new ClusterWorld(seed);
+            DataUser user = new DataUser(world, world.users, new SplittableRandom(seed));
+            world.test("seed " + seed, () -> {
+                world.begin();
+                user.begin();
+                world.time.runFor(DATA_US);
+            });
+            assertTrue(world.oracle.tasks() > 0, world.summary());
         }
     }
 
