@@ -24,7 +24,7 @@ import swarm.core.raft.PaperTest;
 import swarm.core.raft.RaftLogTest;
 
 /// Tests one planted bug from inside its class loader and reports what detected it. A test is one
-/// of the worlds, from seed 1 on (for raft also its unit tests afterwards), the search of a slot's
+/// of the worlds, from seed 1 on (for raft after its unit tests), the search of a slot's
 /// states, one test class, or one method as `CLASS#METHOD`.
 public final class MutantRunner {
     /// The test of all mutants that do not name another one.
@@ -55,10 +55,10 @@ public final class MutantRunner {
         }
         return switch (test) {
             case RAFT -> {
-                String found = firstSeed(RAFT_SEEDS, seed -> new RaftWorld(seed).run(RAFT_SECONDS));
-                yield !found.isEmpty() ? found : failedTests(PaperTest.class,
-                        DissertationTest.class, RaftLogTest.class, ConfigurationTest.class,
-                        RaftScenarioTest.class);
+                String found = failedTests(PaperTest.class, DissertationTest.class,
+                        RaftLogTest.class, ConfigurationTest.class, RaftScenarioTest.class);
+                yield !found.isEmpty() ? found
+                        : firstSeed(RAFT_SEEDS, seed -> new RaftWorld(seed).run(RAFT_SECONDS));
             }
             case CLUSTER ->
                 firstSeed(CLUSTER_SEEDS, seed -> new ClusterWorld(seed).run(CLUSTER_SECONDS));
