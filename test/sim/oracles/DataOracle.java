@@ -75,8 +75,9 @@ public final class DataOracle {
     private final TreeMap<Long, TreeSet<NodeId>> homes = new TreeMap<>();
     /// The same before the update that has set a constraint.
     private final TreeMap<Long, List<NodeId>> formerHomes = new TreeMap<>();
-    /// The number of leaders so far, and since when the last one leads, in virtual µs.
-    private long leaders;
+    /// The leader's term at the last entry (0 for no leader), and since when it leads, in virtual
+    /// µs. The term also shows a leader that has lost its quorum and was elected again.
+    private long ledTerm;
     private long leaderSinceUs;
     /// The state after the last entry.
     private View last = View.empty();
@@ -170,8 +171,9 @@ public final class DataOracle {
     private void followRuns(Service service, List<Task> tasks) {
         int leaps = world.faults.counts().getOrDefault(ClusterFaults.Kind.CLOCK_LEAP, 0);
         long nowUs = world.time.nowUs();
-        if (leaders != world.oracle.leaders()) {
-            leaders = world.oracle.leaders();
+        long term = world.leader().map(leader -> leader.manager.ledTerm()).orElse(0L);
+        if (term == 0 || term != ledTerm) {
+            ledTerm = term;
             leaderSinceUs = nowUs;
         }
         for (Run run : runs.values()) {
