@@ -16,11 +16,10 @@ import java.util.stream.Stream;
 import run.SoakQueue.Item;
 
 /// `make soak`: lists what is too long for the gate, and gives it to a `SoakQueue`. The results are
-/// kept under a hash of the tree, which also chooses the seeds.
+/// kept under a hash of the tree. A hash of `src` chooses the seeds, so a seed that has failed runs
+/// again after its oracle was changed.
 public final class SoakItems {
     private static final Path TESTS = Path.of(System.getProperty("test.dir"));
-    private static final String HASH = "find Makefile README.md examples man src test -type f "
-            + "-print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | head -c 10";
     private static final String NEWEST = "SWARM_TEST_DOCKERD=sid+containerd sid installed";
     /// What a source says that starts an engine or changes a firewall.
     private static final String ENGINE =
@@ -43,14 +42,14 @@ public final class SoakItems {
     public static void main(String[] args) throws IOException, InterruptedException {
         long minutes = Argument.of("MINUTES", args, 0).number(1, MINUTES_MAX, MINUTES_MAX);
         Argument only = Argument.of("ONLY", args, 1);
-        String tree = CommandResult.run("sh", "-c", HASH).ok().text();
+        String tree = hash("Makefile README.md examples man src test");
         SoakItems soak = new SoakItems();
         List<String> brief = List.of(args[2].split("\\s+"));
         List<String> simulator = List.of(args[3].split("\\s+"));
         soak.addTests(brief);
         soak.addSearches(simulator);
         soak.addBugs(brief);
-        soak.addSeeds(simulator, Long.parseLong(tree, 16));
+        soak.addSeeds(simulator, Long.parseLong(hash("src"), 16));
         soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
         if (soak.items.isEmpty()) {
             only.refuse("a part of an item's name");
@@ -58,6 +57,11 @@ public final class SoakItems {
         new SoakQueue(soak.items, Path.of("build/soak", tree)).run(
                 Math.min(8, Runtime.getRuntime().availableProcessors() + 1),
                 Duration.ofMinutes(minutes));
+    }
+
+    private static String hash(String paths) throws IOException {
+        return CommandResult.run("sh", "-c", "find " + paths + " -type f -print0 | LC_ALL=C sort -z"
+                + " | xargs -0 sha256sum | sha256sum | head -c 10").ok().text();
     }
 
     private void addTests(List<String> java) throws IOException {
