@@ -24,12 +24,14 @@ import swarm.core.raft.PaperTest;
 import swarm.core.raft.RaftLogTest;
 
 /// Tests one planted bug from inside its class loader and reports what detected it. A test is one
-/// of the worlds, from seed 1 on (for raft after its unit tests), the search of a slot's
+/// of the worlds, from seed 1 on (for raft also its unit tests), the search of a slot's
 /// states, one test class, or one method as `CLASS#METHOD`.
 public final class MutantRunner {
     /// The test of all mutants that do not name another one.
     static final String RAFT = "raft";
     private static final int RAFT_SEEDS = 200;
+    /// The seeds that run before the unit tests. All would take minutes if only a test can tell.
+    private static final int RAFT_FIRST_SEEDS = 10;
     private static final long RAFT_SECONDS = 100;
     private static final String CLUSTER = "cluster";
     /// The rarest bugs show in about one of ten such seeds, and any change of the product gives
@@ -54,12 +56,7 @@ public final class MutantRunner {
             return Explore.firstStory(part, "", _ -> { }).lines().findFirst().orElse("");
         }
         return switch (test) {
-            case RAFT -> {
-                String found = failedTests(PaperTest.class, DissertationTest.class,
-                        RaftLogTest.class, ConfigurationTest.class, RaftScenarioTest.class);
-                yield !found.isEmpty() ? found
-                        : firstSeed(RAFT_SEEDS, seed -> new RaftWorld(seed).run(RAFT_SECONDS));
-            }
+            case RAFT -> raft();
             case CLUSTER ->
                 firstSeed(CLUSTER_SEEDS, seed -> new ClusterWorld(seed).run(CLUSTER_SECONDS));
             case MAINTENANCE -> firstSeed(MAINTENANCE_SEEDS, MaintenanceWorld::run).lines()
@@ -69,6 +66,16 @@ public final class MutantRunner {
                     ? failedTests(List.of(DiscoverySelectors.selectMethod(test)))
                     : failedTests(Class.forName(test));
         };
+    }
+
+    private static String raft() {
+        LongConsumer world = seed -> new RaftWorld(seed).run(RAFT_SECONDS);
+        String found = firstSeed(RAFT_FIRST_SEEDS, world);
+        if (found.isEmpty()) {
+            found = failedTests(PaperTest.class, DissertationTest.class, RaftLogTest.class,
+                    ConfigurationTest.class, RaftScenarioTest.class);
+        }
+        return found.isEmpty() ? firstSeed(RAFT_SEEDS, world) : found;
     }
 
     static String firstSite() {
