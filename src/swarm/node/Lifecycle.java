@@ -18,6 +18,7 @@ import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
+import swarm.io.wire.Acceptor;
 import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
@@ -113,7 +114,7 @@ public final class Lifecycle implements AutoCloseable {
     /// Starts the node at its new address. If that fails, the next start uses the previous one.
     private void takeAt(NodeState self, NodeState before) throws IOException {
         try {
-            startNode(self, Optional.empty());
+            startNode(self);
         } catch (IOException refused) {
             if (!before.equals(self)) {
                 before.write(host.files());
@@ -136,11 +137,16 @@ public final class Lifecycle implements AutoCloseable {
         return advertise.isEmpty() ? there : there.withDataPath("");
     }
 
+    private void startNode(NodeState state) throws IOException {
+        startNode(state, Optional.empty(), () -> { });
+    }
+
     /// Starts the node. A removal is handled on a new thread, because it closes the node, and that
     /// waits for the thread which reports the removal.
-    private void startNode(NodeState state, Optional<Route.Join> joins) throws IOException {
+    private void startNode(NodeState state, Optional<Route.Join> joins, Runnable beforeTasks)
+            throws IOException {
         leftovers.spare(state);
-        member = Optional.of(SwarmNode.start(host, state, joins, gone ->
+        member = Optional.of(SwarmNode.start(host, state, joins, beforeTasks, gone ->
                 Thread.ofVirtual().name("removed").start(() -> removed(gone))));
     }
 
@@ -273,7 +279,8 @@ public final class Lifecycle implements AutoCloseable {
         HostPort addr = AdvertiseAddress.choose(wanted.advertiseAddr(), wanted.listenAddr());
         String listen = AdvertiseAddress.listen(wanted.listenAddr(), addr);
         checkEngine();
-        begin(() -> startNode(manager.create(addr, listen), Optional.empty()));
+        Acceptor.checkBindable(AdvertiseAddress.socket(listen));
+        begin(() -> startNode(manager.create(addr, listen)));
         return ready(member.orElseThrow());
     }
 
@@ -291,12 +298,17 @@ public final class Lifecycle implements AutoCloseable {
             return ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
         }
         Optional<String> leader = SwarmRestore.findLeader(wanted.backup(), host.random());
-        return leader.isPresent() ? ApiResponse.error(503, "cannot restore the swarm: it still has "
-                + "a leader, at " + leader.get() + "; run `leave --force` on its managers first")
-                : create(wanted.init(), (addr, listen) -> new SwarmRestore(host.random(),
-                        Time.wall(), host.dir().log(), host.seal(), host.files())
-                        .restore(wanted, addr, listen,
-                                new FormerTasks(host).clearForRestore(wanted.backup())));
+        if (leader.isPresent()) {
+            return ApiResponse.error(503, "cannot restore the swarm: it still has a leader, at "
+                    + leader.get() + "; run `leave --force` on its managers first");
+        }
+        FormerTasks former = new FormerTasks(host);
+        return create(wanted.init(), (addr, listen) -> {
+            SwarmRestore restore = new SwarmRestore(host.random(), Time.wall(), host.dir().log(),
+                    host.seal(), host.files());
+            return restore.restore(wanted, addr, listen, former.restoredHost(wanted.backup()),
+                    () -> former.clearForRestore(wanted.backup()));
+        });
     }
 
     /// Creates a new swarm from this manager alone, at another address if `wanted` has one. The
@@ -317,6 +329,7 @@ public final class Lifecycle implements AutoCloseable {
         boolean started = false;
         try {
             old.close();
+            Acceptor.checkBindable(AdvertiseAddress.socket(moved.listen()));
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
                     host.dir().log(), host.seal(), host.files(), moved,
                     old.membership().credentials.epochs().newest());
@@ -367,8 +380,8 @@ public final class Lifecycle implements AutoCloseable {
         try {
             begin(() -> {
                 SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
-                new FormerTasks(host).clearAfterJoin(joined.state());
-                startNode(joined.state(), joined.member());
+                startNode(joined.state(), joined.member(),
+                        () -> new FormerTasks(host).clearAfterJoin(joined.state()));
             });
         } catch (IOException failed) {
             // Docker's own swarm is the likelier cause: it has the port, and its token was given.

@@ -74,15 +74,17 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /// Starts the node with the role in its state directory. A node that `joins` as a manager
-    /// joins raft first. `removed` is called after the node was removed from the swarm, on a
-    /// thread that `close()` joins.
+    /// joins raft first. `beforeTasks` runs when the start can no longer fail, and before the node
+    /// gets tasks. `removed` is called after the node was removed from the swarm, on a thread that
+    /// `close()` joins.
     ///
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged,
     /// the manager's port cannot be bound, or raft refuses the node
     static SwarmNode start(NodeContext host, NodeState state, Optional<Route.Join> joins,
-            Consumer<SwarmNode> removed) throws IOException {
+            Runnable beforeTasks, Consumer<SwarmNode> removed) throws IOException {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.roles.start(joins);
+        beforeTasks.run();
         node.agent.start();
         node.builds.start();
         return node;

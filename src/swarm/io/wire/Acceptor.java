@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,6 +115,16 @@ public final class Acceptor implements AutoCloseable {
             throw explained(listen, e);
         }
         return new Acceptor(listener, strangersMax, onError);
+    }
+
+    /// Throws what [#bind] would throw now. Does not listen, so no peer connects meanwhile.
+    public static void checkBindable(InetSocketAddress listen) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(listen);
+        } catch (IOException e) {
+            throw explained(listen, e);
+        }
     }
 
     private static IOException explained(InetSocketAddress listen, IOException e) {

@@ -30,24 +30,48 @@ public record FormerTasks(NodeContext context) {
         }
     }
 
-    /// Clears the engine before a restore, and returns the host with its volumes.
+    /// Returns this host with its volumes.
     ///
     /// @throws IOException if the host's former node has homes, and the engine fails
-    public RestoredHost clearForRestore(View backup) throws IOException {
-        RestoredHost bare = new RestoredHost(context.hostname(), new TreeMap<>());
-        Optional<NodeId> self = SwarmRestore.keptNode(backup, context.files());
-        Optional<NodeId> former = bare.formerNode(backup).map(Node::id).filter(_ -> self.isEmpty());
+    public RestoredHost restoredHost(View backup) throws IOException {
         try {
-            remove(backup.cluster().orElseThrow().id(), self, former);
-            return perform(new EngineCall.ListVolumes()) instanceof EngineAnswer.Volumes(var listed)
-                    ? new RestoredHost(context.hostname(), listed) : bare;
-        } catch (IOException failed) {
-            if (former.isEmpty() || backup.slotRecordsOn(former.get()).isEmpty()) {
-                return bare;
+            if (perform(new EngineCall.ListVolumes()) instanceof EngineAnswer.Volumes(var listed)) {
+                return new RestoredHost(context.hostname(), listed);
             }
-            throw new IOException("cannot restore the swarm: this host had tasks with data, and "
-                    + "its engine fails (" + failed.getMessage() + "); start the engine first");
+        } catch (IOException failed) {
+            refuseIfHostHadData(backup, failed);
         }
+        return hostWithoutVolumes();
+    }
+
+    /// Clears the engine before a restored swarm starts.
+    ///
+    /// @throws IOException if the host's former node has homes, and the engine fails
+    public void clearForRestore(View backup) throws IOException {
+        Optional<NodeId> self = SwarmRestore.keptNode(backup, context.files());
+        try {
+            remove(backup.cluster().orElseThrow().id(), self, formerNode(backup));
+        } catch (IOException failed) {
+            refuseIfHostHadData(backup, failed);
+        }
+    }
+
+    private void refuseIfHostHadData(View backup, IOException engineError) throws IOException {
+        if (formerNode(backup).filter(id -> !backup.slotRecordsOn(id).isEmpty()).isPresent()) {
+            throw new IOException("cannot restore the swarm: this host had tasks with data, and "
+                    + "its engine fails (" + engineError.getMessage()
+                    + "); start the engine first");
+        }
+    }
+
+    /// A host that still has its key stays the same node, and has no former one.
+    private Optional<NodeId> formerNode(View backup) throws IOException {
+        boolean hasItsKey = SwarmRestore.keptNode(backup, context.files()).isPresent();
+        return hasItsKey ? Optional.empty() : hostWithoutVolumes().formerNode(backup).map(Node::id);
+    }
+
+    private RestoredHost hostWithoutVolumes() {
+        return new RestoredHost(context.hostname(), new TreeMap<>());
     }
 
     /// Other daemons may share the engine, so a container must come from this state directory. One

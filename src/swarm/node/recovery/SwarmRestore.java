@@ -35,6 +35,7 @@ import swarm.io.disk.Wal;
 import swarm.node.membership.JoinClient;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
+import swarm.runtime.IoAction;
 
 /// Continues a swarm from a backup, on a machine that is in no swarm. The machine is a node with
 /// its own key, so no manager of the old swarm is copied. It gets the log that a manager would
@@ -59,9 +60,10 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         }
     }
 
-    /// Creates the state of this machine as the only manager, at address `addr`.
+    /// Creates the state of this machine as the only manager, at address `addr`. `clearEngine`
+    /// cannot be undone, so it runs when all but the state file is written.
     public NodeState restore(Route.Restore wanted, HostPort addr, String listen,
-            RestoredHost host) throws IOException {
+            RestoredHost host, IoAction clearEngine) throws IOException {
         Cluster cluster = wanted.backup().cluster().orElseThrow();
         SigningKey key = key(wanted.backup());
         SigningRequest request = SigningRequest.make(key, random);
@@ -76,6 +78,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 new Configuration(List.of(), List.of()).encode()), Snapshot.write(view));
         new ForceNewCluster(random, now, Wal.SEGMENT_BYTES, wanted.init())
                 .force(log, seal, files, self, lastEpoch());
+        clearEngine.run();
         self.write(files);
         return self;
     }

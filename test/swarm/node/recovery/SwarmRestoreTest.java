@@ -2,7 +2,9 @@ package swarm.node.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -33,6 +35,7 @@ import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
+import swarm.runtime.IoAction;
 
 /// A swarm continues from a backup on another machine, as a new epoch.
 class SwarmRestoreTest {
@@ -55,9 +58,14 @@ class SwarmRestoreTest {
 
     private static NodeState restore(View backup, Instant now, SimDisk log, SimDisk files)
             throws IOException {
+        return restore(backup, now, log, files, () -> { });
+    }
+
+    private static NodeState restore(View backup, Instant now, SimDisk log, SimDisk files,
+            IoAction clearEngine) throws IOException {
         return new SwarmRestore(new SeededRandom(4), now, log, SEAL, new StateFiles(files))
                 .restore(new Route.Restore(INIT, backup), new HostPort("10.0.0.9", 2377),
-                        "10.0.0.9:2377", new RestoredHost("other", new TreeMap<>()));
+                        "10.0.0.9:2377", new RestoredHost("other", new TreeMap<>()), clearEngine);
     }
 
     private static View restored(SimDisk log) throws IOException {
@@ -111,6 +119,24 @@ class SwarmRestoreTest {
                 assertFalse(done, "what was done is durable");
             }
         }
+    }
+
+    @Test void fullDiskLeavesTheContainers() throws IOException {
+        View backup = founded();
+        SimDisk log = new SimDisk(5);
+        log.capacity(1_000);
+        assertThrows(IOException.class, () ->
+                restore(backup, NOW, log, new SimDisk(6), () -> fail("containers were removed")));
+    }
+
+    /// A daemon that starts with a membership would run new tasks beside the old containers.
+    @Test void noMembershipExistsBeforeTheContainersAreRemoved() throws IOException {
+        View backup = founded();
+        SimDisk files = new SimDisk(6);
+        assertThrows(IOException.class, () -> restore(backup, NOW, new SimDisk(5), files, () -> {
+            throw new IOException("the engine fails");
+        }));
+        assertEquals(Optional.empty(), NodeState.read(new StateFiles(files)));
     }
 
     @Test void machineThatWasANodeKeepsItsDescription() throws IOException {
