@@ -114,7 +114,7 @@ public final class Lifecycle implements AutoCloseable {
     /// Starts the node at its new address. If that fails, the next start uses the previous one.
     private void takeAt(NodeState self, NodeState before) throws IOException {
         try {
-            startNode(self);
+            startNode(self, Optional.empty());
         } catch (IOException refused) {
             if (!before.equals(self)) {
                 before.write(host.files());
@@ -137,16 +137,11 @@ public final class Lifecycle implements AutoCloseable {
         return advertise.isEmpty() ? there : there.withDataPath("");
     }
 
-    private void startNode(NodeState state) throws IOException {
-        startNode(state, Optional.empty(), () -> { });
-    }
-
     /// Starts the node. A removal is handled on a new thread, because it closes the node, and that
     /// waits for the thread which reports the removal.
-    private void startNode(NodeState state, Optional<Route.Join> joins, Runnable beforeTasks)
-            throws IOException {
+    private void startNode(NodeState state, Optional<Route.Join> joins) throws IOException {
         leftovers.spare(state);
-        member = Optional.of(SwarmNode.start(host, state, joins, beforeTasks, gone ->
+        member = Optional.of(SwarmNode.start(host, state, joins, gone ->
                 Thread.ofVirtual().name("removed").start(() -> removed(gone))));
     }
 
@@ -280,7 +275,7 @@ public final class Lifecycle implements AutoCloseable {
         String listen = AdvertiseAddress.listen(wanted.listenAddr(), addr);
         checkEngine();
         Acceptor.checkBindable(AdvertiseAddress.socket(listen));
-        begin(() -> startNode(manager.create(addr, listen)));
+        begin(() -> startNode(manager.create(addr, listen), Optional.empty()));
         return ready(member.orElseThrow());
     }
 
@@ -379,9 +374,9 @@ public final class Lifecycle implements AutoCloseable {
         long begun = Time.now();
         try {
             begin(() -> {
+                host.files().replace(StateDir.JOINING, new byte[0]);
                 SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
-                startNode(joined.state(), joined.member(),
-                        () -> new FormerTasks(host).clearAfterJoin(joined.state()));
+                startNode(joined.state(), joined.member());
             });
         } catch (IOException failed) {
             // Docker's own swarm is the likelier cause: it has the port, and its token was given.

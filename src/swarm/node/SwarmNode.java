@@ -26,6 +26,7 @@ import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.recovery.FormerTasks;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Time;
 
@@ -74,17 +75,17 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /// Starts the node with the role in its state directory. A node that `joins` as a manager
-    /// joins raft first. `beforeTasks` runs when the start can no longer fail, and before the node
-    /// gets tasks. `removed` is called after the node was removed from the swarm, on a thread that
-    /// `close()` joins.
+    /// joins raft first. `removed` is called after the node was removed from the swarm, on a
+    /// thread that `close()` joins.
     ///
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged,
     /// the manager's port cannot be bound, or raft refuses the node
     static SwarmNode start(NodeContext host, NodeState state, Optional<Route.Join> joins,
-            Runnable beforeTasks, Consumer<SwarmNode> removed) throws IOException {
+            Consumer<SwarmNode> removed) throws IOException {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.roles.start(joins);
-        beforeTasks.run();
+        // Not earlier, because a join that fails must leave the containers.
+        new FormerTasks(host).clearAfterJoin(state);
         node.agent.start();
         node.builds.start();
         return node;

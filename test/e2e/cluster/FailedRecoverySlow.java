@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A restore, a join or a forced cluster that fails leaves the host as it was.
+/// A restore, a join or a forced cluster that fails leaves the host as it was. A join that is
+/// interrupted is completed.
 class FailedRecoverySlow {
     private static final String IN_USE = "the address is already in use";
 
@@ -34,7 +37,7 @@ class FailedRecoverySlow {
     @Test
     void failedRestoreKeepsTheContainers() throws IOException {
         try (Lab host = Lab.ofContainers(TestEngine.address()).start()) {
-            String container = runTask(host.init(), host);
+            String container = runTask(host.init(), host, "exit");
             Path file = host.dir().resolve("backup");
             backup(host, file).ok();
             loseState(host);
@@ -54,7 +57,7 @@ class FailedRecoverySlow {
                 Lab host = Lab.ofContainers(TestEngine.address()).start()) {
             leader.init();
             host.swarm("join", "--token", token(leader, "worker"), managerAddress(leader)).ok();
-            String container = runTask(leader, host);
+            String container = runTask(leader, host, "exit");
             loseState(host);
             String[] join = {"join", "--token", token(leader, "manager"), "--advertise-addr",
                     address, managerAddress(leader)};
@@ -65,6 +68,27 @@ class FailedRecoverySlow {
             otherProgram.close();
             host.swarm(join).ok();
             assertFalse(runs(host, container));
+        }
+    }
+
+    @Test
+    void interruptedJoinIsCompletedAtTheNextStart() throws IOException {
+        try (ExecutorService client = Executors.newVirtualThreadPerTaskExecutor();
+                Lab leader = Lab.ofProcesses().start();
+                Lab host = Lab.ofContainers(TestEngine.address()).start()) {
+            leader.init();
+            String[] join = {"join", "--token", token(leader, "worker"), managerAddress(leader)};
+            host.swarm(join).ok();
+            String container = runTask(leader, host, "echo stopping");
+            loseState(host);
+
+            client.submit(() -> host.swarm(join));
+            Lab.await("the join stops the container",
+                    () -> host.with("docker", "logs", container).out().contains("stopping"));
+            host.kill();
+            host.start();
+            Lab.await("the container is removed", () -> !host.with("docker", "ps", "--all",
+                    "--quiet").ok().lines().contains(container));
         }
     }
 
@@ -80,11 +104,12 @@ class FailedRecoverySlow {
         }
     }
 
-    /// Returns the id of the task's container.
-    private static String runTask(Lab manager, Lab host) throws IOException {
+    /// Runs a task with a volume and a command for its stop signal. Returns its container's id.
+    private static String runTask(Lab manager, Lab host, String onStop) throws IOException {
         manager.swarm("service", "create", "--quiet", "--no-resolve-image", "--update-monitor",
-                "1ms", "--constraint", "node.id==" + host.nodeId(), "busybox:lab", "sleep", "1d")
-                .ok();
+                "1ms", "--constraint", "node.id==" + host.nodeId(),
+                "--mount", "dst=/data,src=" + host.nodeId(), "busybox:lab",
+                "sh", "-c", "trap '" + onStop + "' TERM; while :; do sleep 1d & wait; done").ok();
         return host.with("docker", "ps", "--quiet", "--filter",
                 "label=com.docker.swarm.node.id=" + host.nodeId()).ok().text();
     }

@@ -70,6 +70,8 @@ public final class StateDir implements AutoCloseable {
     public static final String ROUTES = "routes.json";
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";
+    /// Exists from the start of a join until the containers of the host's former node are removed.
+    public static final String JOINING = "joining";
 
     /// The service that each port of this node belongs to. It outlasts a membership, as the rules
     /// of other nodes may.
@@ -94,7 +96,7 @@ public final class StateDir implements AutoCloseable {
     /// release 2 wrote `led.json`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, ROUTE_CHANGES, HEARTBEAT, "led.json");
+                    ROUTES, ROUTE_CHANGES, HEARTBEAT, JOINING, "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 

@@ -12,6 +12,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.store.View;
 import swarm.core.volumes.RestoredHost;
+import swarm.io.disk.StateDir;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -20,11 +21,14 @@ import swarm.node.membership.NodeState;
 /// if it has lost its state directory. No agent would ever stop them, and their successors would
 /// write to the same volumes.
 public record FormerTasks(NodeContext context) {
-    /// Clears the engine of a host that has joined. An engine that fails has mostly lost its
-    /// containers, so that does not prevent the join.
+    /// Clears the engine of a host that has joined, unless an earlier start has completed that. An
+    /// engine that fails has mostly lost its containers, so that does not prevent the start.
     public void clearAfterJoin(NodeState self) {
         try {
-            remove(self.cluster(), Optional.of(self.node()), Optional.empty());
+            if (context.files().read(StateDir.JOINING).isPresent()) {
+                remove(self.cluster(), Optional.of(self.node()), Optional.empty());
+                context.files().remove(StateDir.JOINING);
+            }
         } catch (IOException failed) {
             context.log().warn("cannot look for the containers of an earlier membership", failed);
         }
