@@ -1,5 +1,6 @@
 package e2e.examples;
 
+import static java.util.function.Predicate.not;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.CommandResult;
@@ -28,6 +29,7 @@ import swarm.http.Timeouts;
 class WallSoak {
     private static final Path WALL = Path.of(System.getProperty("test.dir"))
             .resolveSibling("examples").resolve("Wall.java");
+    private static final List<String> MANAGERS = List.of("node1", "node2", "node3");
     private static final String NODE = "{'ID':'n%d','Description':{'Hostname':'node%d'},'Spec':"
             + "{'Availability':'active'},'Status':{'State':'ready'},'ManagerStatus':{%s}}";
     private static final String TASK = "{'ID':'t%d','ServiceID':'s','Slot':%d,'NodeID':'n%d',"
@@ -39,12 +41,17 @@ class WallSoak {
         TestEngine.need(CommandResult.run("sh", "-c", "command -v chromium").status() == 0,
                 "needs chromium");
         Path dir = TempDirectory.make("sww");
-        try (TestCluster cluster = TestCluster.of(3, 1)) {
+        try (TestCluster cluster = TestCluster.of(MANAGERS.size(), 1)) {
+            // On a busy machine the browser's start can keep the leader silent for a second.
+            cluster.heartbeat("5s");
             cluster.createWeb(0);
-            Process wall = start(cluster.node(0).host() + "," + cluster.node(1).host(),
+            int leader = cluster.leader(0).orElseThrow();
+            Lab follower = cluster.node((leader + 1) % MANAGERS.size());
+            Process wall = start(cluster.node(leader).host() + "," + follower.host(),
                     dir.resolve("out"));
             try {
-                look(cluster, address(dir.resolve("out")));
+                look(cluster.node(leader), MANAGERS.get(leader), follower,
+                        address(dir.resolve("out")));
             } finally {
                 CommandResult.await(wall.destroyForcibly(), Lab.PATIENCE_S);
             }
@@ -103,31 +110,33 @@ class WallSoak {
         return builder.start();
     }
 
-    private static void look(TestCluster cluster, String address) throws IOException {
+    private static void look(Lab leader, String leaderName, Lab follower, String address)
+            throws IOException {
         assertEquals(403, status(address, "example.org"));
         assertEquals(200, status(address, address.replaceAll("http://|/$", "")));
         try (Browser browser = new Browser(address)) {
-            Lab.await("all tasks run, and node1 leads", () ->
+            Lab.await("all tasks run, and the leader is shown", () ->
                     count(browser, ".running") == TestCluster.REPLICAS
-                    && names(browser, ".leader").equals("node1"));
+                    && names(browser, ".leader").equals(leaderName));
             String term = text(browser, "#term");
             Lab.await("the count is shown", () -> text(browser, ".service").equals("web 6/6"));
-            cluster.node(0).killWithTasks();
-            Lab.await("node1 is down, another one leads, and all tasks run elsewhere", () ->
-                    names(browser, ".down").equals("node1")
-                    && List.of("node2", "node3").contains(names(browser, ".leader"))
+            List<String> others = MANAGERS.stream().filter(not(leaderName::equals)).toList();
+            leader.killWithTasks();
+            Lab.await("the leader is down, another one leads, and all tasks run elsewhere", () ->
+                    names(browser, ".down").equals(leaderName)
+                    && others.contains(names(browser, ".leader"))
                     && count(browser, "section:not(.down) .running") == TestCluster.REPLICAS);
             assertEquals(0, count(browser, ".down .running"));
             Lab.await("the loss is told", () -> browser.run("document.querySelector('#news')"
-                    + ".textContent").contains("node1 is down"));
+                    + ".textContent").contains(leaderName + " is down"));
             Lab.await("the term is a later one", () -> text(browser, "#term").matches("term \\d+")
                     && !text(browser, "#term").equals(term));
-            cluster.node(1).swarm("service", "update", "--detach", "--update-delay", "1h",
+            follower.swarm("service", "update", "--detach", "--update-delay", "1h",
                     "--env-add", "A=1", "web").ok();
             Lab.await("one task is new", () -> count(browser, ".running.new") == 1
                     && count(browser, ".running.old") == TestCluster.REPLICAS - 1
                     && text(browser, ".service").equals("web 6/6 (updating)"));
-            cluster.node(1).swarm("service", "update", "--detach", "--update-delay", "0s",
+            follower.swarm("service", "update", "--detach", "--update-delay", "0s",
                     "--entrypoint", "nonsense", "web").ok();
             Lab.await("the pause is told", () -> text(browser, "#news")
                     .contains("the update of web has paused, because a task failed"));
