@@ -25,6 +25,8 @@ abstract class ImageHosts {
 
     @BeforeAll static void formSwarm() throws IOException {
         cluster = TestCluster.onEngines(1, 2);
+        // A manager that is down offers no image, so none may miss its heartbeats under load.
+        cluster.heartbeat("5s");
         for (int host = 0; host < HOSTS; host++) {
             cluster.node(host).stop();
             cluster.start(host, SMALL);
