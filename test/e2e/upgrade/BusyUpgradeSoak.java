@@ -98,6 +98,8 @@ class BusyUpgradeSoak extends StackHosts {
         nodes.get(WORKER).kill();
         onEngine(running("db").getFirst(), "kill %s");
         Lab.await("db waits", () -> docker("service ps db").contains("Pending"));
+        // No further node is to be lost, and a busy host may need over 30 s to restart its daemon.
+        docker("swarm update --dispatcher-heartbeat 20s");
         docker("service update -d --update-delay " + DELAY.toSeconds() + "s " + HELD + " web");
         awaitStarting("web");
         drainCounted = System.nanoTime();
@@ -116,7 +118,7 @@ class BusyUpgradeSoak extends StackHosts {
                 + docker("service ps --no-trunc web"));
         List<Container> api = running("api");
         if (!api.equals(draining)) {
-            assertEquals(List.of(draining.getFirst()), api);
+            assertEquals(List.of(draining.getFirst()), api, docker("service ps --no-trunc api"));
             Duration waited = Duration.ofNanos(System.nanoTime() - drainCounted);
             assertTrue(waited.compareTo(DRAIN_LIMIT) >= 0, "the drain ended after " + waited);
         }
