@@ -57,6 +57,8 @@ public final class ExpectedSlot {
     final TreeSet<Integer> closed = new TreeSet<>();
     /// Whether its host was lost for longer than it waits, so that it may run twice at once.
     public boolean lost;
+    /// Whether its host was down, however briefly.
+    boolean wasDown;
     /// Whether its host was away for so long that an update need not wait for it.
     public boolean longAway;
     /// Until when it may start away from its home, in virtual ms.
@@ -200,6 +202,7 @@ public final class ExpectedSlot {
     /// moved away, nor for a new one that starts beside the old.
     public void onHostDown(SimHost host) {
         onHostClosed(host);
+        wasDown = true;
         lost |= moved;
     }
 
@@ -252,6 +255,7 @@ public final class ExpectedSlot {
         givenUp.clear();
         nextHost = Optional.empty();
         lost = false;
+        wasDown = false;
         longAway = false;
         mayLeaveUntil = 0;
         excluded = false;

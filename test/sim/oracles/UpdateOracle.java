@@ -2,6 +2,7 @@ package sim.oracles;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import sim.oracles.MaintenanceOracle.Run;
 
 /// Checks from the containers that one update keeps all replicas but `Parallelism` running, and
@@ -14,9 +15,12 @@ public final class UpdateOracle {
 
     /// The replicas that the update has reached, by name.
     private final TreeMap<String, Occupied> reached = new TreeMap<>();
+    /// Those whose old container has stopped before a new one ran.
+    private final TreeSet<String> stopped = new TreeSet<>();
 
     void onStop(Run run, long nowMs) {
         if (!run.current() && run.wasHealthy()) {
+            stopped.add(run.slot().name);
             reach(run.slot(), nowMs);
         }
     }
@@ -42,11 +46,16 @@ public final class UpdateOracle {
             return;
         }
         List<String> occupied = reached.values().stream()
-                .filter(other -> counts(other.slot) && nowMs < other.untilMs)
+                .filter(other -> delaysOthers(other.slot) && nowMs < other.untilMs)
                 .map(other -> other.slot.name).toList();
         Violation.unless(occupied.size() < service.parallelism(),
                 "the update reaches " + slot.name + " before it is done with " + occupied);
         reached.put(slot.name, new Occupied(slot, Workload.FOREVER));
+    }
+
+    /// An update waits for a host that is down only if it has stopped the replica there.
+    private boolean delaysOthers(ExpectedSlot slot) {
+        return counts(slot) && (!slot.wasDown || stopped.contains(slot.name));
     }
 
     /// With the failure action `continue`, the user has asked for a broken version in all replicas.
