@@ -385,6 +385,7 @@ public final class Lifecycle implements AutoCloseable {
         }
         long requestMs = member.orElseThrow().membership().timeouts().requestMs();
         long readyMs = Math.max(2 * requestMs, SLOW_FACTOR * (Time.now() - begun));
+        member.orElseThrow().formerTasks().awaitFirstAttempt();
         return member.orElseThrow().awaitReady(readyMs) ? ApiResponse.empty(200)
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);
     }

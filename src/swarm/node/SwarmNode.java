@@ -26,7 +26,6 @@ import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
-import swarm.node.recovery.FormerTasks;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Time;
 
@@ -47,6 +46,7 @@ public final class SwarmNode implements AutoCloseable {
     private final LeaderRouter router;
     private final NodeStreams streams;
     private final BuildSweeps builds;
+    private final FormerTaskRemoval formerTasks;
     private final NodeTraffic traffic;
     private final ManagerLink link;
     private final RoleReconciler roles;
@@ -61,6 +61,7 @@ public final class SwarmNode implements AutoCloseable {
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
         builds = new BuildSweeps(self, router);
+        formerTasks = new FormerTaskRemoval(self);
         traffic = new NodeTraffic(self);
         link = new ManagerLink(new ManagerLink.Context(Ids.random(host.random()),
                 this::managers, self.credentials::dialer, addr -> manager()
@@ -85,7 +86,7 @@ public final class SwarmNode implements AutoCloseable {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.roles.start(joins);
         // Not earlier, because a join that fails must leave the containers.
-        new FormerTasks(host).clearAfterJoin(state);
+        node.formerTasks.start();
         node.agent.start();
         node.builds.start();
         return node;
@@ -93,6 +94,10 @@ public final class SwarmNode implements AutoCloseable {
 
     public LeaderRouter router() {
         return router;
+    }
+
+    FormerTaskRemoval formerTasks() {
+        return formerTasks;
     }
 
     Membership membership() {
@@ -256,6 +261,7 @@ public final class SwarmNode implements AutoCloseable {
         traffic.close();
         streams.close();
         builds.close();
+        formerTasks.close();
         router.close();
         if (manager().isPresent()) {
             manager().get().close();
@@ -285,7 +291,7 @@ public final class SwarmNode implements AutoCloseable {
         Agent machine = new Agent(config, restored(host.files()), traffic.restoreNumbers(),
                 host.random(), Time.now());
         return new AgentLoop(machine, mailbox, self,
-                new AgentLoop.Context(link, roles, traffic, router));
+                new AgentLoop.Context(link, roles, traffic, router, formerTasks));
     }
 
     /// Passes a manager's messages to the agent, except those about streams and certificates.

@@ -10,18 +10,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestEngine;
+import e2e.engine.EngineProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A restore, a join or a forced cluster that fails leaves the host as it was. A join that is
-/// interrupted is completed.
+/// A restore, a join or a forced cluster that fails leaves the host as it was. A removal of old
+/// containers that fails or is interrupted is completed.
 class FailedRecoverySlow {
     private static final String IN_USE = "the address is already in use";
 
@@ -55,8 +58,7 @@ class FailedRecoverySlow {
     void failedJoinOfAManagerKeepsTheContainers() throws IOException {
         try (Lab leader = Lab.ofProcesses().start();
                 Lab host = Lab.ofContainers(TestEngine.address()).start()) {
-            leader.init();
-            host.swarm("join", "--token", token(leader, "worker"), managerAddress(leader)).ok();
+            joinAsWorker(leader.init(), host);
             String container = runTask(leader, host, "exit");
             loseState(host);
             String[] join = {"join", "--token", token(leader, "manager"), "--advertise-addr",
@@ -93,6 +95,69 @@ class FailedRecoverySlow {
     }
 
     @Test
+    void stuckContainerIsReportedUntilItIsRemoved() throws IOException {
+        try (StuckContainerEngine engine = new StuckContainerEngine(TestEngine.address());
+                Lab leader = Lab.ofProcesses().start();
+                Lab host = Lab.ofContainers(engine.host()).start()) {
+            joinAsWorker(leader.init(), host);
+            String other = runTask(leader, host, "exit");
+            String stuck = runTask(leader, host, "exit");
+            loseState(host);
+            engine.stuck = Optional.of(stuck);
+
+            joinAsWorker(leader, host);
+            assertFalse(runs(host, other));
+            Lab.await("the manager reports it", () -> reportsStuckContainer(leader));
+            assertTrue(runs(host, runTask(leader, host, "exit")));
+
+            host.stop();
+            engine.answer = new CompletableFuture<>();
+            host.start();
+            assertTrue(runs(host, runTask(leader, host, "exit")));
+            assertTrue(reportsStuckContainer(leader), "while the removal hangs");
+
+            engine.stuck = Optional.empty();
+            engine.answer.complete(null);
+            Lab.await("the problem ends", () -> !reportsStuckContainer(leader));
+            assertFalse(runs(host, stuck));
+        }
+    }
+
+    @Test
+    void recoveredEngineLosesTheOldWriterBeforeItGetsANewOne() throws IOException {
+        try (EngineProxy engine = new EngineProxy(TestEngine.address());
+                Lab leader = Lab.ofProcesses().start();
+                Lab host = Lab.ofContainers(engine.host()).start()) {
+            joinAsWorker(leader.init(), host);
+            String slowToStop = runTask(leader, host, "echo stopping");
+            loseState(host);
+            engine.set(EngineProxy.Condition.GONE);
+            joinAsWorker(leader, host);
+
+            engine.set(EngineProxy.Condition.WELL);
+            runTask(leader, host, "exit");
+            assertFalse(runs(host, slowToStop));
+        }
+    }
+
+    @Test
+    void restoreWithoutAnEngineRemovesTheContainersLater() throws IOException {
+        try (EngineProxy engine = new EngineProxy(TestEngine.address());
+                Lab host = Lab.ofContainers(engine.host()).start()) {
+            Path file = host.dir().resolve("backup");
+            backup(host.init(), file).ok();
+            String container = runTask(host, host, "exit");
+            loseState(host);
+            engine.set(EngineProxy.Condition.GONE);
+            otherProgram.close();
+            restore(host, file, "pass", address).ok();
+
+            engine.set(EngineProxy.Condition.WELL);
+            Lab.await("the container is removed", () -> !runs(host, container));
+        }
+    }
+
+    @Test
     void failedForceKeepsTheCluster() throws IOException {
         try (Lab manager = Lab.ofProcesses().start()) {
             String before = manager.init().swarm("node", "ls").ok().text();
@@ -110,12 +175,21 @@ class FailedRecoverySlow {
                 "1ms", "--constraint", "node.id==" + host.nodeId(),
                 "--mount", "dst=/data,src=" + host.nodeId(), "busybox:lab",
                 "sh", "-c", "trap '" + onStop + "' TERM; while :; do sleep 1d & wait; done").ok();
-        return host.with("docker", "ps", "--quiet", "--filter",
+        return host.with("docker", "ps", "--quiet", "--latest", "--filter",
                 "label=com.docker.swarm.node.id=" + host.nodeId()).ok().text();
     }
 
     private static boolean runs(Lab host, String container) throws IOException {
         return host.with("docker", "ps", "--quiet").ok().lines().contains(container);
+    }
+
+    private static boolean reportsStuckContainer(Lab manager) throws IOException {
+        return manager.swarm("status", "--format", "json").out()
+                .contains(StuckContainerEngine.ERROR);
+    }
+
+    private static void joinAsWorker(Lab manager, Lab host) throws IOException {
+        host.swarm("join", "--token", token(manager, "worker"), managerAddress(manager)).ok();
     }
 
     private static void loseState(Lab host) throws IOException {

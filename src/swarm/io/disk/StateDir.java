@@ -70,7 +70,7 @@ public final class StateDir implements AutoCloseable {
     public static final String ROUTES = "routes.json";
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";
-    /// Exists from the start of a join until the containers of the host's former node are removed.
+    /// Exists while a join or a restore has yet to remove the containers of the host's former node.
     public static final String JOINING = "joining";
 
     /// The service that each port of this node belongs to. It outlasts a membership, as the rules

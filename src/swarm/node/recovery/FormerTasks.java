@@ -1,8 +1,16 @@
 package swarm.node.recovery;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import swarm.core.agent.ContainerLabels;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
@@ -21,17 +29,13 @@ import swarm.node.membership.NodeState;
 /// if it has lost its state directory. No agent would ever stop them, and their successors would
 /// write to the same volumes.
 public record FormerTasks(NodeContext context) {
-    /// Clears the engine of a host that has joined, unless an earlier start has completed that. An
-    /// engine that fails has mostly lost its containers, so that does not prevent the start.
-    public void clearAfterJoin(NodeState self) {
-        try {
-            if (context.files().read(StateDir.JOINING).isPresent()) {
-                remove(self.cluster(), Optional.of(self.node()), Optional.empty());
-                context.files().remove(StateDir.JOINING);
-            }
-        } catch (IOException failed) {
-            context.log().warn("cannot look for the containers of an earlier membership", failed);
-        }
+    /// How many containers are stopped and removed at the same time.
+    private static final int REMOVALS_MAX = 8;
+
+    /// Clears the engine of a host that has joined or was restored.
+    public void clearAfterJoin(NodeState self) throws IOException {
+        remove(self.cluster(), Optional.of(self.node()), Optional.empty());
+        context.files().remove(StateDir.JOINING);
     }
 
     /// Returns this host with its volumes.
@@ -48,7 +52,7 @@ public record FormerTasks(NodeContext context) {
         return hostWithoutVolumes();
     }
 
-    /// Clears the engine before a restored swarm starts.
+    /// Clears the engine before a restored swarm starts, or leaves that to [#clearAfterJoin].
     ///
     /// @throws IOException if the host's former node has homes, and the engine fails
     public void clearForRestore(View backup) throws IOException {
@@ -57,6 +61,7 @@ public record FormerTasks(NodeContext context) {
             remove(backup.cluster().orElseThrow().id(), self, formerNode(backup));
         } catch (IOException failed) {
             refuseIfHostHadData(backup, failed);
+            context.files().replace(StateDir.JOINING, new byte[0]);
         }
     }
 
@@ -87,22 +92,46 @@ public record FormerTasks(NodeContext context) {
             return;
         }
         EngineAnswer listed = perform(new EngineCall.ListContainers(ContainerLabels.LABEL, ""));
+        List<Container> found = new ArrayList<>();
         for (Container container : ((EngineAnswer.Listed) listed).containers()) {
             Optional<NodeId> owner = ContainerLabels.ownerIn(cluster, container);
             boolean ofOtherNode = owner.isPresent() && !owner.equals(self);
             boolean ofThisHost = owner.equals(former) || docker.get().hasCreated(container);
             if (container.isTask() && ofOtherNode && ofThisHost) {
-                stopAndRemove(container);
+                found.add(container);
             }
+        }
+        removeAll(found);
+    }
+
+    /// Tries every container, and then throws the first failure.
+    private void removeAll(List<Container> containers) throws IOException {
+        try (ExecutorService threads =
+                Executors.newFixedThreadPool(REMOVALS_MAX, Thread.ofVirtual().factory())) {
+            for (Future<?> result : threads.invokeAll(containers.stream().map(this::removal)
+                    .toList())) {
+                result.get();
+            }
+        } catch (ExecutionException failed) {
+            throw new IOException(failed.getCause().getMessage(), failed.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
         }
     }
 
-    /// Only a container that writes to a volume gets a grace period, because they stop one by one.
-    private void stopAndRemove(Container container) throws IOException {
-        if (!container.volumes().isEmpty()) {
-            perform(new EngineCall.Stop(container.id(), ContainerSpec.STOP_GRACE_NS));
-        }
-        perform(new EngineCall.Remove(container.id()));
+    /// Only a container that writes to a volume gets a grace period, because the join waits. The
+    /// others are stopped too: if one hangs, a stop times out much sooner than a removal.
+    private Callable<EngineAnswer> removal(Container container) {
+        long graceNs = container.volumes().isEmpty() ? 0 : ContainerSpec.STOP_GRACE_NS;
+        return () -> {
+            try {
+                perform(new EngineCall.Stop(container.id(), graceNs));
+                return perform(new EngineCall.Remove(container.id()));
+            } catch (IOException failed) {
+                throw new IOException(container.name() + ": " + failed.getMessage(), failed);
+            }
+        };
     }
 
     private EngineAnswer perform(EngineCall call) throws IOException {
