@@ -29,7 +29,7 @@ final class BackupCommands {
                 : "the unlock key") + ".\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Returns the id of this node.
+    /// Returns the id of this node. The seal has verified that the file is complete.
     static String restore(CommandContext context, String file) throws CommandException {
         byte[] state = SealedFiles.open(context.environment, file, "restore the swarm", "a backup");
         if (Export.parse(state).isPresent()) {
@@ -37,7 +37,7 @@ final class BackupCommands {
                     + "a swarm, and use `swarm import`");
         }
         context.environment.startDaemon();
-        return context.upload("/swarm/restore?advertiseAddr="
+        return context.upload("/swarm/restore?verified=1&advertiseAddr="
                 + Request.escaped(context.args.text("advertise-addr")) + "&listenAddr="
                 + Request.escaped(context.args.text("listen-addr", SwarmCommands.ANYWHERE)),
                 state).asStr();

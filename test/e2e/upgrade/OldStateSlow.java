@@ -2,15 +2,18 @@ package e2e.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
 import e2e.Lab;
 import e2e.node.LockedNodeSlow;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import swarm.io.disk.Backup;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -129,6 +132,22 @@ class OldStateSlow {
     }
 
     @Test
+    void streamOfTheSeventhReleaseIsRestoredWithAWarning() throws IOException {
+        byte[] whole = Backup.read(ROLES, Files.readAllBytes(GOLDEN.resolve(ROLES + ".backup")),
+                List.of(ROLES_PASSPHRASE)).content();
+        try (Lab lab = Lab.ofProcesses().start("--engine", "none")) {
+            Path cut = Files.write(lab.dir().resolve("cut"),
+                    new String(whole, StandardCharsets.UTF_8).lines().limit(3).toList());
+            String address = "127.0.0.1:" + Lab.freePort();
+            String answer = lab.with("curl", "-si", "--data-binary", "@" + cut, "--unix-socket",
+                    lab.host().substring("unix://".length()), "http://localhost/swarm/restore"
+                    + "?advertiseAddr=" + address + "&listenAddr=" + address).ok().out();
+            assertTrue(answer.lines().anyMatch(line -> line.startsWith("Swarm-Warning: ")
+                    && line.contains("services (0)")), answer);
+        }
+    }
+
+    @Test
     void exportOfTheSeventhReleaseIsImported() throws IOException {
         assertImported(ROLES, ROLES_PASSPHRASE);
     }
@@ -170,6 +189,7 @@ class OldStateSlow {
                     + " --listen-addr " + address + " '" + GOLDEN.resolve(recorded + ".backup")
                     + "' < '" + input + "'").ok().err();
             assertFalse(warnings.contains("passphrase"), warnings);
+            assertFalse(warnings.contains("whether it is complete"), warnings);
             assertObjects(client, shown(recorded), "services", "secrets", "configs");
             // The replacements of the lost node's tasks push older ones out of the history.
             List<Json> wanted = shown(recorded).arr("tasks").stream()

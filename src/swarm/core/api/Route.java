@@ -5,6 +5,7 @@ import java.util.Optional;
 import swarm.core.model.ClusterSpec;
 import swarm.core.model.LogOptions;
 import swarm.core.model.Node;
+import swarm.core.store.Snapshot;
 import swarm.core.store.View;
 import swarm.json.Unsigned;
 
@@ -79,7 +80,15 @@ public sealed interface Route {
             implements MembershipCommand { }
 
     /// Create a swarm on this node from the state in a backup.
-    record Restore(Init init, View backup) implements MembershipCommand { }
+    record Restore(Init init, View backup) implements MembershipCommand {
+        /// Returns what to check if the backup's format cannot show a cut; otherwise "".
+        public String warning() {
+            return backup.release() >= Snapshot.SIZE_SINCE ? ""
+                    : "a backup in the format of 0.7.0 or older does not show whether it is "
+                    + "complete; check the numbers of its services (" + backup.services().size()
+                    + ") and tasks (" + backup.tasks().size() + ")";
+        }
+    }
 
     /// Join a swarm.
     record Join(String listenAddr, String advertiseAddr, String dataPathAddr,

@@ -15,8 +15,8 @@ import swarm.json.Since;
 /// Converts a view to bytes and back, with one line for each object and each kept outcome. A view
 /// is immutable, so a worker thread takes the snapshot, never the manager's own thread.
 public final class Snapshot {
-    /// The first release that reads a [Part.Size].
-    private static final int SIZE_SINCE = 7;
+    /// The first release that reads the number of lines, by which every cut is detected.
+    public static final int SIZE_SINCE = 7;
 
     private Snapshot() { }
 

@@ -4,6 +4,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -106,6 +107,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                 respond(exchange, member.isEmpty() ? notInSwarm()
                         : revised.warned(member.get().router().answer(request, asked)));
             }
+            case Route.Lifecycle(Route.Restore restore) -> respond(exchange,
+                    lifecycle.step(restore), request.flag("verified") ? "" : restore.warning());
             case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
             case Route.Backup backup -> backup(exchange, request, backup.index());
             case Route.Logs logs -> logs(exchange, logs.target());
@@ -199,8 +202,15 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     }
 
     private void respond(Exchange exchange, ApiResponse answer) throws IOException {
+        respond(exchange, answer, "");
+    }
+
+    /// Sends a warning about the request, if any, before the node's problems.
+    private void respond(Exchange exchange, ApiResponse answer, String warning) throws IOException {
+        List<Problem> problems = new ArrayList<>(Problem.Kind.OTHER.ifAny(warning));
+        problems.addAll(problems());
         Headers headers = common().with("Content-Type", answer.contentType());
-        String problem = Problem.causes(problems());
+        String problem = Problem.causes(problems);
         headers = answer.stale().isEmpty() ? headers
                 : headers.with(ApiResponse.STALE_HEADER, answer.stale());
         Headers all = problem.isEmpty() || answer.status() >= 400 ? headers
