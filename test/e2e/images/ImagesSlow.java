@@ -3,6 +3,7 @@ package e2e.images;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
 import e2e.TestEngine;
@@ -69,8 +70,9 @@ class ImagesSlow extends ImageHosts {
         Lab.await("the task runs", () -> cluster.runningTasks(0).size() == 1);
         cluster.node(2).stop();
         try {
-            force();
+            String warnings = force();
             assertAll(() -> assertEquals(layers(2, id), layers(1, "back")),
+                    () -> assertTrue(warnings.contains("not available (node3)"), warnings),
                     () -> assertNotEquals("down", stateOfThird()));
         } finally {
             cluster.start(2, SMALL);
@@ -85,9 +87,10 @@ class ImagesSlow extends ImageHosts {
                 .text();
     }
 
-    private static void force() throws IOException {
-        cluster.node(0).swarm("service", "update", "--force", "--update-monitor", "1ms", "app")
-                .ok();
+    /// Returns the warnings.
+    private static String force() throws IOException {
+        return cluster.node(0)
+                .swarm("service", "update", "--force", "--update-monitor", "1ms", "app").ok().err();
     }
 
     private static String taggedAt(TestEngine engine) throws IOException {

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.ImageReference;
+import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Service;
 import swarm.json.Json;
@@ -68,8 +69,7 @@ public record ImageChoice(Service service, Json.Obj spec) {
             return Intent.OTHER;
         }
         if (wanted().equals(recorded())) {
-            return task().num("ForceUpdate") == service.spec().taskTemplate().forceUpdate()
-                    ? Intent.OTHER : Intent.FORCE;
+            return isForced() ? Intent.FORCE : Intent.OTHER;
         }
         if (wanted().equals(tag())) {
             return Intent.DROP_DIGEST;
@@ -90,6 +90,27 @@ public record ImageChoice(Service service, Json.Obj spec) {
                             + recorded());
             case OTHER -> unchanged;
         };
+    }
+
+    /// Returns a warning if the update asks for an image without a digest, while a manager cannot
+    /// offer its build; otherwise "".
+    public String absentBuildWarning(List<Node> nodes) {
+        boolean asksForImage = isForced() || !wanted().equals(recorded());
+        if (!asksForImage || ImageReference.hasDigest(wanted())) {
+            return "";
+        }
+        List<String> absent = nodes.stream()
+                .filter(node -> node.spec().role() == Node.Role.MANAGER)
+                .filter(node -> !node.reports() || node.description().stopping())
+                .map(node -> node.description().hostname()).sorted().toList();
+        return absent.isEmpty() ? "" : "tasks may get an old image if " + wanted() + " was last "
+                + "built on a manager that is not available (" + String.join(", ", absent) + "); "
+                + "once it is back, run `swarm service update --force " + service.spec().name()
+                + "`";
+    }
+
+    private boolean isForced() {
+        return task().num("ForceUpdate") != service.spec().taskTemplate().forceUpdate();
     }
 
     private boolean isNew(Build build) {

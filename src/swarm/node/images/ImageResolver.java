@@ -79,9 +79,11 @@ public record ImageResolver(ImageOrigins origins, View view) {
 
     private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
         Revised unchanged = new Revised(update, "");
-        if (rule.intent() == ImageChoice.Intent.OTHER
-                || update.value("rollback").equals("previous")) {
+        if (update.value("rollback").equals("previous")) {
             return unchanged;
+        }
+        if (rule.intent() == ImageChoice.Intent.OTHER) {
+            return new Revised(update, rule.absentBuildWarning(view.nodes()));
         }
         Optional<ImageOrigins.Own> other =
                 origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));

@@ -6,9 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -121,5 +124,21 @@ class ImageChoiceTest {
     void serviceOfAnEarlierReleaseKeepsItsPreviousAndItsRolledBackImage() throws JsonException {
         assertEquals("a b c", stored("c", Optional.of(stored("b")), "a")
                 .withSpec(stored("d"), Optional.empty()).formerDigests());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "force,  -, MANAGER, DOWN,  true",
+        "update, -, MANAGER, DOWN,  false",
+        "force,  a, MANAGER, DOWN,  false",
+        "force,  -, MANAGER, READY, false",
+        "force,  -, WORKER,  DOWN,  false"})
+    void warnsIfAManagerCannotOfferItsBuild(String command, String digest, Node.Role role,
+            Node.State state, boolean warns) throws JsonException {
+        Node node = new Node(new NodeId("n"), Version.NONE, Instant.EPOCH, Instant.EPOCH,
+                new Node.Spec("", new TreeMap<>(), role, Node.Availability.ACTIVE),
+                Node.Description.EMPTY, new Node.Status(state, "", "10.0.0.1"), Optional.empty());
+        ImageChoice rule = new ImageChoice(service(digest), sent(command, digest));
+        assertEquals(warns, rule.absentBuildWarning(List.of(node)).contains("update --force web"));
     }
 }
