@@ -63,7 +63,8 @@ public final class DataOracle {
     private final TreeMap<Long, Settled> slots = new TreeMap<>();
     /// The slots as they were before the update that has set a constraint.
     private final TreeMap<Long, Settled> origins = new TreeMap<>();
-    /// The tasks whose node has been checked.
+    /// The tasks that were seen with a node. With shared data one may be prepared anywhere, and
+    /// counts when it may start.
     private final TreeSet<TaskId> placed = new TreeSet<>();
     /// The tasks that were seen running although they should stop.
     private final TreeSet<TaskId> stopped = new TreeSet<>();
@@ -140,7 +141,8 @@ public final class DataOracle {
         followConstraint(service);
         followEndedRollback(service);
         for (Task task : tasks) {
-            if (countsAsPlaced(task, service) && placed.add(task.id())) {
+            boolean mayStart = task.desiredState() == TaskState.RUNNING;
+            if (task.nodeId().isPresent() && (mayStart || !shared()) && placed.add(task.id())) {
                 checkPlacement(task, view);
             }
         }
@@ -225,18 +227,6 @@ public final class DataOracle {
         if (before && !service.isRolledBack()) {
             slots.forEach((number, slot) -> slot.mayStayAway |= homesOf(number).size() > 1);
         }
-    }
-
-    /// A task may be prepared anywhere if its data is shared, or if a later update excludes the
-    /// node with its data. It then counts when it may start.
-    private boolean countsAsPlaced(Task task, Service service) {
-        if (task.nodeId().isEmpty() || !wanted(task)) {
-            return false;
-        }
-        Settled slot = slots.get(task.slot());
-        boolean excludedLater = slot != null && task.spec().allows(slot.node)
-                && !service.spec().taskTemplate().allows(slot.node);
-        return task.desiredState() == TaskState.RUNNING || !shared() && !excludedLater;
     }
 
     private void checkPlacement(Task task, View view) {

@@ -54,6 +54,12 @@ record Replacement(Task task, SlotState slot, Optional<NodeId> required, List<Ta
         return of(slot.ownTask(), slot.withoutProgress());
     }
 
+    /// Returns whether the planner's demands are for a task of another version. It will drop this
+    /// one, unless the slot or its service changes first.
+    boolean isOutdated() {
+        return SlotFacts.untimed(slot).isOutdatedCandidate(task);
+    }
+
     boolean hasTurn() {
         return slot.roles().isAt(UpdateProgress.Stage.TURN);
     }

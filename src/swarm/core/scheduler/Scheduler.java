@@ -285,6 +285,10 @@ public final class Scheduler implements ControlLoop {
             awaitSingle(task, task.status(), List.of(), batch);
             return;
         }
+        if (next.get().isOutdated()) {
+            awaitSingle(task, task.status(), List.of(), batch);
+            return;
+        }
         replacements.place(next.get(), batch).ifPresent(refusal -> {
             awaitSingle(task, refusal.statusOf(task), refusal.needs(), batch);
             if (!refusal.lacksAddress()) {

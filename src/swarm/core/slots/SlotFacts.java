@@ -74,6 +74,13 @@ public final class SlotFacts {
         return next;
     }
 
+    /// Returns whether a task is the candidate, but not of the version that the slot needs next.
+    public boolean isOutdatedCandidate(Task task) {
+        SlotPlan plan = stored();
+        return plan.candidate().filter(candidate -> candidate.id().equals(task.id())
+                && !candidate.version().equals(plan.nextVersion())).isPresent();
+    }
+
     /// Returns how long a node is down before the slot's tasks there are assumed to have ended.
     public DataWait lostWait(Node node) {
         return nodes.lostWait(node);

@@ -12,9 +12,13 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.UpdateProgress;
+import swarm.core.scheduler.Scheduler;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.Snapshot;
@@ -45,6 +49,27 @@ final class DataMemoryTest {
         restartFromASnapshot();
         ServiceId again = db.leader.service("again", spec(1, "i", "", ""));
         assertEquals(Optional.of(db.home), db.leader.desired(again).getFirst().nodeId());
+    }
+
+    /// The scheduler may run after the slot has got its turn, and before the planner.
+    @Test void whileAWaitingTaskIsOutdated() {
+        db.leader.setStatus(db.home, Node.Availability.PAUSE);
+        db.leader.report(db.first, TaskState.FAILED);
+        db.run(10_000);
+        Task waiting = db.pending();
+        db.leader.apply(new Change.Update(db.leader.view.service(DB).orElseThrow()
+                .withSpec(spec(1, "j", DataFixture.NOT_HOME, ""), Optional.empty())));
+        db.leader.apply(SlotState.of(db.leader.view.service(DB).orElseThrow(), Slot.of(waiting),
+                db.leader.view).withStage(UpdateProgress.Stage.TURN).save().orElseThrow());
+
+        Scheduler scheduler = new Scheduler();
+        scheduler.onStart(db.leader.view, db.leader.moment());
+        scheduler.onStart(waiting, db.leader.view, db.leader.moment());
+        assertEquals(List.of(), scheduler.decide(db.leader.view, db.leader.moment()));
+
+        db.leader.settle();
+        db.run(10_000);
+        assertEquals("j", db.assertRunsOn(db.spare).spec().container().image());
     }
 
     @Test void whileASlotWithoutHistoryWaits() throws JsonException {
