@@ -119,4 +119,9 @@ public final class SimContainer {
                         + 1_000 * restarts,
                 port.publishMode());
     }
+
+    /// Returns whether its program ignores the stop signal.
+    boolean stubborn() {
+        return request.spec().args().contains("stubborn");
+    }
 }

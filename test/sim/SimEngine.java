@@ -480,14 +480,14 @@ public final class SimEngine {
 
     private void stop(int callerLife, long callId, EngineCall.Stop stop, long now) {
         SimContainer container = byNameOrId(stop.container()).orElseThrow();
-        boolean stubborn = container.request.spec().args().contains("stubborn");
-        long durationMs = !container.alive() ? 0 : stubborn ? stop.graceNs() / 1_000_000
+        long graceNs = stop.graceNs().orElse(container.request.spec().graceNs());
+        long durationMs = !container.alive() ? 0 : container.stubborn() ? graceNs / 1_000_000
                 : 1 + random.nextLong(50);
         container.stopping = true;
         scheduled.add(now + durationMs, () -> {
             container.stopping = false;
             if (container.alive()) {
-                exit(container, stubborn ? KILLED : container.onSignal(TERMINATED));
+                exit(container, container.stubborn() ? KILLED : container.onSignal(TERMINATED));
                 sendEvent(container);
             }
             answer(callerLife, callId, new EngineAnswer.Done());

@@ -95,6 +95,22 @@ class FailedRecoverySlow {
     }
 
     @Test
+    void oldWriterGetsTheGracePeriodOfItsService() throws IOException {
+        try (Lab leader = Lab.ofProcesses().start();
+                Lab host = Lab.ofContainers(TestEngine.address()).start()) {
+            joinAsWorker(leader.init(), host);
+            String volume = host.nodeId();
+            String container = runTask(leader, host, "sleep 12; touch /data/closed; exit", "1m");
+            loseState(host);
+
+            joinAsWorker(leader, host);
+            assertFalse(runs(host, container));
+            host.with("docker", "run", "--rm", "--network", "none", "--volume", volume + ":/data",
+                    "busybox:lab", "ls", "/data/closed").ok();
+        }
+    }
+
+    @Test
     void stuckContainerIsReportedUntilItIsRemoved() throws IOException {
         try (StuckContainerEngine engine = new StuckContainerEngine(TestEngine.address());
                 Lab leader = Lab.ofProcesses().start();
@@ -171,8 +187,13 @@ class FailedRecoverySlow {
 
     /// Runs a task with a volume and a command for its stop signal. Returns its container's id.
     private static String runTask(Lab manager, Lab host, String onStop) throws IOException {
+        return runTask(manager, host, onStop, "10s");
+    }
+
+    private static String runTask(Lab manager, Lab host, String onStop, String grace)
+            throws IOException {
         manager.swarm("service", "create", "--quiet", "--no-resolve-image", "--update-monitor",
-                "1ms", "--constraint", "node.id==" + host.nodeId(),
+                "1ms", "--constraint", "node.id==" + host.nodeId(), "--stop-grace-period", grace,
                 "--mount", "dst=/data,src=" + host.nodeId(), "busybox:lab",
                 "sh", "-c", "trap '" + onStop + "' TERM; while :; do sleep 1d & wait; done").ok();
         return host.with("docker", "ps", "--quiet", "--latest", "--filter",

@@ -7,11 +7,10 @@ import java.util.TreeMap;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.ContainerSpec;
 import swarm.runtime.Backoff;
 
 /// Removes containers of this node that have no assigned task. Their tasks were removed while this
-/// node was away. Each container is stopped with the default grace period and then removed.
+/// node was away. Each container is stopped with its own grace period and then removed.
 /// Until then it may write to its volumes.
 final class UnassignedContainers {
     private static final long RETRY_MS = 1_000;
@@ -63,7 +62,7 @@ final class UnassignedContainers {
             Removal removal = entry.getValue();
             if (!removal.busy && removal.backoff.due(now)) {
                 EngineCall call = removal.alive
-                        ? new EngineCall.Stop(id, ContainerSpec.STOP_GRACE_NS)
+                        ? new EngineCall.Stop(id, Optional.empty())
                         : new EngineCall.Remove(id);
                 if (!calls.room(call)) {
                     return;

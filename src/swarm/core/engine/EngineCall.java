@@ -53,8 +53,13 @@ public sealed interface EngineCall {
     record Start(String container) implements EngineCall { }
 
     /// Stops a container with its stop signal, and kills it after the grace period. Returns `Done`,
-    /// also if it has stopped already.
-    record Stop(String container, long graceNs) implements EngineCall { }
+    /// also if it has stopped already. Without `graceNs` the period is the one that the engine has
+    /// stored with the container, or else the default.
+    record Stop(String container, Optional<Long> graceNs) implements EngineCall {
+        public Stop(String container, long graceNs) {
+            this(container, Optional.of(graceNs));
+        }
+    }
 
     /// Removes a container, running or not, with its anonymous volumes. Returns `Done`,
     /// also if it does not exist.

@@ -15,7 +15,6 @@ import swarm.core.agent.ContainerLabels;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.ContainerSpec;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.store.View;
@@ -29,8 +28,8 @@ import swarm.node.membership.NodeState;
 /// if it has lost its state directory. No agent would ever stop them, and their successors would
 /// write to the same volumes.
 public record FormerTasks(NodeContext context) {
-    /// How many containers are stopped and removed at the same time.
-    private static final int REMOVALS_MAX = 8;
+    /// How many containers are stopped and removed at the same time. Stops mostly wait.
+    private static final int REMOVALS_MAX = 32;
 
     /// Clears the engine of a host that has joined or was restored.
     public void clearAfterJoin(NodeState self) throws IOException {
@@ -120,13 +119,10 @@ public record FormerTasks(NodeContext context) {
         }
     }
 
-    /// Only a container that writes to a volume gets a grace period, because the join waits. The
-    /// others are stopped too: if one hangs, a stop times out much sooner than a removal.
     private Callable<EngineAnswer> removal(Container container) {
-        long graceNs = container.volumes().isEmpty() ? 0 : ContainerSpec.STOP_GRACE_NS;
         return () -> {
             try {
-                perform(new EngineCall.Stop(container.id(), graceNs));
+                perform(new EngineCall.Stop(container.id(), Optional.empty()));
                 return perform(new EngineCall.Remove(container.id()));
             } catch (IOException failed) {
                 throw new IOException(container.name() + ": " + failed.getMessage(), failed);

@@ -132,7 +132,8 @@ class AgentStepTest extends SteppedAgent {
         List<AgentOutput> full = step(assignAll("s2", 1));
         List<AgentOutput> again = answer(full, EngineCall.ListContainers.class,
                 new EngineAnswer.Listed(List.of(container("t9"))));
-        assertEquals(1, calls(again, EngineCall.Stop.class).size());
+        assertEquals(List.of(new EngineCall.Stop(container("t9").id(), Optional.empty())),
+                calls(again, EngineCall.Stop.class));
     }
 
     @Test

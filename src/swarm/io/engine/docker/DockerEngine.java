@@ -11,6 +11,7 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
 import swarm.core.model.PortConfig;
@@ -86,7 +87,9 @@ public final class DockerEngine implements Engine {
                     networks.create(() -> create(request));
                 case EngineCall.Start start ->
                     done(api.call(CALL, "POST", path(start.container()) + "/start"));
-                case EngineCall.Stop stop -> stop(stop);
+                case EngineCall.Stop(String container, Optional<Long> graceNs) ->
+                    graceNs.isEmpty() ? stopWithStoredGrace(container)
+                            : stop(container, ContainerJson.seconds(graceNs.get()));
                 case EngineCall.Remove remove -> remove(remove.container());
             };
         } catch (ConnectException e) {
@@ -316,14 +319,23 @@ public final class DockerEngine implements Engine {
                 + "a snap; use a Docker Engine installed on this machine (" + why + ")");
     }
 
-    private EngineAnswer stop(EngineCall.Stop stop) throws IOException {
-        long seconds = ContainerJson.seconds(stop.graceNs());
+    private EngineAnswer stop(String container, long seconds) throws IOException {
         Timeouts patient = new Timeouts(CALL.connectMs(), seconds * 1_000 + STOP_SLACK_MS,
                 CALL.readMs());
         EngineAnswer stopped =
-                done(api.call(patient, "POST", path(stop.container()) + "/stop?t=" + seconds));
+                done(api.call(patient, "POST", path(container) + "/stop?t=" + seconds));
         sweep();
         return stopped;
+    }
+
+    /// The engine would apply the stored period by itself, but the call's timeout depends on it.
+    private EngineAnswer stopWithStoredGrace(String container) throws IOException {
+        EngineResponse found = api.ask(path(container) + "/json");
+        if (found.status() != 200) {
+            return found.asQueryFailure();
+        }
+        return stop(container, found.object("Id").obj("Config").find("StopTimeout")
+                .map(Json::asNum).orElse(ContainerJson.seconds(ContainerSpec.STOP_GRACE_NS)));
     }
 
     /// Removes a container. A missing container counts as removed. If it is being removed already,

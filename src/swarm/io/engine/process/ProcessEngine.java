@@ -133,8 +133,11 @@ public final class ProcessEngine implements Engine {
                         task -> new EngineAnswer.Inspected(task.inspect()));
                 case EngineCall.Start start -> with(start.container(),
                         task -> change(task, this::start));
-                case EngineCall.Stop stop -> with(stop.container(),
-                        task -> change(task, _ -> stop(task, stop.graceNs() / NANOS_PER_MS)));
+                case EngineCall.Stop stop -> {
+                    long graceNs = stop.graceNs().orElse(ContainerSpec.STOP_GRACE_NS);
+                    yield with(stop.container(),
+                            task -> change(task, _ -> stop(task, graceNs / NANOS_PER_MS)));
+                }
                 case EngineCall.Remove remove -> {
                     Optional<ProcessContainer> task = find(remove.container());
                     yield task.isEmpty() ? new EngineAnswer.Done()
