@@ -40,7 +40,7 @@ class EngineFieldsSoak {
                     docker run -d --name box --network net --ip 192.0.2.9 -p 127.0.0.1::80 \\
                         --mount type=volume,source=vv,target=/v --health-cmd true \\
                         --health-interval 1s --health-retries 2 --health-start-period 1s \\
-                        busybox sleep 999
+                        --stop-timeout 1 busybox sleep 999
                     docker run --rm busybox true
                     until docker ps -q --filter health=healthy | grep -q .; do sleep 0.2; done
                     """)).ok();
