@@ -86,6 +86,7 @@ class PinnedVolumesSoak {
         hosts.docker("node update --availability drain " + Hosts.name(home));
         Lab.await("the slot waits",
                 () -> hosts.docker("service ps --no-trunc new").contains("the slot is pinned"));
+        Lab.await("the host is empty", () -> hosts.engine(home, "ps -q").isEmpty());
         hosts.docker("node update --availability active " + Hosts.name(home));
         Lab.await("it is back", () -> rows(hosts, home, "new").equals("first\nfirst"));
     }
