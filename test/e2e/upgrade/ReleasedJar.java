@@ -12,7 +12,7 @@ import java.nio.file.StandardCopyOption;
 /// commit in the cache that has JUnit.
 final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
-    static final String LAST = "763f17f4";
+    static final String LAST = "7d905c72";
 
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";

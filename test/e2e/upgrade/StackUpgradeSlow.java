@@ -22,7 +22,7 @@ class StackUpgradeSlow extends StackHosts {
     @Test
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
-        String old = "0.7.0";
+        String old = "0.8.0";
         form(released);
         deploy(1);
         List<String> containers = containers();

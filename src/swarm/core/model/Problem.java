@@ -170,8 +170,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
     public static Problem outdated(String node) {
-        return Kind.OUTDATED.about(node, node + " runs a version before 0.7.0, which is too old; "
-                + "upgrade the swarm to 0.7.0 first, or all hosts together while their containers "
+        return Kind.OUTDATED.about(node, node + " runs a version before 0.8.0, which is too old; "
+                + "upgrade the swarm to 0.8.0 first, or all hosts together while their containers "
                 + "keep running (see `man swarm-upgrade`)");
     }
 
