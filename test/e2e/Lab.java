@@ -360,6 +360,11 @@ public final class Lab implements AutoCloseable {
         }
         List<String> nodes = nodeIds();
         if (answers()) {
+            // Most programs of tests ignore their stop signal, and the leave would wait for them.
+            for (String node : nodes) {
+                with("sh", "-c", "docker ps -q --filter label=com.docker.swarm.node.id=" + node
+                        + " | xargs -r docker kill");
+            }
             swarm("leave", "--force");
         }
         killLeftovers();

@@ -10,6 +10,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.Creator;
 import swarm.core.agent.SaveQueue;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
@@ -58,7 +59,7 @@ public final class SimAgent {
         this.host = host;
         this.id = new AgentId(host.node, Ids.random(host.random));
         AgentConfig config = new AgentConfig(host.node, SimHost.CLUSTER,
-                "host" + host.number, host.ip(), host.ip(), true, host.tls);
+                new Creator("/state", "host" + host.number), host.ip(), host.ip(), true, host.tls);
         try {
             agent = new Agent(config, SavedTasks.fromBytes(host.savedTasks), host.savedNumbers,
                     host.random, host.clock.nowMs());

@@ -389,8 +389,7 @@ public final class SimEngine {
                         .toList());
             case EngineCall.ListContainers list ->
                 new EngineAnswer.Listed(containers.values().stream()
-                        .filter(container -> list.value()
-                        .equals(container.request.labels().get(list.label())))
+                        .filter(container -> list.matches(container.request.labels()))
                         .map(SimContainer::listed).toList());
             case EngineCall.ListVolumes _ -> new EngineAnswer.Volumes(volumes.listed());
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()

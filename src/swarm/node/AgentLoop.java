@@ -65,7 +65,7 @@ final class AgentLoop implements AutoCloseable {
 
     /// The parts of the node that perform the agent's outputs.
     record Context(ManagerLink link, RoleReconciler roles, NodeTraffic traffic,
-            LeaderRouter router, FormerTaskRemoval formerTasks) { }
+            LeaderRouter router) { }
 
     AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, Membership self, Context node) {
         this.agent = agent;
@@ -236,12 +236,6 @@ final class AgentLoop implements AutoCloseable {
 
     private void perform(AgentOutput.Call call) {
         try {
-            if (call.call() instanceof EngineCall.Create) {
-                node.formerTasks().awaitRemoval();
-                if (!mailbox.open()) {
-                    return;
-                }
-            }
             EngineAnswer answer = host.engine().perform(call.call());
             if (call.call() instanceof EngineCall.Create create
                     && !create.request().files().isEmpty()) {

@@ -4,11 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentOutput;
 import swarm.core.agent.ContainerLabels;
+import swarm.core.agent.FinalRemoval;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.NodeId;
 import swarm.io.disk.StateDir;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.json.JsonException;
@@ -18,6 +23,7 @@ import swarm.json.Since;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Backoff;
+import swarm.runtime.Mailbox;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
@@ -74,6 +80,15 @@ final class Leftovers implements AutoCloseable {
                 Optional.of(ending)));
     }
 
+    /// Removes the containers of the node whose place a restore takes. An agent would not know
+    /// those of version 0.6, nor those on a remote engine.
+    synchronized void removeFormer(String cluster, NodeId node) {
+        set(new FileContent(Stream.concat(left.owners().stream(),
+                Stream.of(ContainerLabels.of(cluster, node))).toList(), left.attachments(),
+                left.kernel()));
+        remove();
+    }
+
     /// Leaves the tasks of a membership, and the kernel, to its agent. A node that joins the same
     /// swarm again has the same owner label as before.
     synchronized void spare(NodeState member) {
@@ -82,12 +97,14 @@ final class Leftovers implements AutoCloseable {
     }
 
     /// Removes everything now, or else in the background. Published ports are closed now in any
-    /// case.
+    /// case. This takes as long as the containers need to stop.
     synchronized void remove() {
         attempt().ifPresent(why -> {
             cleanKernel();
             host.log().info("the swarm's containers will be removed later: " + why);
-            retries.execute(this::retry);
+            if (!retries.isShutdown()) {
+                retries.execute(this::retry);
+            }
         });
     }
 
@@ -105,8 +122,8 @@ final class Leftovers implements AutoCloseable {
             if (docker.isPresent() && !left.attachments().isEmpty()) {
                 docker.get().networks().disconnect(left.attachments());
             }
-            for (String owner : left.owners()) {
-                removeTasks(owner);
+            if (!left.owners().isEmpty()) {
+                removeTasks();
             }
             cleanKernel();
             set(FileContent.NONE);
@@ -122,22 +139,34 @@ final class Leftovers implements AutoCloseable {
         left.kernel().ifPresent(ended -> NodeTraffic.remove(host, ended));
     }
 
-    /// Removes the containers of an owner's tasks. The engine drops the unused bridges whenever it
+    /// Stops and removes the containers of tasks. The engine drops the unused bridges whenever it
     /// lists or removes containers.
     ///
     /// @throws IOException if one is left; the others are removed nevertheless
-    private void removeTasks(String owner) throws IOException {
+    private void removeTasks() throws IOException {
         EngineAnswer all =
-                host.engine().perform(new EngineCall.ListContainers(ContainerLabels.LABEL, owner));
-        List<EngineAnswer> answers = !(all instanceof EngineAnswer.Listed(List<Container> found))
-                ? List.of(all) : found.stream().filter(Container::isTask)
-                        .map(task -> host.engine().perform(new EngineCall.Remove(task.id())))
-                        .toList();
-        for (EngineAnswer answer : answers) {
-            if (answer instanceof EngineAnswer.Failed failed) {
-                throw new IOException(failed.message());
-            }
+                host.engine().perform(new EngineCall.ListContainers(ContainerLabels.LABEL, ""));
+        if (!(all instanceof EngineAnswer.Listed(List<Container> listed))) {
+            throw new IOException(((EngineAnswer.Failed) all).message());
         }
+        FinalRemoval removal = new FinalRemoval(listed.stream().filter(this::isLeft).toList());
+        Mailbox<AgentInput.CallFinished> answers = new Mailbox<>();
+        Consumer<AgentOutput.Call> start = call -> Thread.ofVirtual().name("removal").start(() ->
+                answers.put(new AgentInput.CallFinished(call.callId(),
+                        host.engine().perform(call.call()))));
+        removal.step(List.of()).forEach(start);
+        while (!removal.finished() && !Thread.currentThread().isInterrupted()) {
+            removal.step(answers.take(Long.MAX_VALUE)).forEach(start);
+        }
+        if (removal.failure().isPresent()) {
+            throw new IOException(removal.failure().get());
+        }
+    }
+
+    private boolean isLeft(Container container) {
+        boolean inNoSwarm = left.kernel().isPresent();
+        return left.owners().contains(ContainerLabels.owner(container))
+                || inNoSwarm && host.creator().hasCreated(container);
     }
 
     private void set(FileContent now) {

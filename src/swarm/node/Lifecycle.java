@@ -27,7 +27,7 @@ import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
 import swarm.node.membership.SwarmJoin;
 import swarm.node.recovery.ForceNewCluster;
-import swarm.node.recovery.FormerTasks;
+import swarm.node.recovery.RestoreTarget;
 import swarm.node.recovery.SwarmRestore;
 import swarm.runtime.IoAction;
 import swarm.runtime.Time;
@@ -142,7 +142,10 @@ public final class Lifecycle implements AutoCloseable {
     private void startNode(NodeState state, Optional<Route.Join> joins) throws IOException {
         leftovers.spare(state);
         member = Optional.of(SwarmNode.start(host, state, joins, gone ->
-                Thread.ofVirtual().name("removed").start(() -> removed(gone))));
+                Thread.ofVirtual().name("removed").start(() -> {
+                    removed(gone);
+                    leftovers.remove();
+                })));
     }
 
     /// On a manager, waits until the leader has answered a read, for a few seconds at most.
@@ -182,8 +185,17 @@ public final class Lifecycle implements AutoCloseable {
         return suspended;
     }
 
-    /// Performs a client's request to change the membership.
-    public synchronized ApiResponse step(Route.MembershipCommand command) {
+    /// Performs a client's request to change the membership. A leave waits for its containers
+    /// without the lock, so that the daemon can stop during a long grace period.
+    public ApiResponse step(Route.MembershipCommand command) {
+        ApiResponse response = change(command);
+        if (command instanceof Route.Leave && member.isEmpty()) {
+            leftovers.remove();
+        }
+        return response;
+    }
+
+    private synchronized ApiResponse change(Route.MembershipCommand command) {
         try {
             return suspended.isPresent() ? whileSuspended(suspended.get(), command)
                     : switch (command) {
@@ -297,12 +309,13 @@ public final class Lifecycle implements AutoCloseable {
             return ApiResponse.error(503, "cannot restore the swarm: it still has a leader, at "
                     + leader.get() + "; run `leave --force` on its managers first");
         }
-        FormerTasks former = new FormerTasks(host);
+        String cluster = wanted.backup().cluster().orElseThrow().id();
         return create(wanted.init(), (addr, listen) -> {
             SwarmRestore restore = new SwarmRestore(host.random(), Time.wall(), host.dir().log(),
                     host.seal(), host.files());
-            return restore.restore(wanted, addr, listen, former.restoredHost(wanted.backup()),
-                    () -> former.clearForRestore(wanted.backup()));
+            RestoreTarget target = RestoreTarget.read(host, wanted.backup());
+            return restore.restore(wanted, addr, listen, target.host(),
+                    () -> target.former().ifPresent(node -> leftovers.removeFormer(cluster, node)));
         });
     }
 
@@ -374,7 +387,6 @@ public final class Lifecycle implements AutoCloseable {
         long begun = Time.now();
         try {
             begin(() -> {
-                host.files().replace(StateDir.JOINING, new byte[0]);
                 SwarmJoin.Joined joined = new SwarmJoin(host, wanted).join();
                 startNode(joined.state(), joined.member());
             });
@@ -385,7 +397,6 @@ public final class Lifecycle implements AutoCloseable {
         }
         long requestMs = member.orElseThrow().membership().timeouts().requestMs();
         long readyMs = Math.max(2 * requestMs, SLOW_FACTOR * (Time.now() - begun));
-        member.orElseThrow().formerTasks().awaitFirstAttempt();
         return member.orElseThrow().awaitReady(readyMs) ? ApiResponse.empty(200)
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);
     }
@@ -423,7 +434,7 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /// Ends the membership, and removes the containers of its tasks. The containers `attached`,
+    /// Ends the membership, and records its containers as [Leftovers]. The containers `attached`,
     /// which users have started, keep running without the swarm's networks.
     private void end(NodeState self, List<String> attached, IoAction dropFiles) throws IOException {
         Optional<SwarmNode> leaving = member;
@@ -434,6 +445,5 @@ public final class Lifecycle implements AutoCloseable {
         leftovers.add(self, attached);
         dropFiles.run();
         suspended = Optional.empty();
-        leftovers.remove();
     }
 }

@@ -46,7 +46,6 @@ public final class SwarmNode implements AutoCloseable {
     private final LeaderRouter router;
     private final NodeStreams streams;
     private final BuildSweeps builds;
-    private final FormerTaskRemoval formerTasks;
     private final NodeTraffic traffic;
     private final ManagerLink link;
     private final RoleReconciler roles;
@@ -61,7 +60,6 @@ public final class SwarmNode implements AutoCloseable {
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
         builds = new BuildSweeps(self, router);
-        formerTasks = new FormerTaskRemoval(self);
         traffic = new NodeTraffic(self);
         link = new ManagerLink(new ManagerLink.Context(Ids.random(host.random()),
                 this::managers, self.credentials::dialer, addr -> manager()
@@ -85,8 +83,6 @@ public final class SwarmNode implements AutoCloseable {
             Consumer<SwarmNode> removed) throws IOException {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.roles.start(joins);
-        // Not earlier, because a join that fails must leave the containers.
-        node.formerTasks.start();
         node.agent.start();
         node.builds.start();
         return node;
@@ -94,10 +90,6 @@ public final class SwarmNode implements AutoCloseable {
 
     public LeaderRouter router() {
         return router;
-    }
-
-    FormerTaskRemoval formerTasks() {
-        return formerTasks;
     }
 
     Membership membership() {
@@ -261,7 +253,6 @@ public final class SwarmNode implements AutoCloseable {
         traffic.close();
         streams.close();
         builds.close();
-        formerTasks.close();
         router.close();
         if (manager().isPresent()) {
             manager().get().close();
@@ -286,12 +277,12 @@ public final class SwarmNode implements AutoCloseable {
                     + "requesting a new certificate");
         }
         AgentConfig config = new AgentConfig(state.node(), state.cluster(),
-                host.hostname(), state.addr(), AdvertiseAddress.bindable(state.addr()),
+                host.creator(), state.addr(), AdvertiseAddress.bindable(state.addr()),
                 traffic.overlay.usable(), self.credentials.tlsInfo());
         Agent machine = new Agent(config, restored(host.files()), traffic.restoreNumbers(),
                 host.random(), Time.now());
         return new AgentLoop(machine, mailbox, self,
-                new AgentLoop.Context(link, roles, traffic, router, formerTasks));
+                new AgentLoop.Context(link, roles, traffic, router));
     }
 
     /// Passes a manager's messages to the agent, except those about streams and certificates.

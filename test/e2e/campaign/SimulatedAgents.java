@@ -39,6 +39,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.Creator;
 import swarm.core.agent.SavedTasks;
 import swarm.core.model.DataPath;
 import swarm.core.model.Ids;
@@ -232,7 +233,8 @@ public final class SimulatedAgents implements AutoCloseable {
             managers = joined.arr("Managers").stream().map(each -> each.asObj().str("Addr"))
                     .toList();
             agent = new Agent(new AgentConfig(new NodeId(id), joined.str("Cluster"),
-                    "sim", "", "", false, TlsInfo.NONE), SavedTasks.NONE, PortNumbers.Saved.NONE,
+                    new Creator("", "sim"), "", "", false, TlsInfo.NONE),
+                    SavedTasks.NONE, PortNumbers.Saved.NONE,
                     RANDOM, now());
             around = new ManagerLink.Context(Ids.random(RANDOM), () -> managers,
                     () -> dialer, this::dialUnlessFull, this::receive,

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
@@ -69,7 +68,7 @@ class FailedRecoverySlow {
 
             otherProgram.close();
             host.swarm(join).ok();
-            assertFalse(runs(host, container));
+            Lab.await("the container is removed", () -> !runs(host, container));
         }
     }
 
@@ -94,19 +93,23 @@ class FailedRecoverySlow {
         }
     }
 
+    /// An empty state directory may only lack its mount, so nothing is removed before the `init`.
     @Test
-    void oldWriterGetsTheGracePeriodOfItsService() throws IOException {
-        try (Lab leader = Lab.ofProcesses().start();
+    void newSwarmWaitsForTheOldWriterAndSparesASecondDaemon() throws IOException {
+        try (Lab second = Lab.ofContainers(TestEngine.address()).start();
                 Lab host = Lab.ofContainers(TestEngine.address()).start()) {
-            joinAsWorker(leader.init(), host);
-            String volume = host.nodeId();
-            String container = runTask(leader, host, "sleep 12; touch /data/closed; exit", "1m");
+            String spared = runTask(second.init(), second, "exit");
+            String old = runTask(host.init(), host, "sleep 12; touch /data/old; exit", "1m");
             loseState(host);
+            refused(host.swarm("leave", "--force"), "not part of a swarm");
+            assertTrue(runs(host, old));
 
-            joinAsWorker(leader, host);
-            assertFalse(runs(host, container));
-            host.with("docker", "run", "--rm", "--network", "none", "--volume", volume + ":/data",
-                    "busybox:lab", "ls", "/data/closed").ok();
+            runTask(host.init(), host, "sleep 1; touch /data/new; exit");
+            assertFalse(runs(host, old));
+            host.swarm("leave", "--force").ok();
+            host.with("docker", "run", "--rm", "--network", "none", "--volume",
+                    volume(host) + ":/data", "busybox:lab", "ls", "/data/old", "/data/new").ok();
+            assertTrue(runs(second, spared));
         }
     }
 
@@ -122,18 +125,10 @@ class FailedRecoverySlow {
             engine.stuck = Optional.of(stuck);
 
             joinAsWorker(leader, host);
-            assertFalse(runs(host, other));
+            Lab.await("the other is removed", () -> !runs(host, other));
             Lab.await("the manager reports it", () -> reportsStuckContainer(leader));
-            assertTrue(runs(host, runTask(leader, host, "exit")));
-
-            host.stop();
-            engine.answer = new CompletableFuture<>();
-            host.start();
-            assertTrue(runs(host, runTask(leader, host, "exit")));
-            assertTrue(reportsStuckContainer(leader), "while the removal hangs");
 
             engine.stuck = Optional.empty();
-            engine.answer.complete(null);
             Lab.await("the problem ends", () -> !reportsStuckContainer(leader));
             assertFalse(runs(host, stuck));
         }
@@ -194,10 +189,14 @@ class FailedRecoverySlow {
             throws IOException {
         manager.swarm("service", "create", "--quiet", "--no-resolve-image", "--update-monitor",
                 "1ms", "--constraint", "node.id==" + host.nodeId(), "--stop-grace-period", grace,
-                "--mount", "dst=/data,src=" + host.nodeId(), "busybox:lab",
+                "--mount", "dst=/data,src=" + volume(host), "busybox:lab",
                 "sh", "-c", "trap '" + onStop + "' TERM; while :; do sleep 1d & wait; done").ok();
         return host.with("docker", "ps", "--quiet", "--latest", "--filter",
                 "label=com.docker.swarm.node.id=" + host.nodeId()).ok().text();
+    }
+
+    private static String volume(Lab host) {
+        return host.dir().getFileName().toString();
     }
 
     private static boolean runs(Lab host, String container) throws IOException {

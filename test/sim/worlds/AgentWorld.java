@@ -20,6 +20,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.Creator;
 import swarm.core.agent.SavedTasks;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.dispatcher.Dispatcher;
@@ -159,8 +160,8 @@ public final class AgentWorld {
 
     /// Starts the agent's process with the content of its disk.
     public void startAgent(Host host) {
-        AgentConfig config =
-                new AgentConfig(host.id, "cluster", host.id + ".host", "", "", true, TlsInfo.NONE);
+        AgentConfig config = new AgentConfig(host.id, "cluster",
+                new Creator("/state", host.id + ".host"), "", "", true, TlsInfo.NONE);
         host.agentId = new AgentId(host.id, Ids.random(random));
         host.agent = Optional.of(
                 new Agent(config, restored(host), PortNumbers.Saved.NONE, random, now));

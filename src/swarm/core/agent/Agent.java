@@ -37,7 +37,7 @@ import swarm.runtime.Suspension;
 ///
 /// Two rules protect running containers:
 /// - Before the first full set of assignments in a session, the agent removes nothing. After it,
-///   the agent removes every container of its own that is not in the set.
+///   the agent removes every container of this daemon that is not in the set, whatever its swarm.
 /// - While a manager answers, only the managers replace tasks. If none has answered for three
 ///   heartbeats, the agent restarts tasks by itself, see [LocalRestarts] and [TaskBoot].
 ///
@@ -157,6 +157,7 @@ public final class Agent {
     private List<Problem> ofParts() {
         List<Problem> all = new ArrayList<>();
         reported.forEach((kind, cause) -> all.addAll(kind.ifAny(cause)));
+        all.addAll(watch.loss().isEmpty() ? unassigned.problems() : List.of());
         all.addAll(volumes.problems());
         all.addAll(Problem.Kind.TUNNEL.ifAny(routes.tables().problem()));
         return all;
@@ -396,14 +397,16 @@ public final class Agent {
         for (Container container : containers) {
             String task = container.labels().getOrDefault(Container.TASK, "");
             Optional<TaskMachine> machine = machines.wake(new TaskId(task));
-            if (machine.filter(candidate -> candidate.owns(container)).isPresent()) {
+            if (self.owns(container) && machine.filter(own -> own.owns(container)).isPresent()) {
                 byTask.put(task, container);
             }
-            boolean stray = machine.isEmpty() && container.isTask();
+            boolean stray = container.isTask() && (self.owns(container) ? machine.isEmpty()
+                    : self.creator().hasCreated(container));
             if (stray) {
                 strays.add(container);
             }
-            if (stray && settled && unassigned.add(container)) {
+            boolean mayBeAssigned = !settled && self.owns(container);
+            if (stray && !mayBeAssigned && unassigned.add(container)) {
                 out.add(new AgentOutput.Event(
                         new AgentEvent.UnassignedContainerFound(container.name())));
             }
@@ -470,7 +473,9 @@ public final class Agent {
                 calls.start(new PendingCalls.Caller.OfAttached(), call, made));
         volumes.startCall(now).ifPresent(call ->
                 calls.start(new PendingCalls.Caller.OfVolumes(), call, made));
-        unassigned.startCalls(now, calls, made);
+        if (settled) {
+            unassigned.startCalls(now, calls, made);
+        }
         machines.active().forEach(writers::observe);
         machines.advanceAll(machine -> advance(machine, now, wallClock, made));
         machines.removeFinished().forEach(routes::onTaskRemoved);
@@ -489,7 +494,8 @@ public final class Agent {
         writers.observe(machine);
         routes.prepare(machine.task(), machine.starting());
         Optional<EngineCall> next = machine.nextCall(now);
-        Optional<String> delay = next.flatMap(call -> failedPulls.delay(call, now));
+        Optional<String> delay = next.flatMap(call -> call instanceof EngineCall.Create
+                ? unassigned.delay(machine, self) : failedPulls.delay(call, now));
         delay.ifPresent(machine::explainWait);
         next.filter(call -> delay.isEmpty() && calls.room(call) && !mustWait(machine, call))
                 .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)

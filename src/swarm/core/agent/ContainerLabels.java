@@ -1,13 +1,12 @@
 package swarm.core.agent;
 
-import java.util.Optional;
 import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.model.NodeId;
 
-/// The labels by which a node recognizes its own containers. Several daemons may share one engine,
-/// so a container without the owner label, or with that of another node, is never touched. The
-/// owner label is not sufficient, because it can be copied: see [Container#isTask].
+/// The labels by which a daemon recognizes its own containers. Several daemons may share one
+/// engine, so it touches only those that its node owns, and those that it has created as an earlier
+/// node. Labels are not sufficient, because they can be copied: see [Container#isTask].
 public final class ContainerLabels {
     /// The node that owns a container.
     public static final String LABEL = "io.swarm.owner";
@@ -25,12 +24,9 @@ public final class ContainerLabels {
         return clusterId + "/" + node.text();
     }
 
-    /// Returns the node that owns a container; empty if it is not a node of this swarm.
-    public static Optional<NodeId> ownerIn(String clusterId, Container container) {
-        String owner = container.labels().getOrDefault(LABEL, "");
-        return owner.startsWith(clusterId + "/")
-                ? Optional.of(new NodeId(owner.substring(clusterId.length() + 1)))
-                : Optional.empty();
+    /// Returns the owner label of a container; empty text if it has none.
+    public static String owner(Container container) {
+        return container.labels().getOrDefault(LABEL, "");
     }
 
     /// Returns the run to which a container belongs.

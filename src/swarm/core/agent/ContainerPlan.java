@@ -147,6 +147,7 @@ record ContainerPlan(Task task, AgentConfig self, Placement.Platform platform) {
         labels.put(Container.TASK_NAME, task.containerName());
         labels.put(ContainerLabels.LABEL, ContainerLabels.of(self.clusterId(), self.node()));
         labels.put(ContainerLabels.RUN, Long.toString(run));
+        self.creator().addLabels(labels);
         return labels;
     }
 }

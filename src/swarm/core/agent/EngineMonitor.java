@@ -18,8 +18,8 @@ import swarm.core.model.Task;
 import swarm.core.model.TlsInfo;
 import swarm.runtime.NodeTimeouts;
 
-/// Monitors the node's engine: its description, and whether it answers. Also lists all containers
-/// of this node from time to time, because an event can be missed.
+/// Monitors the node's engine: its description, and whether it answers. Also lists the containers
+/// of tasks from time to time, because an event can be missed.
 ///
 /// The engine is lost if its events end, if it fails to describe itself, or if it is silent while
 /// a call of this class waits. The managers then receive the reason, so that they place no tasks
@@ -162,8 +162,7 @@ final class EngineMonitor {
         if (!listing && now >= listAt) {
             listing = true;
             listAt = NEVER;
-            due.add(new EngineCall.ListContainers(ContainerLabels.LABEL,
-                    ContainerLabels.of(self.clusterId(), self.node())));
+            due.add(new EngineCall.ListContainers(ContainerLabels.LABEL, ""));
         }
         if (!probing && now >= probeAt) {
             probing = true;

@@ -89,6 +89,10 @@ final class PendingCalls {
                 busy, counted, pending.size());
     }
 
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
     boolean anyInspection() {
         return pending.values().stream()
                 .anyMatch(open -> open.call() instanceof EngineCall.Inspect);

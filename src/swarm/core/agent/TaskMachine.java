@@ -441,8 +441,7 @@ final class TaskMachine {
     boolean owns(Container container) {
         return hasContainer(container.id()) || container.name().equals(task.containerName())
                 && task.id().text().equals(container.labels().get(Container.TASK))
-                && ContainerLabels.of(self.clusterId(), self.node())
-                        .equals(container.labels().get(ContainerLabels.LABEL));
+                && self.owns(container);
     }
 
     /// Compares the container with the engine's list of all containers. Requests an inspection if

@@ -7,14 +7,19 @@ import java.util.TreeMap;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Problem;
+import swarm.core.model.Task;
 import swarm.runtime.Backoff;
 
-/// Removes containers of this node that have no assigned task. Their tasks were removed while this
-/// node was away. Each container is stopped with its own grace period and then removed.
-/// Until then it may write to its volumes.
+/// Removes the containers of this daemon that have no assigned task. Their tasks were removed while
+/// this node was away, or they belong to a *former* node: one that this daemon was before it left
+/// or lost its state. Each container is stopped with its own grace period and then removed. Until
+/// then it may write to its volumes.
 final class UnassignedContainers {
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
+    /// One failure is usual, for example if another client removes the container too.
+    private static final int STUCK_FAILURES = 2;
 
     /// By container id, until removed.
     private final SortedMap<String, Removal> removals = new TreeMap<>();
@@ -24,6 +29,7 @@ final class UnassignedContainers {
     private Optional<SortedMap<String, Writers.Writer>> running = Optional.empty();
 
     private static final class Removal {
+        private final Container container;
         private final Backoff backoff = new Backoff(RETRY_MS, RETRY_MAX_MS);
 
         /// True if the container must still be stopped. Cleared when it was stopped.
@@ -32,16 +38,29 @@ final class UnassignedContainers {
         /// True while a call for this container is in progress.
         private boolean busy;
 
-        Removal(boolean alive) {
-            this.alive = alive;
+        /// The number of calls that have failed, and the engine's message for the last one.
+        private int failures;
+        private String error = "";
+
+        Removal(Container container) {
+            this.container = container;
+            this.alive = container.alive();
+        }
+
+        boolean stuck() {
+            return failures >= STUCK_FAILURES;
+        }
+
+        String failure() {
+            return container.name() + ": " + error;
         }
     }
 
     /// Takes the containers without a task from the engine's list.
     void onListed(List<Container> containers) {
         SortedMap<String, Writers.Writer> writers = new TreeMap<>();
-        containers.stream().filter(Container::alive).forEach(container -> writers.put(
-                container.id(), new Writers.Writer(container.name(), container.volumes())));
+        containers.stream().filter(Container::alive).forEach(container ->
+                writers.put(container.id(), Writers.Writer.of(container)));
         running = Optional.of(writers);
     }
 
@@ -52,7 +71,7 @@ final class UnassignedContainers {
 
     /// Adds a container to remove. Returns false if it was added before.
     boolean add(Container container) {
-        return removals.putIfAbsent(container.id(), new Removal(container.alive())) == null;
+        return removals.putIfAbsent(container.id(), new Removal(container)) == null;
     }
 
     /// Starts the calls that are due, in order, until one of them has no room.
@@ -76,18 +95,48 @@ final class UnassignedContainers {
     void onAnswer(String id, EngineCall made, EngineAnswer answer, long now) {
         Removal removal = removals.get(id);
         removal.busy = false;
-        if (answer instanceof EngineAnswer.Failed failed) {
-            if (failed.cause() == EngineAnswer.Cause.NOT_FOUND) {
-                removals.remove(id);
-            } else {
-                removal.backoff.failed(now);
-            }
-        } else if (made instanceof EngineCall.Stop) {
-            removal.alive = false;
-            running.ifPresent(writers -> writers.remove(id));
-        } else {
+        if (answer instanceof EngineAnswer.Failed failed
+                && failed.cause() != EngineAnswer.Cause.NOT_FOUND) {
+            removal.backoff.failed(now);
+            removal.failures++;
+            removal.error = failed.message();
+            return;
+        }
+        removal.alive = false;
+        running.ifPresent(writers -> writers.remove(id));
+        if (made instanceof EngineCall.Remove || answer instanceof EngineAnswer.Failed) {
             removals.remove(id);
         }
+    }
+
+    /// Returns why the container of a task is not created yet: one of a former node has its data,
+    /// or may have its address or its port, which no manager knows of. Only the data is worth
+    /// waiting for a container that is stuck.
+    Optional<String> delay(TaskMachine next, AgentConfig self) {
+        Task task = next.task();
+        boolean hasAddress = !task.networks().isEmpty()
+                || task.endpoint().filter(endpoint -> !endpoint.bound().isEmpty()).isPresent();
+        for (Removal old : removals.values()) {
+            boolean hasData = old.alive
+                    && Writers.Writer.of(old.container).sharesWith(next.writer());
+            if (!self.owns(old.container) && (hasData || hasAddress && !old.stuck())) {
+                return Optional.of("waiting for " + old.container.name()
+                        + ", which an earlier node on this host has left, to stop");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the first container that is left, with its last error; empty if none is left.
+    Optional<String> firstFailure() {
+        return removals.values().stream().findFirst().map(Removal::failure);
+    }
+
+    List<Problem> problems() {
+        return removals.values().stream().filter(Removal::stuck).limit(1)
+                .map(stuck -> Problem.Kind.FORMER_TASKS.of(
+                        "containers of earlier tasks cannot be removed (" + stuck.failure() + ")"))
+                .toList();
     }
 
     long deadline(long now) {

@@ -20,6 +20,10 @@ import swarm.core.engine.Container;
 final class Writers {
     /// A container by its name, with the volumes and host paths that it can write to.
     record Writer(String name, List<String> volumes) {
+        static Writer of(Container container) {
+            return new Writer(container.name(), container.volumes());
+        }
+
         String slot() {
             return name.substring(0, name.lastIndexOf('.') + 1);
         }

@@ -16,11 +16,15 @@ public sealed interface EngineCall {
     /// Describes the engine and the machine's resources. Returns `Described`.
     record Describe() implements EngineCall { }
 
-    /// Lists all containers, running or not, that have this label with this
-    /// value, and those that have one of the `ids`. Returns `Listed`.
+    /// Lists all containers, running or not, that have this label with this value, or with any if
+    /// the value is empty, and those that have one of the `ids`. Returns `Listed`.
     record ListContainers(String label, String value, List<String> ids) implements EngineCall {
         public ListContainers(String label, String value) {
             this(label, value, List.of());
+        }
+
+        public boolean matches(SortedMap<String, String> labels) {
+            return value.isEmpty() ? labels.containsKey(label) : value.equals(labels.get(label));
         }
     }
 

@@ -51,9 +51,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "tasks. swarm-net(7) shows how to keep the rules."),
         /// The firewall of the node does not know the engine's bridges.
         FIREWALLD("Run `systemctl restart docker` there."),
-        /// The engine does not remove the containers that the host has run as an earlier node.
-        FORMER_TASKS("Remove them there with `docker rm --force`, or reboot; until then they may "
-                + "write to the volumes of new tasks."),
+        /// The engine does not remove containers that no longer have a task.
+        FORMER_TASKS("Remove them there with `docker rm --force`, or reboot; new tasks with the "
+                + "same data wait while they run."),
         /// The node cannot become a manager.
         ROLE,
         /// Published ports cannot be opened.

@@ -70,8 +70,6 @@ public final class StateDir implements AutoCloseable {
     public static final String ROUTES = "routes.json";
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";
-    /// Exists while a join or a restore has yet to remove the containers of the host's former node.
-    public static final String JOINING = "joining";
 
     /// The service that each port of this node belongs to. It outlasts a membership, as the rules
     /// of other nodes may.
@@ -93,10 +91,10 @@ public final class StateDir implements AutoCloseable {
     private static final List<String> NOT_STATE =
             List.of(FORMAT, FORMAT + ".tmp", LOCK, LOG_FILE, SOCKET, TASKS, SECRETS, NODE_KEY);
     /// The files of a membership, which are deleted with it. Nothing else is ever deleted. Only
-    /// release 2 wrote `led.json`.
+    /// release 2 wrote `led.json`, and only release 7 `joining`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, ROUTE_CHANGES, HEARTBEAT, JOINING, "led.json");
+                    ROUTES, ROUTE_CHANGES, HEARTBEAT, "joining", "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 

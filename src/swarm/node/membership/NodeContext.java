@@ -3,6 +3,7 @@ package swarm.node.membership;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
+import swarm.core.agent.Creator;
 import swarm.io.disk.Seal;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
@@ -16,6 +17,10 @@ public record NodeContext(StateDir dir, SecureRandom random, Engine engine, Stri
     /// created if there is none.
     public Seal seal() throws IOException {
         return new Seal(dir.dataKey(random), random);
+    }
+
+    public Creator creator() {
+        return new Creator(engine.local() ? dir.path(StateDir.TASKS).toString() : "", hostname);
     }
 
     public StateFiles files() {

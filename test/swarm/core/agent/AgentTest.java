@@ -163,6 +163,8 @@ class AgentTest {
         labels.put("com.docker.swarm.task.name", "web.1.t1");
         labels.put("io.swarm.owner", "cluster/n1");
         labels.put("io.swarm.run", "0");
+        labels.put("io.swarm.home", "/state");
+        labels.put("io.swarm.host", "n1.host");
         assertEquals(labels, made.labels());
         assertEquals("web.1.t1", made.name());
         assertEquals("1-n1.host", made.spec().hostname());

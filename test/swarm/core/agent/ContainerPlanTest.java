@@ -20,8 +20,8 @@ import swarm.core.model.Version;
 
 /// The networks on which a task's container is created.
 class ContainerPlanTest {
-    private static final AgentConfig SELF = new AgentConfig(new NodeId("n1"), "cluster", "host",
-            "", "", true, TlsInfo.NONE);
+    private static final AgentConfig SELF = new AgentConfig(new NodeId("n1"), "cluster",
+            new Creator("", "host"), "", "", true, TlsInfo.NONE);
     private static final PortConfig PORT = new PortConfig("", "tcp", 80, 8080, Optional.empty());
 
     @Test

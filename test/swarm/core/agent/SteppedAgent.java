@@ -32,8 +32,8 @@ abstract class SteppedAgent {
     long now;
 
     static Agent restored(SavedTasks saved) {
-        return new Agent(new AgentConfig(new NodeId("n1"), "cluster", "host", "", "", true,
-                TlsInfo.NONE), saved, PortNumbers.Saved.NONE, new Random(1), 0);
+        return new Agent(new AgentConfig(new NodeId("n1"), "cluster", new Creator("", "host"),
+                "", "", true, TlsInfo.NONE), saved, PortNumbers.Saved.NONE, new Random(1), 0);
     }
 
     @BeforeEach

@@ -18,6 +18,7 @@ import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentOutput;
+import swarm.core.agent.Creator;
 import swarm.core.agent.SavedTasks;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiRouter;
@@ -42,8 +43,9 @@ final class ExampleTest {
     private static final String REQUEST = "POST /services/create ";
     private final SingleManager singleManager = new SingleManager(10_000);
     private final SimEngine engine = new SimEngine(new Random(1));
-    private final Agent agent = new Agent(new AgentConfig(SingleManager.NODE, "c", "node1",
-            "127.0.0.1", "127.0.0.1", false, TlsInfo.NONE), SavedTasks.NONE, PortNumbers.Saved.NONE,
+    private final Agent agent = new Agent(new AgentConfig(SingleManager.NODE, "c",
+            new Creator("", "node1"), "127.0.0.1", "127.0.0.1", false, TlsInfo.NONE),
+            SavedTasks.NONE, PortNumbers.Saved.NONE,
             new Random(2), singleManager.now);
 
     @Test void exampleOfTheReadmeIsCorrect() throws IOException, JsonException {

@@ -34,10 +34,7 @@ public final class DockerEngine implements Engine {
     private static final Timeouts CALL = new Timeouts(2_000, 120_000, 30_000);
     /// How much longer than the grace period a stop may take before it counts as failed.
     private static final long STOP_SLACK_MS = 30_000;
-    /// The label with the `home` of the daemon that has created a container.
-    private static final String HOME_LABEL = "io.swarm.home";
 
-    private final String home;
     private final DockerApi api;
     private final String label;
     private final TmpfsFiles files;
@@ -66,7 +63,6 @@ public final class DockerEngine implements Engine {
         this.networks = new DockerNetworks(api, ids);
         this.processes = new ContainerProcesses(endpoint.unix());
         this.label = label;
-        this.home = home.toAbsolutePath().toString();
     }
 
     @Override public EngineAnswer perform(EngineCall call) {
@@ -114,12 +110,6 @@ public final class DockerEngine implements Engine {
     /// Returns the engine if it is a Docker engine. The other kinds have no images and no networks.
     public static Optional<DockerEngine> of(Engine engine) {
         return engine instanceof DockerEngine docker ? Optional.of(docker) : Optional.empty();
-    }
-
-    /// Returns whether a daemon with this one's state directory has created the container. Daemons
-    /// on several machines may share an engine that is not local, and have equal paths.
-    public boolean hasCreated(Container container) {
-        return local() && home.equals(container.labels().get(HOME_LABEL));
     }
 
     public DockerImages images() {
@@ -283,7 +273,6 @@ public final class DockerEngine implements Engine {
         Json.Obj body = socket.mounted(networks.attached(
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
                 request.spec());
-        body = body.with("Labels", body.obj("Labels").with(HOME_LABEL, home));
         List<String> imageVolumes = request.spec().mounts().isEmpty() ? List.of()
                 : images.volumes(request.spec().image());
         String target = "/containers/create?name=" + Request.escaped(request.name());

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.engine.Container;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.PortConfig;
 import swarm.http.HttpReader;
 import swarm.io.disk.Directories;
@@ -30,6 +31,8 @@ final class ProcessContainer {
     /// The signal that kills a task.
     static final String KILL = "KILL";
     private static final String RECORD = "record";
+    /// The file with the grace period in ns, if the task has its own.
+    private static final String GRACE = "grace";
     private static final String NEW = "new-";
     private static final String GONE = "gone-";
     private static final String UNSEEN = "how the process ended was not seen";
@@ -59,14 +62,25 @@ final class ProcessContainer {
     }
 
     /// Creates the directory of a new task.
-    static ProcessContainer make(Path dir, String boot, Spec spec, String script)
-            throws IOException {
+    static ProcessContainer make(Path dir, String boot, Spec spec, String script,
+            Optional<Long> graceNs) throws IOException {
         Path made = dir.resolveSibling(NEW + dir.getFileName());
         Files.createDirectory(made);
         Files.writeString(made.resolve("run"), script);
         Files.writeString(made.resolve(RECORD), RecordCodec.toJson(spec, JsonView.LOG).text());
+        if (graceNs.isPresent()) {
+            Files.writeString(made.resolve(GRACE), graceNs.get().toString());
+        }
         Files.move(made, dir, StandardCopyOption.ATOMIC_MOVE);
         return new ProcessContainer(dir, boot, spec);
+    }
+
+    long graceNs() throws IOException {
+        try {
+            return Long.parseLong(Files.readString(dir.resolve(GRACE)));
+        } catch (NoSuchFileException | NumberFormatException none) {
+            return ContainerSpec.STOP_GRACE_NS;
+        }
     }
 
     /// Returns the task of an existing directory. Absent if the directory belongs to no task, or if

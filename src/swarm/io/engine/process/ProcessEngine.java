@@ -133,11 +133,8 @@ public final class ProcessEngine implements Engine {
                         task -> new EngineAnswer.Inspected(task.inspect()));
                 case EngineCall.Start start -> with(start.container(),
                         task -> change(task, this::start));
-                case EngineCall.Stop stop -> {
-                    long graceNs = stop.graceNs().orElse(ContainerSpec.STOP_GRACE_NS);
-                    yield with(stop.container(),
-                            task -> change(task, _ -> stop(task, graceNs / NANOS_PER_MS)));
-                }
+                case EngineCall.Stop stop -> with(stop.container(), task -> change(task,
+                        _ -> stop(task, stop.graceNs().orElse(task.graceNs()) / NANOS_PER_MS)));
                 case EngineCall.Remove remove -> {
                     Optional<ProcessContainer> task = find(remove.container());
                     yield task.isEmpty() ? new EngineAnswer.Done()
@@ -198,7 +195,7 @@ public final class ProcessEngine implements Engine {
 
     private EngineAnswer list(EngineCall.ListContainers list) throws IOException {
         return new EngineAnswer.Listed(shown().stream().filter(container ->
-                list.value().equals(container.labels().get(list.label()))).toList());
+                list.matches(container.labels())).toList());
     }
 
     /// Returns all tasks, and removes the files of those that have ended.
@@ -254,7 +251,7 @@ public final class ProcessEngine implements Engine {
                 ProcessContainer.make(dir, boot, new ProcessContainer.Spec(request.name(),
                         request.labels(), TaskScript.command(spec).getFirst(),
                         TaskScript.places(spec, variables), spec.stopSignal(), ports),
-                        TaskScript.of(dir.toString(), spec, variables));
+                        TaskScript.of(dir.toString(), spec, variables), spec.stopGracePeriod());
         containers.put(task.id(), task);
         watch.lookAt(task);
         return new EngineAnswer.Created(task.id());
