@@ -255,15 +255,16 @@ demonstrate() {
 
 # Ends node $1, and what a daemon that was killed has left.
 end() {
+    # A leave would wait for the grace period of each node's containers.
+    id=$(node_id "$1")
+    [ "$(cat "$dir/engine")" != docker ] || [ -z "$id" ] ||
+        docker ps -aq --filter "label=com.docker.swarm.node.id=$id" |
+        xargs -r docker rm -f >/dev/null 2>&1 || true
     if runs "$1"; then
         ! member "$1" || on "$1" leave --force >/dev/null ||
             echo "node$1 did not leave its swarm" >&2
         ! runs "$1" || kill "$pid"
         while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
-    elif [ "$(cat "$dir/engine")" = docker ]; then
-        id=$(node_id "$1")
-        [ -z "$id" ] || docker ps -aq --filter "label=com.docker.swarm.node.id=$id" |
-            xargs -r docker rm -f >/dev/null
     else
         cat "$dir/$1"/state/tasks/*/pid 2>/dev/null | while read -r pid _; do
             kill -9 "$pid" 2>/dev/null || true

@@ -24,6 +24,7 @@ import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.membership.Origin;
 import swarm.node.membership.SwarmInit;
 import swarm.node.membership.SwarmJoin;
 import swarm.node.recovery.ForceNewCluster;
@@ -90,6 +91,9 @@ public final class Lifecycle implements AutoCloseable {
             NodeState self = moved(state.get(), advertise, listen);
             if (!self.equals(state.get())) {
                 self.write(host.files());
+            }
+            if (!advertise.isEmpty() || !Origin.isCopy(host)) {
+                Origin.claim(host);
             }
             Optional<String> shortage = new MemoryShortage(host.files()).reason();
             if (shortage.isPresent()) {
@@ -341,6 +345,7 @@ public final class Lifecycle implements AutoCloseable {
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
                     host.dir().log(), host.seal(), host.files(), moved,
                     old.membership().credentials.epochs().newest());
+            Origin.claim(host);
             resume(wanted.advertiseAddr(), listen);
             started = true;
         } finally {
@@ -361,9 +366,13 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     /// Starts a new membership. If that fails, deletes everything of it, and keeps the state that
-    /// a removal has set aside.
+    /// a removal has set aside. A copy of another host begins without the key of that host.
     private void begin(IoAction start) throws IOException {
         host.dir().wipe();
+        if (Origin.isCopy(host)) {
+            host.files().remove(StateDir.NODE_KEY);
+        }
+        Origin.claim(host);
         try {
             start.run();
         } catch (IOException e) {
@@ -381,6 +390,9 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     private ApiResponse join(Route.Join wanted) throws IOException {
+        if (member.filter(SwarmNode::isClone).isPresent()) {
+            return ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
+        }
         if (member.isPresent()) {
             return new SwarmRejoin(member.get(), member.get().membership(), wanted).rejoin();
         }
@@ -402,6 +414,11 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     private ApiResponse leave(boolean force) throws IOException {
+        if (member.isEmpty() && host.dir().hasRemoved()) {
+            // Docker needs a leave after a removal, so scripts have one.
+            host.dir().deleteRemoved();
+            return ApiResponse.empty(200);
+        }
         if (member.isEmpty()) {
             return ApiResponse.error(503, Messages.NOT_IN_A_SWARM);
         }
@@ -412,25 +429,47 @@ public final class Lifecycle implements AutoCloseable {
                             leaving.router().reachableManagers())));
         }
         List<String> attached = leaving.attachments();
-        leaving.announceLeave();
+        // The leave of a copy would expel the original, and its key would make it that node again.
+        boolean copy = Origin.isCopy(host) || !hasSentLeave() && leaving.staysRefused();
+        if (!copy) {
+            saveLeaveSent();
+            leaving.announceLeave();
+        }
         end(leaving.state(), attached, host.dir()::wipe);
-        if (leaving.membership().mayBeCopy()) {
-            // This may be a copy of a running node. Without the key it joins as a new node.
+        if (copy || leaving.membership().mayBeCopy()) {
             host.files().remove(StateDir.NODE_KEY);
         }
         return ApiResponse.empty(200);
     }
 
-    /// Leaves the swarm, because the swarm has removed this node.
+    private void saveLeaveSent() {
+        try {
+            host.files().replace(StateDir.LEAVE_SENT, new byte[0]);
+        } catch (IOException full) {
+            host.log().warn("cannot save " + StateDir.LEAVE_SENT, full);
+        }
+    }
+
+    private boolean hasSentLeave() throws IOException {
+        return host.files().read(StateDir.LEAVE_SENT).isPresent();
+    }
+
+    /// Leaves the swarm, because the swarm has removed this node, or has received a leave that the
+    /// last daemon did not complete.
     private synchronized void removed(SwarmNode gone) {
-        if (member.equals(Optional.of(gone))) {
-            host.log().info("this node was removed from the swarm, and leaves it; its state is "
-                    + "kept in the directory \"removed\" until it joins or begins another");
-            try {
-                end(gone.state(), gone.attachments(), host.dir()::setAside);
-            } catch (IOException e) {
-                host.fail().accept(e);
+        if (!member.equals(Optional.of(gone))) {
+            return;
+        }
+        try {
+            if (hasSentLeave()) {
+                end(gone.state(), gone.attachments(), host.dir()::wipe);
+                return;
             }
+            host.log().info("this node was removed from the swarm, and leaves it; its state is "
+                    + "kept in the directory \"removed\" until the next leave, join or init");
+            end(gone.state(), gone.attachments(), host.dir()::setAside);
+        } catch (IOException e) {
+            host.fail().accept(e);
         }
     }
 

@@ -26,6 +26,7 @@ import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.membership.Origin;
 import swarm.runtime.Mailbox;
 import swarm.runtime.Time;
 
@@ -82,6 +83,7 @@ public final class SwarmNode implements AutoCloseable {
     static SwarmNode start(NodeContext host, NodeState state, Optional<Route.Join> joins,
             Consumer<SwarmNode> removed) throws IOException {
         SwarmNode node = new SwarmNode(host, state, removed);
+        node.report(Problem.Kind.COPY, Origin.problem(host, state));
         node.roles.start(joins);
         node.agent.start();
         node.builds.start();
@@ -168,6 +170,19 @@ public final class SwarmNode implements AutoCloseable {
     /// Whether the managers refuse this node, for example because it is a copy of another one.
     public boolean refused() {
         return agent.refusal().isPresent();
+    }
+
+    /// Whether this node has a copy of the state of a host with another name or address.
+    boolean isClone() {
+        return Problem.Kind.COPY.isIn(agent.current());
+    }
+
+    /// Whether the managers refuse this node after a wait for its session. A daemon that has just
+    /// started has no answer yet, and one whose host has rebooted is refused for a moment.
+    boolean staysRefused() {
+        Time.poll(Time.now() + self.timeouts().unitMs(), RETRY_MS, () -> inSession()
+                || !hasOtherManagers() || Problem.Kind.NO_MANAGER.isIn(agent.current()));
+        return refused();
     }
 
     private void onRival() {

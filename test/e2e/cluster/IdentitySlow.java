@@ -2,6 +2,7 @@ package e2e.cluster;
 
 import static java.util.Comparator.comparing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -51,6 +52,46 @@ class IdentitySlow {
                 cluster.node(moved).start("--hostname", "node" + (moved + 1), "--advertise-addr",
                         there, "--listen-addr", there);
             }
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    @Test
+    void cloneOfAHostThatIsOffGetsNeitherItsPinnedTaskNorItsIdentity() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1); Lab clone = Lab.ofProcesses()) {
+            cluster.node(0).swarm("service", "create", "--label", "swarm.data=pinned",
+                    "--update-monitor", "1ms", "--restart-delay", "0s", "--constraint",
+                    "node.role==worker", "busybox:lab", "sleep", "1000001").ok();
+            cluster.node(1).killWithTasks();
+            IdentitySoak.copyState(cluster.node(1), clone);
+            clone.start("--hostname", "clone");
+            Lab.await("the clone is refused",
+                    () -> TestCluster.info(clone).str("Error").contains("has pinned volumes"));
+            assertTrue(clone.swarm("status").err().contains("swarm leave --force"));
+
+            clone.swarm("leave").ok();
+            clone.swarm("join", "--token", cluster.token("worker"), cluster.address(0)).ok();
+            assertNotEquals(cluster.id(1), clone.nodeId());
+            cluster.start(1);
+            cluster.awaitStates(TreeMap::new);
+            Lab.await("the task runs on the original", () -> cluster.processes() == 1);
+            assertEquals(List.of(), clone.taskPids());
+        }
+    }
+
+    /// Without its origin, the copy is like the clone of a disk on a machine with the same UUID.
+    @Test
+    void refusedCopyLeavesWithoutExpellingTheOriginal() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1); Lab clone = Lab.ofProcesses()) {
+            cluster.unhurried();
+            IdentitySoak.copyState(cluster.node(1), clone);
+            Files.delete(clone.state().resolve("origin.json"));
+            clone.start();
+            Lab.await("the copy is refused",
+                    () -> TestCluster.info(clone).str("LocalNodeState").equals("error"));
+            clone.swarm("leave").ok();
+            clone.swarm("join", "--token", cluster.token("worker"), cluster.address(0)).ok();
+            assertNotEquals(cluster.id(1), clone.nodeId());
             cluster.awaitStates(TreeMap::new);
         }
     }

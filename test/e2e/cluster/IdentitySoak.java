@@ -42,7 +42,7 @@ class IdentitySoak {
 
     /// Copies the state as a disk is copied while the machine runs. The processes
     /// of tasks are not copied.
-    private static void copyState(Lab from, Lab to) throws IOException {
+    static void copyState(Lab from, Lab to) throws IOException {
         CommandResult.run("cp", "-a", from.state().toString(), to.state().toString()).ok();
         CommandResult.run("rm", "-rf", to.state().resolve("lock").toString(),
                 to.state().resolve("tasks").toString()).ok();

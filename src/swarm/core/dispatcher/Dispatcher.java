@@ -84,9 +84,6 @@ public final class Dispatcher implements ControlLoop {
     /// A message and the agent that gets it.
     public record Outgoing(AgentId to, AgentMessage.ToAgent message) { }
 
-    private record PendingRegistration(AgentId agent, String addr,
-            AgentMessage.Register request) { }
-
     /// Returns the reply of a manager that is not the leader. The leader's address may be empty.
     public static AgentMessage.ToAgent notLeading(AgentMessage.ToManager message, String leader) {
         return new AgentMessage.NotLeader(message.session(), leader);
@@ -405,7 +402,8 @@ public final class Dispatcher implements ControlLoop {
     }
 
     private void register(View latestView, Moment moment) {
-        registering.forEach((node, waiting) -> refusal(latestView, node, waiting).ifPresentOrElse(
+        registering.forEach((node, waiting) -> waiting
+                .refusal(latestView, Optional.ofNullable(sessions.get(node))).ifPresentOrElse(
                 refused -> refuse(waiting.agent(), refused), () -> {
                     String id = Ids.random(moment.random());
                     sessions.put(node, new NodeSession(id, waiting.agent(), waiting.addr(),
@@ -424,34 +422,6 @@ public final class Dispatcher implements ControlLoop {
     private void refuse(AgentId agent, AgentMessage.ToAgent refusal) {
         outgoing.add(new Outgoing(agent, refusal));
         markBusy(agent.node(), NodeSession::membershipChanged);
-    }
-
-    /// Returns why a registration is refused. The deletion of the node may not be committed and can
-    /// still be lost, so the agent may register again.
-    private Optional<AgentMessage.ToAgent> refusal(View latestView, NodeId node,
-            PendingRegistration waiting) {
-        if (latestView.node(node).isEmpty()) {
-            return Optional.of(new AgentMessage.SessionRefused("",
-                    "node " + node + " is not a member of this swarm", true));
-        }
-        if (latestView.node(node).filter(Node::left).isPresent()) {
-            return Optional.of(new AgentMessage.SessionRefused("", "node " + node
-                    + " has left this swarm; it must join again", false));
-        }
-        return Optional.ofNullable(sessions.get(node))
-                .filter(session -> session.isUsedByOtherThan(waiting.agent()))
-                .map(other -> new AgentMessage.SessionRefused("",
-                        "node " + node + inUse(other.addr(), waiting.addr()), true));
-    }
-
-    /// A host that has lost power has not closed its connection.
-    private static String inUse(String addr, String asking) {
-        return addr.equals(asking)
-                ? " still has a connection from " + addr + ": after a reboot, that ends by "
-                        + "itself; otherwise another machine there has a copy of its state"
-                : " is in use by another machine, at " + addr + ", and this one has a copy of its "
-                        + "state: stop the daemon here, empty its state directory, and let it join "
-                        + "as a new node";
     }
 
     private void describe(View latestView, List<Change> changes) {

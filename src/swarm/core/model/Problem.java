@@ -18,6 +18,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public enum Kind {
         /// The swarm goes on in another epoch, or the node has met two epochs.
         SPLIT,
+        /// The node's state directory was copied from another host.
+        COPY,
         /// The managers refuse the node.
         REFUSED,
         NO_LEADER,

@@ -46,10 +46,15 @@ public enum Storage {
     /// Returns whether a task waits for the node with its data, even if it only reads it: by the
     /// label or, without one, because it has a named local volume in a swarm that pins them.
     public static boolean isPinned(Task task, Service service, ClusterSpec swarm) {
+        return task.slot() > 0 && isPinned(task.spec(), service, swarm);
+    }
+
+    /// The same for the replicas with this spec.
+    public static boolean isPinned(TaskSpec spec, Service service, ClusterSpec swarm) {
         Map<String, String> labels = service.spec().labels();
         boolean bySwarm = swarm.pinsVolumes() && !labels.containsKey(LABEL)
-                && task.spec().mounts().stream().anyMatch(Mount::isNamedLocalVolume);
-        return task.slot() > 0 && (bySwarm || PINNED.equals(labels.get(LABEL)));
+                && spec.mounts().stream().anyMatch(Mount::isNamedLocalVolume);
+        return bySwarm || PINNED.equals(labels.get(LABEL));
     }
 
     /// Returns whether a service leaves it to the swarm to keep its tasks with their volumes.

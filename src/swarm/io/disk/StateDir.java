@@ -70,6 +70,11 @@ public final class StateDir implements AutoCloseable {
     public static final String ROUTES = "routes.json";
     /// The changes of the routes since that file was written.
     public static final String ROUTE_CHANGES = "routes.log";
+    /// Exists once this node has begun to tell the managers that it leaves.
+    public static final String LEAVE_SENT = "leave-sent";
+
+    /// Where this directory was made. It outlasts a membership, as the node's key does.
+    public static final String ORIGIN = "origin.json";
 
     /// The service that each port of this node belongs to. It outlasts a membership, as the rules
     /// of other nodes may.
@@ -94,7 +99,7 @@ public final class StateDir implements AutoCloseable {
     /// release 2 wrote `led.json`, and only release 7 `joining`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, ROUTE_CHANGES, HEARTBEAT, "joining", "led.json");
+                    ROUTES, ROUTE_CHANGES, HEARTBEAT, LEAVE_SENT, "joining", "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 
@@ -224,6 +229,16 @@ public final class StateDir implements AutoCloseable {
         return root.resolve(name);
     }
 
+    /// Returns a number that stays the same while this directory is only changed or renamed.
+    public long inode() throws IOException {
+        return (Long) Files.getAttribute(path(FORMAT), "unix:ino");
+    }
+
+    /// Whether `setAside` has ended the last membership.
+    public boolean hasRemoved() {
+        return Files.isDirectory(path(REMOVED));
+    }
+
     /// The node's own small files.
     public StateFiles files() {
         return files;
@@ -231,7 +246,7 @@ public final class StateDir implements AutoCloseable {
 
     /// Returns the node's own files, and those that `setAside` has moved if there are any.
     public List<StateFiles> memberships() {
-        if (!Files.isDirectory(path(REMOVED))) {
+        if (!hasRemoved()) {
             return List.of(files);
         }
         return List.of(files, new StateFiles(new FileDisk(path(REMOVED))));

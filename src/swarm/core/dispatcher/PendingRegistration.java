@@ -1,0 +1,63 @@
+package swarm.core.dispatcher;
+
+import java.util.Optional;
+import swarm.core.model.Node;
+import swarm.core.model.Problem;
+import swarm.core.model.Storage;
+import swarm.core.protocol.AgentMessage;
+import swarm.core.store.View;
+
+/// An agent's request for a session, from the address `addr`, and the rules that refuse it.
+///
+/// Two machines may have one node's key. The one that is connected keeps the session, unless it
+/// knows that it is a copy. Departs: in swarmkit they take the session from each other in turn.
+record PendingRegistration(AgentId agent, String addr, AgentMessage.Register request) {
+    /// Returns the refusal; empty if a session is granted. `present` is the node's session. The
+    /// deletion of the node may not be committed and can still be lost, so the agent may try again.
+    Optional<AgentMessage.ToAgent> refusal(View latestView, Optional<NodeSession> present) {
+        Optional<Node> node = latestView.node(agent.node());
+        if (node.isEmpty()) {
+            return refused("is not a member of this swarm", true);
+        }
+        if (node.get().left()) {
+            return refused("has left this swarm; it must join again", false);
+        }
+        if (present.filter(this::isKeptOutBy).isPresent()) {
+            return refused(inUse(present.get().addr()), true);
+        }
+        if (isCopy(request.description()) && hasPinnedData(latestView)) {
+            return refused("has pinned volumes, so a copy of it gets no tasks", true);
+        }
+        return Optional.empty();
+    }
+
+    private boolean isKeptOutBy(NodeSession other) {
+        boolean originalReturns = isCopy(other.description()) && !isCopy(request.description());
+        return other.isUsedByOtherThan(agent) && !originalReturns;
+    }
+
+    private static boolean isCopy(Node.Description machine) {
+        return Problem.Kind.COPY.isIn(machine.problems());
+    }
+
+    private boolean hasPinnedData(View view) {
+        return view.slotRecordsOn(agent.node()).stream()
+                .flatMap(slot -> view.serviceNamed(slot.serviceName()).stream())
+                .anyMatch(service -> Storage.isPinned(service.spec().taskTemplate(), service,
+                        view.cluster().orElseThrow().spec()));
+    }
+
+    /// A host that has lost power has not closed its connection.
+    private String inUse(String holder) {
+        return holder.equals(addr)
+                ? "still has a connection from " + holder + ": after a reboot, that ends by "
+                        + "itself; otherwise another machine there has a copy of its state"
+                : "is in use by another machine, at " + holder + ", and this one has a copy of "
+                        + "its state: run `swarm leave --force` here, and join as a new node";
+    }
+
+    private Optional<AgentMessage.ToAgent> refused(String why, boolean again) {
+        return Optional.of(
+                new AgentMessage.SessionRefused("", "node " + agent.node() + " " + why, again));
+    }
+}
