@@ -64,6 +64,11 @@ public final class DockerSwarm implements AutoCloseable {
         return "unix://" + engines.get(host) + "/docker.sock";
     }
 
+    /// The directory with a host's `volumes`, and the state of its `swarm`.
+    public Path dataRoot(int host) {
+        return engines.get(host).resolve("data");
+    }
+
     /// The pid of a host's `dockerd`.
     public long pid(int host) throws IOException {
         return Long.parseLong(Files.readString(engines.get(host).resolve("pid")).strip());

@@ -58,6 +58,14 @@ public final class TestNetwork implements AutoCloseable {
         connect(name(host), address(host));
     }
 
+    /// Replaces the address of a host, as DHCP may. [#address] still returns the first one.
+    public void renumber(int host, String address) throws IOException {
+        sh(host, "ip addr flush dev eth0; ip addr add " + address + "/24 dev eth0");
+        for (String each : hosts) {
+            ip("-n", each, "neigh", "flush", "all");
+        }
+    }
+
     public String address(int host) {
         return (hidden.contains(host) ? "192.168.9." : "10.77.0.") + (host + 1);
     }

@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import run.Argument;
 
 /// `make compare`: plays the same on Docker's swarm and on ours, and fails where ours does more
-/// harm. `NAME` selects one [Trouble], or `maintenance`: N random scripts from SEED on. The seed
-/// reproduces the script, but not the timing of the machine.
+/// harm. `NAME` selects one [Trouble], `maintenance` or `membership`. The last two are N random
+/// scripts from SEED on. The seed reproduces the script, but not the timing of the machine.
 ///
-/// `build/compare` has a log of each play. It also keeps Docker's harms for each script and version
-/// of the engine; remove it after changing what an operation does.
+/// `build/compare` has a log of each play. It also keeps Docker's harms for each script; remove it
+/// after changing the engine, or what an operation does.
 public final class Compare {
     private static final Path RESULTS = Path.of("build", "compare");
     private static final long SCRIPTS_MAX = 10_000;
@@ -23,10 +23,13 @@ public final class Compare {
     public static void main(String[] words) throws IOException {
         long first = Argument.of("SEED", words, 0).seed();
         long scripts = Argument.of("N", words, 1).number(1, SCRIPTS_MAX, 1);
-        List<String> names = new ArrayList<>(List.of("maintenance"));
+        List<String> names = new ArrayList<>(List.of("maintenance", "membership"));
         Stream.of(Trouble.values()).map(Trouble::word).forEach(names::add);
         List<String> chosen = Argument.of("NAME", words, 2).among(names);
         boolean held = !chosen.contains("maintenance") || scriptsHold(first, scripts);
+        for (int i = 0; i < scripts && chosen.contains("membership"); i++) {
+            held &= membershipHolds(first + i);
+        }
         for (Trouble trouble : Trouble.values()) {
             held &= !chosen.contains(trouble.word()) || holds(trouble);
         }
@@ -42,6 +45,24 @@ public final class Compare {
             System.out.println("  FAILED; repeat it: make compare NAME=" + trouble.word());
         }
         return !ours.isWorseThan(dockers);
+    }
+
+    /// Docker's harms are shown, but excuse none of ours.
+    private static boolean membershipHolds(long seed) throws IOException {
+        List<MembershipStep> script = MembershipStep.script(seed);
+        String files = Files.createDirectories(RESULTS).resolve("membership-" + seed).toString();
+        System.out.println("seed " + seed + ": " + script);
+        List<String> ours = MembershipPlayer.play(script, true, Path.of(files + "-swarm.log"));
+        System.out.println("  harms on swarm: " + ours);
+        if (!ours.isEmpty()) {
+            System.out.println("  FAILED; repeat it: make compare NAME=membership SEED=" + seed);
+        }
+        Path kept = Path.of(files + "-docker.txt");
+        if (!Files.exists(kept)) {
+            Files.write(kept, MembershipPlayer.play(script, false, Path.of(files + "-docker.log")));
+        }
+        System.out.println("  harms on docker: " + Files.readAllLines(kept));
+        return ours.isEmpty();
     }
 
     private static boolean scriptsHold(long first, long scripts) throws IOException {

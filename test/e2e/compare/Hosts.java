@@ -120,6 +120,47 @@ final class Hosts implements AutoCloseable {
         Files.delete(backup);
     }
 
+    boolean runsOurs() {
+        return !daemons.isEmpty();
+    }
+
+    /// Kills the process that has the host's membership: our daemon, or Docker's engine.
+    void kill(int host) throws IOException {
+        if (runsOurs()) {
+            daemon(host).kill();
+        } else {
+            engines.halt(host, "KILL");
+        }
+    }
+
+    /// Starts that process again.
+    void revive(int host) throws IOException {
+        if (runsOurs()) {
+            startDaemon(host);
+        } else {
+            restartEngine(host);
+        }
+    }
+
+    /// Ends all that runs on a host. Its containers get their stop signal.
+    void shutDown(int host) throws IOException {
+        if (runsOurs()) {
+            daemon(host).kill();
+        }
+        engines.halt(host, "TERM");
+    }
+
+    void boot(int host) throws IOException {
+        restartEngine(host);
+        if (runsOurs()) {
+            startDaemon(host);
+        }
+    }
+
+    Path state(int host) {
+        return runsOurs() ? daemon(host).state() : engines.dataRoot(host).resolve("swarm");
+    }
+
     void restartEngine(int host) throws IOException {
         engines.restart(host);
     }

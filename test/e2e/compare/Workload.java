@@ -28,7 +28,7 @@ final class Workload implements AutoCloseable {
             "job", "--mode replicated-job --restart-condition on-failure %s once",
             "migration", "--restart-condition none %s once"));
     /// A mount below /run is not data, so the journal does not change how tasks are replaced.
-    private static final Path SHARED = Path.of("/run/compare");
+    static final Path SHARED = Path.of("/run/compare");
     private static final Duration POLL = Duration.ofMillis(400);
     /// A swarm has settled after this many equal polls, which outlast the restart delay.
     private static final int QUIET_POLLS = 3;
@@ -41,12 +41,18 @@ final class Workload implements AutoCloseable {
 
     Workload(Hosts hosts) throws IOException {
         this.hosts = hosts;
+        createJournal();
+        hosts.docker("network create -d overlay back");
+        hosts.docker("secret create password " + SHARED.resolve("word"));
+    }
+
+    /// Creates the shared directory with the program, its journal and the content of its secret.
+    static void createJournal() throws IOException {
         Files.createDirectory(SHARED);
         Files.createFile(SHARED.resolve("journal"));
+        Files.writeString(SHARED.resolve("word"), "word");
         Files.copy(Path.of(System.getProperty("test.dir"), "e2e/compare/program.sh"),
                 SHARED.resolve("program.sh"));
-        hosts.docker("network create -d overlay back");
-        hosts.docker("secret create password " + Files.writeString(SHARED.resolve("word"), "word"));
     }
 
     /// Creates a service with further flags. Its name is its kind, with or without a number.
@@ -82,7 +88,7 @@ final class Workload implements AutoCloseable {
         return new Observation(hosts.containers(), journal());
     }
 
-    private static List<String> journal() throws IOException {
+    static List<String> journal() throws IOException {
         return Files.readAllLines(SHARED.resolve("journal"));
     }
 

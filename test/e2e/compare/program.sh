@@ -10,6 +10,8 @@ note() { echo "$1 $service $self ${2:-}" >> /lab/journal; }
 
 # Takes a second, as a database does. A later row is that of a second writer.
 close() {
+    trap '' TERM
+    note signal
     sleep 1
     [ "$(tail -n 1 /data/rows)" = "$self" ] || note overlap
     note stop
