@@ -38,7 +38,8 @@ final class BackupCommands {
         }
         context.environment.startDaemon();
         return context.upload("/swarm/restore?verified=1&advertiseAddr="
-                + Request.escaped(context.args.text("advertise-addr")) + "&listenAddr="
+                + Request.escaped(context.args.text("advertise-addr")) + "&dataPathAddr="
+                + Request.escaped(context.args.text("data-path-addr")) + "&listenAddr="
                 + Request.escaped(context.args.text("listen-addr", SwarmCommands.ANYWHERE)),
                 state).asStr();
     }

@@ -78,6 +78,7 @@ final class SwarmCommands {
             flag('f', "force", SWITCH, "Leave even if the swarm loses quorum"));
     private static final List<Flag> RESTORE_FLAGS = List.of(
             flag("advertise-addr", STRING, "Address or interface that others reach this node at"),
+            flag("data-path-addr", STRING, "Address or interface for the traffic of containers"),
             flag("listen-addr", STRING,
                     "Address or interface to listen at (default 0.0.0.0:2377)"));
     private static final List<Flag> UNLOCK_KEY_FLAGS = List.of(

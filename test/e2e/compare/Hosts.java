@@ -98,14 +98,12 @@ final class Hosts implements AutoCloseable {
     /// Restores the manager from a backup of this moment. Docker's backup is the state directory of
     /// its stopped engine, so that engine only restarts.
     void restore() throws IOException {
-        String former = docker("node inspect -f {{.ID}} self");
         if (daemons.isEmpty()) {
             restartEngine(0);
             docker("swarm init --force-new-cluster --advertise-addr " + address(0));
             return;
         }
         restoreDaemon();
-        docker("node rm " + former);
     }
 
     /// Backs up our manager, deletes its state directory while its containers run, and restores it.

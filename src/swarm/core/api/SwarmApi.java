@@ -74,8 +74,8 @@ final class SwarmApi {
     /// those of the backup.
     private static Route restore(ApiRequest request) throws ApiException {
         Route.Init init = new Route.Init(request.value("listenAddr"),
-                request.value("advertiseAddr"), "", 0, true, Optional.empty(), false,
-                Optional.empty(), List.of(), 0);
+                request.value("advertiseAddr"), request.value("dataPathAddr"), 0, true,
+                Optional.empty(), false, Optional.empty(), List.of(), 0);
         try {
             View backup = Snapshot.read(List.of(request.body()));
             SwarmValidation.check(init);

@@ -15,7 +15,7 @@ import swarm.core.store.View;
 /// The host on which a backup is restored, with the volumes that its engine has.
 ///
 /// A host that has lost its state directory becomes a new node. It is recognised by its name, and
-/// gets those homes of its former node whose volumes it has.
+/// gets the settings of its former node, and those homes whose volumes it has.
 public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> volumes) {
     /// Returns the node that this host was; empty unless exactly one live node had its name.
     public Optional<Node> formerNode(View backup) {
@@ -29,8 +29,7 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         Node node = successor(former, self);
         List<Change> changes = new ArrayList<>();
         changes.add(new Change.Create(node));
-        changes.add(new Change.Update(former.withStatus(new Node.Status(Node.State.DOWN,
-                "its host was restored as a new node", former.status().addr()))));
+        changes.add(retire(former, self));
         volumes.forEach((name, driver) -> {
             Copy old = new Copy(name, former, backup);
             old.stored().map(Change.Delete::of).ifPresent(changes::add);
@@ -44,6 +43,16 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
             }
         }
         return changes;
+    }
+
+    /// A restore declares only the managers lost. A worker at another address may be another host
+    /// with this name, which needs its record to come back.
+    private static Change retire(Node former, Node self) {
+        boolean isLost = former.spec().role() == Node.Role.MANAGER
+                || former.status().addr().equals(self.status().addr());
+        return isLost ? Change.Delete.of(former)
+                : new Change.Update(former.withStatus(new Node.Status(Node.State.DOWN,
+                        "a host with its name was restored", former.status().addr())));
     }
 
     /// As after `service move`, the slot does not wait for its task on the former node.
@@ -61,6 +70,6 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
                 .withDescription(new Node.Description(hostname, known.platform(),
                         known.resources(), known.engine(), TlsInfo.NONE))
                 .withSpec(new Node.Spec("", former.spec().labels(), self.spec().role(),
-                        self.spec().availability()));
+                        former.spec().availability()));
     }
 }

@@ -13,6 +13,7 @@ import swarm.ca.SigningRequest;
 import swarm.core.api.ClusterCa;
 import swarm.core.api.Route;
 import swarm.core.model.Cluster;
+import swarm.core.model.DataPath;
 import swarm.core.model.Epoch;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
@@ -32,6 +33,7 @@ import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
+import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.JoinClient;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
@@ -67,8 +69,10 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         Cluster cluster = wanted.backup().cluster().orElseThrow();
         SigningKey key = key(wanted.backup());
         SigningRequest request = SigningRequest.make(key, random);
-        NodeState self = new NodeState(new NodeId(request.nodeId()), cluster.id(), 0,
-                random.nextLong(1, Long.MAX_VALUE), addr.host(), addr.port(), listen);
+        NodeId id = new NodeId(request.nodeId());
+        NodeState self = new NodeState(id, cluster.id(), 0, random.nextLong(1, Long.MAX_VALUE),
+                addr.host(), addr.port(), listen, formerDataPath(wanted.backup(), id, host))
+                .withDataPath(wanted.init().dataPathAddr());
         NodeState.trust(files, cluster.tlsInfo().trustRoot());
         NodeState.certify(files,
                 ClusterCa.sign(cluster, request, NodeSubject.Role.MANAGER, now, random), key);
@@ -81,6 +85,15 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         clearEngine.run();
         self.write(files);
         return self;
+    }
+
+    /// Returns the `--data-path-addr` of this machine's node in the backup. Empty if there was
+    /// none, or if the machine no longer has that address.
+    private static String formerDataPath(View backup, NodeId self, RestoredHost host) {
+        return backup.node(self).or(() -> host.formerNode(backup))
+                .flatMap(node -> node.description().dataPath()).filter(DataPath::fixed)
+                .map(DataPath::address)
+                .filter(address -> AdvertiseAddress.bindable(address).equals(address)).orElse("");
     }
 
     private SigningKey key(View backup) throws IOException {

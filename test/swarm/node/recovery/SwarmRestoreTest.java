@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,15 +17,18 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.SimDisk;
 import swarm.ca.SeededRandom;
+import swarm.core.api.MemoryApi;
 import swarm.core.api.Route;
 import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.manager.LastKnownView;
 import swarm.core.model.Cluster;
+import swarm.core.model.DataPath;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Command;
+import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -63,8 +68,13 @@ class SwarmRestoreTest {
 
     private static NodeState restore(View backup, Instant now, SimDisk log, SimDisk files,
             IoAction clearEngine) throws IOException {
+        return restore(new Route.Restore(INIT, backup), now, log, files, clearEngine);
+    }
+
+    private static NodeState restore(Route.Restore wanted, Instant now, SimDisk log, SimDisk files,
+            IoAction clearEngine) throws IOException {
         return new SwarmRestore(new SeededRandom(4), now, log, SEAL, new StateFiles(files))
-                .restore(new Route.Restore(INIT, backup), new HostPort("10.0.0.9", 2377),
+                .restore(wanted, new HostPort("10.0.0.9", 2377),
                         "10.0.0.9:2377", new RestoredHost("other", new TreeMap<>()), clearEngine);
     }
 
@@ -151,5 +161,60 @@ class SwarmRestoreTest {
         assertEquals(self, restore(backup, NOW, again, new SimDisk(6)).node());
         assertEquals(described.description(),
                 restored(again).node(self).orElseThrow().description());
+    }
+
+    /// Returns the swarm with a manager that is drained, and has this machine's name.
+    private static View withFormerNode(View view, Node.Role role, String dataPath) {
+        Node node = view.nodes().stream().filter(its -> its.manager().isPresent()).findFirst()
+                .orElseThrow();
+        Node.Description none = Node.Description.EMPTY;
+        Node former = node
+                .withSpec(new Node.Spec("", new TreeMap<>(), role, Node.Availability.DRAIN))
+                .withDescription(new Node.Description("other", none.platform(), none.resources(),
+                        none.engine(), none.tlsInfo(), List.of(), false,
+                        Optional.of(new DataPath(dataPath, true, List.of(), 1_500, true))));
+        return Store.apply(view, view.index() + 1,
+                new Command(NOW, List.of(Transaction.update(former)))).view();
+    }
+
+    @Test void hostTakesThePlaceOfItsFormerNode() throws IOException {
+        SimDisk log = new SimDisk(5);
+        View backup = withFormerNode(founded(), Node.Role.MANAGER, "127.0.0.1");
+        NodeState self = restore(backup, NOW, log, new SimDisk(6));
+        assertEquals(List.of(self.node()), restored(log).nodes().stream().map(Node::id).toList());
+        assertTrue(restored(log).node(self.node()).orElseThrow().drained());
+        assertEquals("127.0.0.1", self.dataPathAddr());
+    }
+
+    @Test void workerOfThatNameAtAnotherAddressMayComeBack() throws IOException {
+        SimDisk log = new SimDisk(5);
+        restore(withFormerNode(founded(), Node.Role.WORKER, "127.0.0.1"), NOW, log, new SimDisk(6));
+        assertEquals(2, restored(log).nodes().size());
+    }
+
+    @Test void hostWithItsKeyKeepsItsDataPath() throws IOException {
+        SimDisk log = new SimDisk(5);
+        SimDisk files = new SimDisk(6);
+        restore(founded(), NOW, log, files);
+        View backup = withFormerNode(restored(log), Node.Role.MANAGER, "127.0.0.1");
+        assertEquals("127.0.0.1", restore(backup, NOW, new SimDisk(7), files).dataPathAddr());
+    }
+
+    @Test void dataPathThatTheHostLacksIsDropped() throws IOException {
+        View backup = withFormerNode(founded(), Node.Role.MANAGER, "192.0.2.77");
+        assertEquals(restore(founded(), NOW, new SimDisk(5), new SimDisk(6)).dataPathAddr(),
+                restore(backup, NOW, new SimDisk(5), new SimDisk(6)).dataPathAddr());
+    }
+
+    @Test void dataPathOfTheRequestComesFirst() throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        Snapshot.write(withFormerNode(founded(), Node.Role.MANAGER, "127.0.0.1"))
+                .forEach(body::writeBytes);
+        Route route = MemoryApi.route("POST",
+                "/swarm/restore?listenAddr=0.0.0.0:2377&dataPathAddr=192.0.2.8", "",
+                body.toString(StandardCharsets.UTF_8));
+        Route.Restore wanted = (Route.Restore) ((Route.Lifecycle) route).step();
+        assertEquals("192.0.2.8",
+                restore(wanted, NOW, new SimDisk(5), new SimDisk(6), () -> { }).dataPathAddr());
     }
 }
