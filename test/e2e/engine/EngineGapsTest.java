@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -72,6 +73,28 @@ class EngineGapsTest {
             assertEquals(new EngineAnswer.Created("c"), engine.perform(create));
         }
         assertEquals(cases.length, asked("/containers/create"));
+    }
+
+    @Test
+    void containerThatDoesNotGetItsSocketIsRemoved() throws IOException, JsonException {
+        engine = new DockerEngine(Endpoint.parse(fake.host()), Specs.LABEL, state.resolve("test"),
+                Files.createFile(state.resolve("s.sock")));
+        EngineCall create = mounting("{'Type':'bind','Source':'" + state.resolve("s.sock")
+                + "','Target':'/d.sock'}");
+        fake.json("POST /containers/create", 201, "{\"Id\":\"c\"}");
+        fake.json("PUT /containers/c/archive", 200, "");
+        assertEquals(new EngineAnswer.Created("c"), engine.perform(create));
+        assertEquals(0, asked("DELETE "));
+
+        fake.json("PUT /containers/c/archive", 500, "{\"message\":\"path escapes\"}");
+        var refused = assertInstanceOf(EngineAnswer.Failed.class, engine.perform(create));
+        assertEquals(EngineAnswer.Cause.REFUSED, refused.cause());
+        assertTrue(refused.message().contains("/d.sock: path escapes"), refused.message());
+        assertEquals(1, asked("DELETE "));
+
+        fake.answer("PUT /containers/c/archive", "");
+        assertInstanceOf(EngineAnswer.Failed.class, engine.perform(create));
+        assertEquals(2, asked("DELETE "));
     }
 
     private static EngineCall mounting(String mount) throws JsonException {

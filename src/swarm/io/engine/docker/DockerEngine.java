@@ -285,10 +285,9 @@ public final class DockerEngine implements Engine {
         }
         if (made.status() == 201) {
             String id = made.object("Id").str("Id");
-            for (String place : socket.links(request.spec())) {
-                EngineResponse.by(api.send(CALL, "PUT", path(id) + "/archive?path=/",
-                        Headers.of("Content-Type", "application/x-tar"),
-                        socket.archive(place)));
+            Optional<EngineAnswer> noSocket = linkSocket(id, socket.links(request.spec()));
+            if (noSocket.isPresent()) {
+                return noSocket.get();
             }
             List<String> warnings =
                     made.object("Id").arr("Warnings").stream().map(Json::asStr).toList();
@@ -298,6 +297,30 @@ public final class DockerEngine implements Engine {
         }
         return !request.files().isEmpty() && TmpfsFiles.named(made.message())
                 ? unseen(made.message()) : made.asRefusal();
+    }
+
+    /// Gives a new container the links to the daemon's socket, or returns the engine's refusal.
+    /// After any failure the container is removed, because the agent would adopt it.
+    private Optional<EngineAnswer> linkSocket(String id, List<String> places) throws IOException {
+        boolean linked = false;
+        try {
+            for (String place : places) {
+                EngineResponse put = EngineResponse.by(api.send(CALL, "PUT",
+                        path(id) + "/archive?path=/",
+                        Headers.of("Content-Type", "application/x-tar"), socket.archive(place)));
+                if (put.status() != 200) {
+                    return Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
+                            "cannot create the socket's link " + place + ": " + put.message()
+                                    + "; mount the socket at another path, or upgrade the engine"));
+                }
+            }
+            linked = true;
+            return Optional.empty();
+        } finally {
+            if (!linked) {
+                api.call(CALL, "DELETE", path(id) + "?force=1&v=1");
+            }
+        }
     }
 
     private EngineAnswer unseen(String why) {
