@@ -35,6 +35,8 @@ final class Paths {
     private List<Peer> asked = List.of();
     /// The nodes that missed the last probe although the tunnel reaches them.
     private List<NodeId> filtered = List.of();
+    /// The same for the probe before, so that one lost packet changes nothing.
+    private List<NodeId> filteredBefore = List.of();
     /// When the next probe is due, and the next one of all nodes.
     private long dueAt;
     private long allDueAt;
@@ -52,6 +54,13 @@ final class Paths {
     /// them: its networks may work although a firewall drops the probes.
     List<NodeId> lost() {
         return List.copyOf(lost);
+    }
+
+    /// Returns the lost nodes that do not answer ARP either. The other lost nodes may ignore probes
+    /// for some ended tasks, while their other tasks run.
+    List<NodeId> unreachable() {
+        return lost.stream().filter(node -> !filtered.contains(node))
+                .filter(node -> !filteredBefore.contains(node)).toList();
     }
 
     /// Sets the nodes to probe. A node that was not probed before is probed at once. Returns
@@ -103,6 +112,7 @@ final class Paths {
     }
 
     void setFiltered(List<NodeId> nodes) {
+        filteredBefore = filtered;
         filtered = nodes;
     }
 

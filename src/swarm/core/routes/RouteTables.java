@@ -31,9 +31,9 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     /// The ports that the kernel forwards, and the tasks on this node to which other nodes route.
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
     /// `hostUdp` are the UDP ports of mode host of the running tasks. `lost` are the nodes that
-    /// have stopped answering probes.
+    /// have stopped answering probes, and `unreachable` those of them whose hosts are silent too.
     public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed,
-            List<Long> hostUdp, Probes probes, List<NodeId> lost) { }
+            List<Long> hostUdp, Probes probes, List<NodeId> lost, List<NodeId> unreachable) { }
 
     /// What this node does with the probes of the others, which send it clients while it answers.
     public enum Probes {
@@ -80,7 +80,12 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
                 .toList();
     }
 
-    /// Returns the nodes that virtual addresses and DNS answers avoid.
+    /// Returns the nodes that DNS answers avoid.
+    public List<NodeId> unreachable() {
+        return forwarding.map(Forwarding::unreachable).orElse(List.of());
+    }
+
+    /// Returns the nodes that virtual addresses avoid.
     public List<NodeId> lost() {
         return forwarding.map(Forwarding::lost).orElse(List.of());
     }

@@ -106,10 +106,12 @@ public final class Routes {
     }
 
     public void onProbed(List<NodeId> answered, List<NodeId> filtered) {
+        List<NodeId> unreachable = paths.unreachable();
         paths.setFiltered(filtered);
         if (paths.onProbed(answered)) {
             planAll();
         }
+        tablesDue |= !unreachable.equals(paths.unreachable());
     }
 
     public void onBackends(AgentMessage.PortBackends message) {
@@ -334,7 +336,7 @@ public final class Routes {
         Optional<RouteTables.Forwarding> forwarding = tunnelUntil > 0
                 ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed,
                         hostUdp.values().stream().flatMap(List::stream).toList(), probes(),
-                        paths.lost()))
+                        paths.lost(), paths.unreachable()))
                 : Optional.empty();
         return new RouteTables(node, known.port(), isOwner(), known.peers(), forwarding,
                 List.copyOf(known.networks().values()));

@@ -32,7 +32,7 @@ public final class Zone {
     private static final int ANSWERS_MAX = 10_000;
 
     private final NetworkTable table;
-    /// The nodes that have stopped answering probes.
+    /// The nodes whose hosts have stopped answering.
     private final List<NodeId> lost;
     /// By each name of a container and of its service, in lower case.
     private final EndpointIndex names;

@@ -154,7 +154,7 @@ final class Kernel implements AutoCloseable {
             }
             pass.networks().forEach(table -> attempt(() -> networks.serve(table.network(), pass)));
         }
-        names.publish(pass.networks(), tables.lost());
+        names.publish(pass.networks(), tables.unreachable());
         names.writeRules(firewall, pass.local(), pass.check());
         if (!names.problem().isEmpty()) {
             failures.add(names.problem());

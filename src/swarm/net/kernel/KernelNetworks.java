@@ -111,7 +111,7 @@ final class KernelNetworks {
         written.keySet().removeIf(device -> pass.interfaces().index(device) == 0);
         if (configured.isEmpty()) {
             // After a restart the rules exist, and containers may ask as soon as a server listens.
-            names.publish(present, pass.tables().lost());
+            names.publish(present, pass.tables().unreachable());
         }
         for (String device : List.copyOf(configured.keySet())) {
             if (!configured.get(device).equals(bridges.get("br-" + device))) {

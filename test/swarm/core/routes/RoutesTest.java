@@ -35,6 +35,8 @@ class RoutesTest {
 
     private Routes routes = routes();
     private long now = 1_000;
+    /// The nodes that ignore probes, but answer ARP.
+    private List<NodeId> answeringArp = List.of();
     /// The last outputs.
     private List<Backend> proxied = List.of();
     private Optional<RouteOutput.SetRoutes> set = Optional.empty();
@@ -70,7 +72,7 @@ class RoutesTest {
                     case RouteOutput.SetRoutes tables -> set = Optional.of(tables);
                     case RouteOutput.Probe probe -> routes.onProbed(probe.peers().stream()
                             .map(Peer::node).filter(List.of(answering)::contains).toList(),
-                            List.of());
+                            answeringArp);
                     case RouteOutput _ -> { }
                 }
             }
@@ -261,5 +263,22 @@ class RoutesTest {
         assertEquals(List.of(N2), set.orElseThrow().tables().lost());
         pass(1, N2);
         assertEquals(List.of(), set.orElseThrow().tables().lost());
+    }
+
+    @Test void dnsAvoidsANodeOnlyIfItsHostIsSilentToo() {
+        sendNetwork();
+        pass(2, N2, N3);
+        answeringArp = List.of(N2);
+        pass(3);
+        assertEquals(List.of(N2, N3), set.orElseThrow().tables().lost());
+        assertEquals(List.of(N3), set.orElseThrow().tables().unreachable());
+        answeringArp = List.of();
+        pass(1);
+        assertEquals(List.of(N3), set.orElseThrow().tables().unreachable());
+        pass(1);
+        assertEquals(List.of(N2, N3), set.orElseThrow().tables().unreachable());
+        answeringArp = List.of(N2);
+        pass(1);
+        assertEquals(List.of(N3), set.orElseThrow().tables().unreachable());
     }
 }
