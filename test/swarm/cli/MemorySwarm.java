@@ -51,9 +51,13 @@ final class MemorySwarm implements Api {
     }
 
     void join(String host) {
+        join(id(host), host);
+    }
+
+    void join(NodeId id, String host) {
         NodeId model = leader.node(host);
         Node node = leader.view.node(model).orElseThrow();
-        leader.write(Change.Delete.of(node), new Change.Create(new Node(id(host), Version.NONE,
+        leader.write(Change.Delete.of(node), new Change.Create(new Node(id, Version.NONE,
                 Instant.EPOCH, Instant.EPOCH, node.spec(), node.description(), node.status(),
                 Optional.empty())));
     }

@@ -40,6 +40,18 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
+    void lostManagerWhoseNameAnotherNodeHasIsNamedByItsId() {
+        have(3, 1);
+        lose(3, "down", "heartbeat failure");
+        nodes.set(3, nodes.get(3).asObj()
+                .with("Description", Json.obj().with("Hostname", "node3")));
+        script("", "");
+        String shown = shown();
+        assertTrue(shown.contains("unreachable: node3 (n3)."), shown);
+        assertTrue(shown.contains("`swarm node demote n3`, then `swarm node rm n3`"), shown);
+    }
+
+    @Test
     void healthySwarmHasNoProblems() throws IOException {
         have(3, 0);
         serve("web", "Replicated", 4, 1, 2, 3, 3);

@@ -238,7 +238,7 @@ final class VolumeRemediesTest {
         site.leader.setStatus(dead, Node.State.DOWN);
         site.type("service move db1.1 b");
         assertEquals("b", site.hosts("db1"));
-        site.follow("If the node is lost for good");
+        site.follow("If it has replaced");
     }
 
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})

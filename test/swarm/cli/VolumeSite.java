@@ -39,6 +39,12 @@ final class VolumeSite {
         pass(1);
     }
 
+    /// Adds a node with the name of a host. The other methods know it by `alias`.
+    void join(String alias, String host) {
+        swarm.join(swarm.id(alias), host);
+        engines.put(swarm.id(alias), new TreeMap<>());
+    }
+
     /// Creates a service. Its image is its name without digits.
     void create(String name, String flags) {
         type("service create -d --no-resolve-image --name " + name + " " + flags + " "

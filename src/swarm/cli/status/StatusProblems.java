@@ -93,7 +93,7 @@ final class StatusProblems {
                 lost.stream().sorted(Comparator.comparing(this::isRejected)).toList();
         for (Json.Obj node : separate ? lost : stoppedFirst.subList(0, 1)) {
             Problem problem = Kind.MANAGER_UNREACHABLE.about(SwarmState.hostname(node), cause);
-            problems.add(isRejected(node) ? problem.withRemedy("") : problem);
+            problems.add(problem.withRemedy(isRejected(node) ? "" : remedy(problem, node)));
         }
     }
 
@@ -109,8 +109,8 @@ final class StatusProblems {
         return node.obj("ManagerStatus").str("Reachability").equals("unreachable");
     }
 
-    private static String names(List<Json.Obj> nodes, String between) {
-        List<String> names = nodes.stream().limit(NAMES_MAX).map(SwarmState::hostname).toList();
+    private String names(List<Json.Obj> nodes, String between) {
+        List<String> names = nodes.stream().limit(NAMES_MAX).map(this::name).toList();
         return String.join(between, names) + (nodes.size() <= NAMES_MAX ? ""
                 : " and " + (nodes.size() - NAMES_MAX) + " more");
     }
@@ -120,7 +120,8 @@ final class StatusProblems {
         for (Json.Obj node : state.nodes()) {
             String condition = condition(node, ReportedProblems.ofNode(node));
             if (!condition.equals("ready") && !isUnreachable(node) && !isRejected(node)) {
-                alike.computeIfAbsent(condition, _ -> new ArrayList<>()).add(node);
+                String group = condition + (mayBeReplaced(node) ? ", replaced" : "");
+                alike.computeIfAbsent(group, _ -> new ArrayList<>()).add(node);
             }
         }
         for (List<Json.Obj> nodes : alike.values()) {
@@ -153,23 +154,45 @@ final class StatusProblems {
         String verb = nodes.size() == 1 ? " is " : " are ";
         String cause = names(nodes, ", ") + (Kind.NODE_LEFT.isIn(reported)
                 ? " left the swarm, but" + verb + "still listed." : verb + condition);
-        List<String> remedies = reported.stream().map(Problem::remedy)
-                .filter(remedy -> !remedy.isEmpty())
-                .map(remedy -> unambiguous(remedy, first)).toList();
+        List<String> remedies = reported.stream().map(problem -> remedy(problem, first))
+                .filter(remedy -> !remedy.isEmpty()).toList();
         String kind = (reported.isEmpty() ? Kind.NODE_DOWN.of("") : reported.getFirst()).kind();
         return new Problem(kind, SwarmState.hostname(first), cause,
                 remedies.isEmpty() ? CHECK : String.join(" ", remedies));
     }
 
-    /// Returns a remedy whose command ends with a word that means only this node.
-    private String unambiguous(String remedy, Json.Obj node) {
-        return remedy.replace(" " + SwarmState.hostname(node) + "`", " " + argument(node) + "`");
+    /// Returns the remedy for a node's problem, with commands that mean only this node.
+    private String remedy(Problem problem, Json.Obj node) {
+        String word = argument(node);
+        boolean isSilent = problem.is(Kind.NODE_DOWN) || problem.is(Kind.MANAGER_UNREACHABLE);
+        if (!isSilent || !mayBeReplaced(node)) {
+            return problem.remedy()
+                    .replace(" " + SwarmState.hostname(node) + "`", " " + word + "`");
+        }
+        String demotion = node.obj("ManagerStatus").isEmpty() ? ""
+                : "`swarm node demote " + word + "`, then ";
+        return "Another node of that name is up. If it has replaced this one, run " + demotion
+                + "`swarm node rm " + word + "`. If they are two hosts, start this one.";
     }
 
-    /// Returns the node's name, or its id if another node has that name too, as after a restore.
+    /// Returns whether the node is down, and another one with its name is not.
+    private boolean mayBeReplaced(Json.Obj node) {
+        return SwarmState.isDown(node) && !withNameOf(node).stream().allMatch(SwarmState::isDown);
+    }
+
+    /// Returns the node's name, with its id if another node has that name too.
+    private String name(Json.Obj node) {
+        String id = withNameOf(node).size() > 1 ? " (" + node.str("ID") + ")" : "";
+        return SwarmState.hostname(node) + id;
+    }
+
+    /// Returns the node's name, or its id if another node has that name too.
     private String argument(Json.Obj node) {
+        return withNameOf(node).size() > 1 ? node.str("ID") : SwarmState.hostname(node);
+    }
+
+    private List<Json.Obj> withNameOf(Json.Obj node) {
         String name = SwarmState.hostname(node);
-        long named = state.nodes().stream().map(SwarmState::hostname).filter(name::equals).count();
-        return named > 1 ? node.str("ID") : name;
+        return state.nodes().stream().filter(any -> SwarmState.hostname(any).equals(name)).toList();
     }
 }

@@ -94,6 +94,7 @@ final class ServiceProblems {
                 .flatMap(record -> record.away().stream()
                         .filter(away -> !away.equals(record.node()))
                         .flatMap(away -> view.node(away).stream())
-                        .map(away -> record.strayData(task, away)));
+                        .map(away -> record.strayData(task,
+                                view.nodeOf(task).map(view::nameOrId).orElse("NODE"), away)));
     }
 }

@@ -122,11 +122,11 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         return Optional.empty();
     }
 
-    private static Problem dataInUse(Task writer, Node node, String until) {
+    private Problem dataInUse(Task writer, Node node, String until) {
         String host = node.description().hostname();
         String data = SlotRecord.describe(host, SlotRecord.sources(writer, node));
-        return Problem.Kind.DATA_IN_USE.about(host, "waiting for data on " + data
-                + ": the node " + (node.down() ? "is down" : "has lost its engine")
-                + ", and its task may still write; this one starts " + until);
+        return Problem.Kind.DATA_IN_USE.about(slot.view().nameOrId(node), "waiting for data on "
+                + data + ": the node " + (node.down() ? "is down" : "has lost its engine")
+                + ", and its task may still write; this one starts " + until).withSubject(host);
     }
 }

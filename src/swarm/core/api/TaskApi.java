@@ -114,14 +114,12 @@ final class TaskApi {
     }
 
     private static Optional<Problem> storedProblem(View view, Task task) {
-        boolean awaitsRemovedHome = task.has(Problem.Kind.DATA_AWAITED)
-                && view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home)
-                        .filter(home -> view.node(home).isEmpty()).isPresent();
-        if (!awaitsRemovedHome) {
+        if (!task.has(Problem.Kind.DATA_AWAITED)) {
             return task.problem();
         }
-        return task.problem().map(problem -> problem.withRemedy("Run `swarm service move "
-                + SlotRecord.name(task) + " NODE`; the task then has that node's data, or none."));
+        return view.slotRecord(SlotRecord.key(task))
+                .flatMap(slot -> task.problem().map(new DataRemedies(task, slot, view)::awaited))
+                .or(task::problem);
     }
 
     /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
@@ -146,12 +144,7 @@ final class TaskApi {
         return view.service(task.serviceId())
                 .filter(service -> current && SlotStorage.of(task, service, view) == Storage.LOCAL)
                 .flatMap(_ -> view.slotRecord(SlotRecord.key(task)))
-                .flatMap(record -> record.noteFor(task))
-                .map(note -> !view.nodeTable().named(note.subject()).isEmpty() ? note
-                        : note.withRemedy("That node was removed. To end this notice, run `swarm "
-                                + "service move " + SlotRecord.name(task) + " " + view.nodeOf(task)
-                                        .map(node -> node.description().hostname()).orElse("NODE")
-                                + "`."));
+                .flatMap(slot -> slot.noteFor(task).map(new DataRemedies(task, slot, view)::left));
     }
 
     static Route logs(boolean task, String id, ApiRequest request) throws ApiException {

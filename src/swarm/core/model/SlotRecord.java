@@ -217,10 +217,12 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     }
 
     /// Returns the note for a task at home whose slot has run on another node for a while.
-    public Problem strayData(Task task, Node away) {
-        return Problem.Kind.DATA_STRAY.about(hostname, name(task) + " runs on " + hostname
+    /// `home` is the word for the home in a command.
+    public Problem strayData(Task task, String home, Node away) {
+        return Problem.Kind.DATA_STRAY.about(home, name(task) + " runs on " + hostname
                 + ". What it wrote in a short stay is on "
-                + describe(away.description().hostname(), sources(task, away)) + ".", name(task));
+                + describe(away.description().hostname(), sources(task, away)) + ".", name(task))
+                .withSubject(hostname);
     }
 
     /// Returns whether a task is newer than the holder.

@@ -1,5 +1,6 @@
 package swarm.core.scheduler;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import swarm.core.model.Node;
@@ -53,8 +54,8 @@ record VolumeWait(VolumeChoice choice, View view) {
     }
 
     private Problem question(String cause, List<Node> nodes) {
-        String commands = nodes.stream().map(VolumeWait::host).distinct().sorted().limit(HOSTS_MAX)
-                .map(this::command).collect(Collectors.joining(" or "));
+        String commands = nodes.stream().sorted(Comparator.comparing(VolumeWait::host))
+                .map(this::command).distinct().limit(HOSTS_MAX).collect(Collectors.joining(" or "));
         return Problem.Kind.DATA_AWAITED.about(host(nodes.getFirst()), "waiting for a choice: "
                 + cause + commands + "; if the data does not matter, run " + unpin())
                 .withRemedy("");
@@ -65,11 +66,13 @@ record VolumeWait(VolumeChoice choice, View view) {
                 + " " + choice.task().serviceName() + "`";
     }
 
-    private String command(String host) {
+    private String command(Node node) {
+        String word = view.nameOrId(node);
         if (canBeMoved()) {
-            return "`swarm service move " + SlotRecord.name(choice.task()) + " " + host + "`";
+            return "`swarm service move " + SlotRecord.name(choice.task()) + " " + word + "`";
         }
-        return "`swarm service update --constraint-add node.hostname==" + host + " "
+        String key = word.equals(host(node)) ? "node.hostname" : "node.id";
+        return "`swarm service update --constraint-add " + key + "==" + word + " "
                 + choice.task().serviceName() + "`";
     }
 

@@ -103,6 +103,12 @@ public final class View {
         return task.nodeId().flatMap(this::node);
     }
 
+    /// Returns the word for a node in a command: its name, or its id if others have that name too.
+    public String nameOrId(Node node) {
+        String name = node.description().hostname();
+        return nodeTable().named(name).size() > 1 ? node.key() : name;
+    }
+
     public Table<Service> serviceTable() {
         return new Table<>(tables, StoredObject.Kind.SERVICE, Service.class);
     }

@@ -157,7 +157,8 @@ public final class VolumeProblems {
     }
 
     private static String move(Task task, Copy to) {
-        return "`swarm service move " + SlotRecord.name(task) + " " + hostname(to) + "`";
+        return "`swarm service move " + SlotRecord.name(task) + " " + to.view().nameOrId(to.node())
+                + "`";
     }
 
     private static String hostname(Copy copy) {

@@ -1,0 +1,86 @@
+package swarm.core.api;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Node;
+import swarm.core.model.Problem;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
+import swarm.core.model.Volume;
+import swarm.core.store.View;
+
+/// Fits the remedy for a task that is apart from its data to the nodes that exist now.
+///
+/// Another node with the name of a home may be the same host, or a clone with old data. So a remedy
+/// says what was observed, and the operator decides.
+record DataRemedies(Task task, SlotRecord slot, View view) {
+    /// Returns the problem of a task that waits for its home.
+    Problem awaited(Problem problem) {
+        Optional<Node> home = view.node(slot.node());
+        if (slot.home().isEmpty() || home.filter(node -> !node.down()).isPresent()) {
+            return problem;
+        }
+        Optional<Node> other = view.nodeTable().named(slot.hostname()).stream()
+                .filter(node -> !node.down())
+                .max(Comparator.comparing(this::hasVolumes).thenComparing(Node::createdAt));
+        if (other.isPresent()) {
+            String otherwise = home.map(old -> " Otherwise start the node " + old.key() + ".")
+                    .orElse("");
+            return problem.withRemedy(offer(other.get()) + otherwise);
+        }
+        return home.isPresent() ? problem : problem.withRemedy("Run " + move("NODE")
+                + "; the task then has that node's data, or none.");
+    }
+
+    private String offer(Node other) {
+        String subject = "Another node named " + slot.hostname();
+        String steps = (task.spec().allows(other) ? "" : "make it meet the constraints, and ")
+                + "run " + move(view.nameOrId(other)) + ".";
+        if (!hasVolumes(other)) {
+            return subject + " does not report " + describe(missingVolumes(other))
+                    + ". To go there anyway, " + steps;
+        }
+        String observed =
+                slot.volumes().isEmpty() ? " is up" : " reports " + describe(slot.volumes());
+        return subject + observed + ". It may be the same host, but a clone may have old data. "
+                + "To use its data, " + steps;
+    }
+
+    private boolean hasVolumes(Node node) {
+        return missingVolumes(node).isEmpty();
+    }
+
+    private List<String> missingVolumes(Node node) {
+        return slot.volumes().stream()
+                .filter(name -> view.volume(node.id(), name).filter(Volume::isReported).isEmpty())
+                .toList();
+    }
+
+    private static String describe(List<String> volumes) {
+        return "volume " + String.join(", volume ", volumes);
+    }
+
+    /// Returns the note of a task that has left its data. The note has only the name of that node.
+    Problem left(Problem note) {
+        List<Node> named = view.nodeTable().named(note.subject());
+        Optional<Node> other = named.stream()
+                .filter(node -> !task.nodeId().equals(Optional.of(node.id())))
+                .min(Comparator.comparing(Node::down).thenComparing(Node::createdAt));
+        String stay = move(view.nodeOf(task).map(view::nameOrId).orElse("NODE"));
+        if (other.isEmpty()) {
+            return note.withRemedy("That node was removed. To end this notice, run " + stay + ".");
+        }
+        if (named.size() == 1) {
+            return note;
+        }
+        String id = other.get().key();
+        return note.withRemedy("Several nodes have that name. To use the data on " + id + ", "
+                + (other.get().down() ? "start it and run " : "run ") + move(id) + ". To stay, run "
+                + stay + ".");
+    }
+
+    private String move(String node) {
+        return "`swarm service move " + SlotRecord.name(task) + " " + node + "`";
+    }
+}
