@@ -37,10 +37,12 @@ final class BackupCommands {
                     + "a swarm, and use `swarm import`");
         }
         context.environment.startDaemon();
-        return context.upload("/swarm/restore?verified=1&advertiseAddr="
-                + Request.escaped(context.args.text("advertise-addr")) + "&dataPathAddr="
-                + Request.escaped(context.args.text("data-path-addr")) + "&listenAddr="
-                + Request.escaped(context.args.text("listen-addr", SwarmCommands.ANYWHERE)),
-                state).asStr();
+        try (var _ = context.waitFor("this node to look for the old managers, and to start")) {
+            return context.upload("/swarm/restore?verified=1&advertiseAddr="
+                    + Request.escaped(context.args.text("advertise-addr")) + "&dataPathAddr="
+                    + Request.escaped(context.args.text("data-path-addr")) + "&listenAddr="
+                    + Request.escaped(context.args.text("listen-addr", SwarmCommands.ANYWHERE)),
+                    state).asStr();
+        }
     }
 }

@@ -45,8 +45,17 @@ final class HostEnvironment implements Environment {
     /// How long an interrupted command may clean up, if its daemon hangs.
     private static final long CLEANUP_MS = 90_000;
     private static final File TERMINAL = new File("/dev/tty");
+    /// How long a wait lasts before a terminal shows its reason.
+    private static final long NOTICE_MS = 3_000;
+    private static final int STDOUT = 1;
+    private static final int STDERR = 2;
 
     private final GlobalFlags global;
+    /// Empty unless standard error is a terminal.
+    private final Optional<WaitNotice> notice = isTerminal(STDERR)
+            ? Optional.of(new WaitNotice(NOTICE_MS, this::printError)) : Optional.empty();
+    /// Whether the command shows its own progress, which a notice would disturb.
+    private boolean showsProgress;
     /// The connection. Opened by the first request and kept until the process ends.
     private Optional<HttpClient> http = Optional.empty();
     /// What follows the error of a lost connection, once the command only waits; else empty.
@@ -73,7 +82,8 @@ final class HostEnvironment implements Environment {
 
     private Answer send(String method, String target, byte[] bytes, Headers all)
             throws CommandException {
-        try {
+        try (Wait _ = showsProgress ? Wait.SILENT
+                : waitFor("the daemon's answer; it may need the swarm's leader or the engine")) {
             if (http.isEmpty()) {
                 http = Optional.of(new HttpClient(endpoint(), Timeouts.NONE, 1));
             }
@@ -134,8 +144,12 @@ final class HostEnvironment implements Environment {
 
     @Override
     public boolean terminal() {
+        return isTerminal(STDOUT);
+    }
+
+    private static boolean isTerminal(int descriptor) {
         try {
-            String file = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
+            String file = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
             return file.startsWith("/dev/pts/") || file.startsWith("/dev/tty");
         } catch (IOException unknown) {
             return false;
@@ -251,10 +265,16 @@ final class HostEnvironment implements Environment {
         Time.pause(ms);
     }
 
+    @Override
+    public Wait waitFor(String awaited) {
+        return notice.isPresent() ? notice.get().begin(awaited) : Wait.SILENT;
+    }
+
     /// Prints the text when the JVM is interrupted. A shutdown hook can only print and set the exit
     /// status. A command that finishes normally halts, so this hook does not run then.
     @Override
     public void onInterrupt(String farewell) {
+        showsProgress = true;
         continuing = ("\n" + farewell).stripTrailing();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             print(farewell);
@@ -300,7 +320,9 @@ final class HostEnvironment implements Environment {
 
     @Override
     public boolean startDaemon() throws CommandException {
-        return !global.remote() && DaemonLauncher.start(global, global.standard(this));
+        try (Wait _ = waitFor("the daemon to start")) {
+            return !global.remote() && DaemonLauncher.start(global, global.standard(this));
+        }
     }
 
     @Override
@@ -309,7 +331,9 @@ final class HostEnvironment implements Environment {
             throw CommandException.of("cannot stop the daemon at " + global.text("host")
                     + "; run the command on that machine");
         }
-        return DaemonLauncher.stop(global);
+        try (Wait _ = waitFor("the daemon to stop")) {
+            return DaemonLauncher.stop(global);
+        }
     }
 
     @Override

@@ -101,7 +101,9 @@ final class NodeCommands {
             changed.add(node.str("ID"));
         }
         for (String id : up ? changed : List.<String>of()) {
-            awaitVote(context, id);
+            try (var _ = context.waitFor("node " + id + " to become a manager")) {
+                awaitVote(context, id);
+            }
         }
         if (!changed.isEmpty()) {
             warn(context, managers + (up ? changed.size() : -changed.size()));

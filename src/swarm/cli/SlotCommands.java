@@ -38,22 +38,24 @@ final class SlotCommands {
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
         long monitorMs = ServiceProgress.monitor(found);
-        while (!context.args.isSet("detach")) {
-            List<Json.Obj> tasks = tasks(context, service, slot);
-            Optional<String> error = newError(tasks, before);
-            if (error.isPresent()) {
-                throw CommandException.of(name + " does not run on " + node + ": " + error.get()
-                        + "; " + undo(context, route, moved.from()));
-            }
-            if (tasks.stream().allMatch(task -> hasArrived(task, moved.to()))) {
-                boolean replaced =
-                        tasks.stream().anyMatch(task -> !before.contains(task.str("ID")));
-                monitorMs -= POLL_MS;
-                if (!replaced || monitorMs < 0) {
-                    return;
+        try (var _ = context.waitFor(name + " to run on " + node + " and be stable")) {
+            while (!context.args.isSet("detach")) {
+                List<Json.Obj> tasks = tasks(context, service, slot);
+                Optional<String> error = newError(tasks, before);
+                if (error.isPresent()) {
+                    throw CommandException.of(name + " does not run on " + node + ": "
+                            + error.get() + "; " + undo(context, route, moved.from()));
                 }
+                if (tasks.stream().allMatch(task -> hasArrived(task, moved.to()))) {
+                    boolean replaced =
+                            tasks.stream().anyMatch(task -> !before.contains(task.str("ID")));
+                    monitorMs -= POLL_MS;
+                    if (!replaced || monitorMs < 0) {
+                        return;
+                    }
+                }
+                context.environment.pause(POLL_MS);
             }
-            context.environment.pause(POLL_MS);
         }
     }
 

@@ -138,7 +138,10 @@ final class SwarmCommands {
     }
 
     private static void leave(CommandContext context) throws CommandException {
-        context.post("/swarm/leave" + (context.args.isSet("force") ? "?force=1" : ""), Json.NULL);
+        String query = context.args.isSet("force") ? "?force=1" : "";
+        try (var _ = context.waitFor("this node to notify the managers and stop its tasks")) {
+            context.post("/swarm/leave" + query, Json.NULL);
+        }
         context.print("Node left the swarm.\n");
     }
 
@@ -151,8 +154,10 @@ final class SwarmCommands {
     }
 
     private static void unlock(CommandContext context) throws CommandException {
-        context.post("/swarm/unlock",
-                Json.obj().with("UnlockKey", context.environment.readSecret("Enter unlock key: ")));
+        String key = context.environment.readSecret("Enter unlock key: ");
+        try (var _ = context.waitFor("this manager to start and find a leader")) {
+            context.post("/swarm/unlock", Json.obj().with("UnlockKey", key));
+        }
     }
 
     /// Prints the root certificate. With `--rotate` replaces it first, and waits until all nodes
@@ -165,14 +170,22 @@ final class SwarmCommands {
                 long rotations = changed.obj("CAConfig").num("ForceRotate");
                 return SpecPatch.put(changed, "CAConfig.ForceRotate", Json.Num.of(rotations + 1));
             });
-            while (!args.isSet("detach") && context.get("/swarm").bool("RootRotationInProgress")) {
-                context.environment.pause(POLL_MS);
+            if (!args.isSet("detach")) {
+                awaitRotation(context);
             }
         } else if (args.hasAny("")) {
             throw CommandException.of("all other flags require --rotate");
         }
         if (!args.isSet("detach") && !args.isSet("quiet")) {
             context.print(context.get("/swarm").obj("TLSInfo").str("TrustRoot").strip() + "\n");
+        }
+    }
+
+    private static void awaitRotation(CommandContext context) throws CommandException {
+        try (var _ = context.waitFor("every node, also one that is down, to get a certificate")) {
+            while (context.get("/swarm").bool("RootRotationInProgress")) {
+                context.environment.pause(POLL_MS);
+            }
         }
     }
 
@@ -185,7 +198,9 @@ final class SwarmCommands {
         Json.Obj body = joining(args).with("AutoLockManagers", args.isSet("autolock"));
         boolean started = context.environment.startDaemon();
         String id = "";
-        try {
+        try (var _ = context.waitFor(args.isSet("force-new-cluster")
+                ? "this manager to confirm that the quorum is lost, and to start alone"
+                : "this node to check its engine and start as a manager")) {
             id = context.post("/swarm/init", body).asStr();
         } catch (CommandException refused) {
             context.print(back(context, started && !args.isSet("force-new-cluster"), refused)
@@ -259,7 +274,7 @@ final class SwarmCommands {
                 .with("RemoteAddrs", Json.arr(List.of(Text.pasted(args.first()))));
         boolean started = context.environment.startDaemon();
         String back = "";
-        try {
+        try (var _ = context.waitFor("the managers to admit this node, and for it to be ready")) {
             back = context.post("/swarm/join", body).asStr();
         } catch (CommandException refused) {
             throw refused.answered == FAILED ? refused : CommandException.of(

@@ -279,6 +279,11 @@ final class ScriptedEnvironment implements Environment {
     }
 
     @Override
+    public Wait waitFor(String awaited) {
+        return Wait.SILENT;
+    }
+
+    @Override
     public void pause(long ms) {
         time = time.plusMillis(ms);
         if (--pausesMax == 0) {

@@ -164,6 +164,11 @@ public final class CommandContext {
         return logins.getOrDefault(server, Headers.NONE);
     }
 
+    /// Begins a wait, see [Environment#waitFor].
+    public Environment.Wait waitFor(String awaited) {
+        return environment.waitFor(awaited);
+    }
+
     public void print(String text) {
         environment.print(text);
     }

@@ -85,8 +85,20 @@ public interface Environment extends Api {
 
     void pause(long ms);
 
+    /// A wait in progress, which `close` ends.
+    interface Wait extends AutoCloseable {
+        Wait SILENT = () -> { };
+
+        @Override void close();
+    }
+
+    /// Begins a wait. If it is long, a terminal shows "Waiting for", and `awaited`. A request
+    /// outside of a wait is one by itself.
+    Wait waitFor(String awaited);
+
     /// Makes an interrupt print `farewell` and end the process with status 0. It also follows the
-    /// error of a lost connection.
+    /// error of a lost connection. The command shows its own progress from now on, so slow requests
+    /// are no longer reported.
     void onInterrupt(String farewell);
 
     /// Gives the command time to clean up after an interrupt. Returns the test for an interrupt.

@@ -51,7 +51,7 @@ public final class SecretReader {
         }
         cleanUp();
         TreeMap<String, byte[]> contents = new TreeMap<>();
-        try {
+        try (var _ = context.waitFor("a temporary task that reads the secrets")) {
             context.upload("/images/create?fromSrc=-&changes=LABEL+" + NAME + "%3D1&repo=" + NAME,
                     new byte[EMPTY_TAR_BYTES]);
             String image = context.get("/images/" + NAME + "/json").str("Id");
