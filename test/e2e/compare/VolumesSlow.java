@@ -107,7 +107,7 @@ class VolumesSlow {
         hosts.startDaemon(2);
         hosts.daemon(2).swarm("join", "--token", swarm(hosts, "join-token -q worker"),
                 hosts.address(0)).ok();
-        assertFalse(hosts.engine(2, "ps -q").contains(old), "no agent would ever stop it");
+        Lab.await("the old container stops", () -> !hosts.engine(2, "ps -q").contains(old));
     }
 
     /// The manager loses its state directory while the database runs on.

@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
@@ -37,6 +39,7 @@ import swarm.node.SwarmNode;
 import swarm.node.images.ImageResolver;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.NodeState;
+import swarm.node.recovery.SwarmRestore;
 import swarm.runtime.Time;
 
 /// Docker's API on the daemon's socket. Requests about the swarm are answered by the manager, all
@@ -108,7 +111,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                         : revised.warned(member.get().router().answer(request, asked)));
             }
             case Route.Lifecycle(Route.Restore restore) -> respond(exchange,
-                    lifecycle.step(restore), request.flag("verified") ? "" : restore.warning());
+                    lifecycle.step(restore), warnings(restore, request.flag("verified")));
             case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
             case Route.Backup backup -> backup(exchange, request, backup.index());
             case Route.Logs logs -> logs(exchange, logs.target());
@@ -117,6 +120,12 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
             case Route.PassThrough _ ->
                 respond(exchange, gateway.ask(exchange.request(), request.body()));
         }
+    }
+
+    private String warnings(Route.Restore restore, boolean verified) {
+        return Stream.of(verified ? "" : restore.warning(),
+                SwarmRestore.dataPathWarning(restore, lifecycle.hostname()))
+                .filter(warning -> !warning.isEmpty()).collect(Collectors.joining("; "));
     }
 
     /// Returns the answer to a request about the swarm on a node that is not in one or is locked.

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import swarm.ca.JoinToken;
 import swarm.ca.MalformedException;
 import swarm.ca.NodeSubject;
@@ -94,6 +95,21 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 .flatMap(node -> node.description().dataPath()).filter(DataPath::fixed)
                 .map(DataPath::address)
                 .filter(address -> AdvertiseAddress.bindable(address).equals(address)).orElse("");
+    }
+
+    /// Returns a warning if the host's former node had a data path of its own, such as a VPN, and
+    /// the restore does without it; otherwise "".
+    public static String dataPathWarning(Route.Restore wanted, String hostname) {
+        Optional<Node> former =
+                new RestoredHost(hostname, new TreeMap<>()).formerNode(wanted.backup());
+        String address = former.flatMap(node -> node.description().dataPath())
+                .filter(DataPath::fixed).map(DataPath::address).orElse("");
+        boolean isLost = !address.isEmpty() && !address.equals(former.get().status().addr())
+                && !AdvertiseAddress.bindable(address).equals(address);
+        return !isLost || !wanted.init().dataPathAddr().isEmpty() ? ""
+                : "this host lacks its former data path " + address + ", so its containers use the "
+                + "advertised address; to change that, run `swarm init --force-new-cluster "
+                + "--data-path-addr ADDRESS`";
     }
 
     private SigningKey key(View backup) throws IOException {

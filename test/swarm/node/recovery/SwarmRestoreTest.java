@@ -200,8 +200,10 @@ class SwarmRestoreTest {
         assertEquals("127.0.0.1", restore(backup, NOW, new SimDisk(7), files).dataPathAddr());
     }
 
-    @Test void dataPathThatTheHostLacksIsDropped() throws IOException {
+    @Test void dataPathThatTheHostLacksIsDroppedWithAWarning() throws IOException {
         View backup = withFormerNode(founded(), Node.Role.MANAGER, "192.0.2.77");
+        assertTrue(SwarmRestore.dataPathWarning(new Route.Restore(INIT, backup), "other")
+                .contains("lacks its former data path 192.0.2.77"));
         assertEquals(restore(founded(), NOW, new SimDisk(5), new SimDisk(6)).dataPathAddr(),
                 restore(backup, NOW, new SimDisk(5), new SimDisk(6)).dataPathAddr());
     }
