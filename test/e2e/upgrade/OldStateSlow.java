@@ -30,6 +30,8 @@ class OldStateSlow {
     private static final String SLOTS_PASSPHRASE = "grüße aus 0.6.0";
     private static final String ROLES = "763f17f4-roles";
     private static final String ROLES_PASSPHRASE = "grüße aus 0.7.0";
+    private static final String PATIENT = "7d905c72-patient";
+    private static final String PATIENT_PASSPHRASE = "grüße aus 0.8.0";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -150,6 +152,21 @@ class OldStateSlow {
     @Test
     void exportOfTheSeventhReleaseIsImported() throws IOException {
         assertImported(ROLES, ROLES_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheEighthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(PATIENT);
+    }
+
+    @Test
+    void backupOfTheEighthReleaseIsRestored() throws IOException {
+        assertRestored(PATIENT, PATIENT_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheEighthReleaseIsImported() throws IOException {
+        assertImported(PATIENT, PATIENT_PASSPHRASE);
     }
 
     private static void assertImported(String recorded, String passphrase) throws IOException {

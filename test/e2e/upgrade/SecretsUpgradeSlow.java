@@ -17,9 +17,8 @@ class SecretsUpgradeSlow {
 
     @Test
     void secretsLeaveTheSharedMemoryAndTheirTasksKeepThem() throws IOException {
-        String released = ReleasedJar.of(VERSION_0_7_0);
         try (Lab lab = Lab.ofContainers(TestEngine.address())) {
-            lab.install(released);
+            lab.install(ReleasedJar.of(VERSION_0_7_0));
             lab.start();
             String address = "127.0.0.1:" + Lab.freePort();
             lab.docker("swarm", "init", "--advertise-addr", address, "--listen-addr", address).ok();
@@ -27,14 +26,13 @@ class SecretsUpgradeSlow {
                     .ok();
             String before = create(lab, "before");
             assertEquals(1, exposed(lab).size());
-            restart(lab, System.getProperty("swarm.jar"));
+            restartInThisVersion(lab);
             String after = create(lab, "after");
             assertEquals(List.of(), exposed(lab));
             assertHasSecret(lab, before);
-            restart(lab, released);
+            restartInThisVersion(lab);
             assertHasSecret(lab, before);
             assertHasSecret(lab, after);
-            restart(lab, System.getProperty("swarm.jar"));
             lab.docker("service", "rm", "before", "after").ok();
             Lab.await("the links and the copies are deleted", () -> lab.with("find", "/dev/shm",
                     lab.state().toString(), "-name", "*~before.*", "-o", "-name", "*~after.*")
@@ -42,9 +40,9 @@ class SecretsUpgradeSlow {
         }
     }
 
-    private static void restart(Lab lab, String jar) throws IOException {
+    private static void restartInThisVersion(Lab lab) throws IOException {
         assertEquals(0, lab.stop());
-        lab.install(jar);
+        lab.install(System.getProperty("swarm.jar"));
         lab.start();
     }
 

@@ -22,7 +22,7 @@ class UpgradeSoak {
 
     /// The upgraded manager has no leader until the others follow it.
     @ParameterizedTest
-    @ValueSource(strings = {"eb74e20", "27b1f01a"})
+    @ValueSource(strings = {"eb74e20", "763f17f4"})
     void olderDaemonIsRefusedWithTheWayOut(String commit) throws IOException {
         try (TestCluster cluster = TestCluster.of(MANAGERS, ReleasedJar.of(commit))) {
             cluster.heartbeat("60s");
