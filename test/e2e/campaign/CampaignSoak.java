@@ -33,7 +33,7 @@ class CampaignSoak {
     @CsvSource(delimiter = ':', value = {
         "installs a snapshot without its state: seed \\d+ \\| .*",
         "leads in raft without control loops: seed \\d+ \\| not at rest .*",
-        "restarts a failed task without its delay: test \\w+.*"})
+        "starts an election while it is the leader: test \\w+.*"})
         void plantedBugIsCaught(String bug, String noticed) throws IOException {
             List<String> lines = make("mutants", "NAME=" + bug).ok().lines();
             assertEquals(2, lines.size(), lines.toString());
