@@ -123,9 +123,7 @@ public final class Manager {
     }
 
     private void updateTimeouts(Moment moment) {
-        NodeTimeouts own = timeouts();
-        RaftInput.SetTimeouts wanted = new RaftInput.SetTimeouts(own,
-                releases.anyHasFixedTimeouts() ? NodeTimeouts.SHORTEST : own);
+        RaftInput.SetTimeouts wanted = new RaftInput.SetTimeouts(timeouts());
         if (!given.equals(Optional.of(wanted))) {
             given = Optional.of(wanted);
             toRaft(moment, wanted);

@@ -55,11 +55,6 @@ final class Releases {
         heard.put(linked.member(), linked.release());
     }
 
-    /// Whether a member of version 0.7.0 was linked. Its timeouts are always the shortest.
-    boolean anyHasFixedTimeouts() {
-        return heard.containsValue(6);
-    }
-
     void onLeading() {
         registered.clear();
     }

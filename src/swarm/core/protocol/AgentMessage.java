@@ -115,8 +115,7 @@ public sealed interface AgentMessage {
     /// Grants the session. The manager expects a heartbeat at least once per `heartbeatMs`.
     record Session(String session, NodeId node, long heartbeatMs) implements ToAgent { }
 
-    /// Acknowledges a heartbeat. The period applies from now on. `slackMs` is not used; leaders
-    /// of version 0.7.0 send it.
+    /// Acknowledges a heartbeat. The period applies from now on. `slackMs` is always 0.
     @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs,
             @Since(3) long slackMs) implements ToAgent { }
 

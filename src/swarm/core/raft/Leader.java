@@ -121,7 +121,7 @@ final class Leader implements Role {
         if (now < nextHeartbeatMs) {
             return;
         }
-        long restingMs = state.followerTimeouts.restingHeartbeatMs();
+        long restingMs = state.timeouts.restingHeartbeatMs();
         nextHeartbeatMs = now + (isAtRest() ? restingMs : HEARTBEAT_MS);
         if (heardByMajorityAt() < now - state.electionTimeoutMs()) {
             stepDown("no majority answers");

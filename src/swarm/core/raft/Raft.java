@@ -206,8 +206,7 @@ public final class Raft {
     }
 
     private void setTimeouts(RaftInput.SetTimeouts set) {
-        state.timeouts = set.own();
-        state.followerTimeouts = set.ofFollowers();
+        state.timeouts = set.timeouts();
         if (state.role() instanceof Follower follower) {
             follower.onTimeoutsChanged();
         }

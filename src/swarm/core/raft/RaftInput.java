@@ -38,8 +38,8 @@ public sealed interface RaftInput {
     record ConnectionRefused(MemberId peer) implements RaftInput {}
 
     /// Replaces the timeouts, which at first are the shortest. Raft's safety does not depend on
-    /// them (Raft §5.6). `ofFollowers` are the shortest that another server may have.
-    record SetTimeouts(NodeTimeouts own, NodeTimeouts ofFollowers) implements RaftInput {}
+    /// them (Raft §5.6).
+    record SetTimeouts(NodeTimeouts timeouts) implements RaftInput {}
 
     /// Start an election now, after a pre-vote. Used by tests.
     record Campaign() implements RaftInput {}

@@ -20,9 +20,8 @@ final class RaftState {
     final RandomGenerator random;
     final RaftLog log;
 
-    /// The two parts of the last [RaftInput.SetTimeouts].
+    /// The timeouts of the last [RaftInput.SetTimeouts].
     NodeTimeouts timeouts = NodeTimeouts.SHORTEST;
-    NodeTimeouts followerTimeouts = NodeTimeouts.SHORTEST;
 
     private final ElectionBackoff backoff = new ElectionBackoff();
 

@@ -15,7 +15,7 @@ class TimeoutsTest {
     private final TestServer server = new TestServer(TestServer.log(3, 1, 1));
 
     @BeforeEach void useStandardTimeouts() {
-        server.step(new RaftInput.SetTimeouts(NodeTimeouts.STANDARD, NodeTimeouts.STANDARD));
+        server.step(new RaftInput.SetTimeouts(NodeTimeouts.STANDARD));
     }
 
     @Test void leaderWaitsOneTimeoutForAMajority() {
