@@ -22,8 +22,6 @@ import swarm.core.store.Moment;
 final class SlotChecker {
     private record Due(long atMs, Slot slot) { }
 
-    private static final int PROOF_AND_YIELD_SINCE = 7;
-
     private final RestartRate rate;
     /// The timers that ran at the last check of each slot.
     private final TreeMap<Slot, SlotTimers> running = new TreeMap<>();
@@ -40,10 +38,7 @@ final class SlotChecker {
         SlotState slot = new RestartTimes(timers, rate, moment).apply(stored);
         slot = HomeWaiter.apply(slot, timers);
         slot = new UpdateMonitor(slot, timers).apply();
-        // An older manager cannot store these facts, and the slot would be written without end.
-        if (moment.release() >= PROOF_AND_YIELD_SINCE) {
-            slot = UpdateMonitor.yieldTurn(VersionProof.apply(slot, timers), timers);
-        }
+        slot = UpdateMonitor.yieldTurn(VersionProof.apply(slot, timers), timers);
         List<Change> changes = new SlotReconciler(slot, timers, moment).decide(wanted);
         if (wanted && !timers.isEmpty()) {
             running.put(slot.slot(), timers);

@@ -125,16 +125,6 @@ final class ReleaseStoriesTest extends AppStories {
         }
     }
 
-    @Test void slotsComeToRestBesideAManagerThatCannotStoreTheirProof() {
-        leader.release = 6;
-        NodeId n3 = onePerNode();
-        leader.setStatus(n3, Node.Availability.DRAIN);
-        deploy("new");
-        run(30);
-        assertEquals(List.of("new", "new"), images());
-        assertTrue(leader.view.release() <= leader.release);
-    }
-
     @Test void aReturningNodeDoesNotUndoACompletedUpdate() {
         rejectOnAReturningNode("any");
     }
