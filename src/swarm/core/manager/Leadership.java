@@ -172,8 +172,7 @@ final class Leadership {
     }
 
     private Moment ofThisLeader(Moment moment) {
-        return new Moment(moment.nowMs(), moment.wallClock(), moment.random(),
-                releases.common(latestView), electedAt);
+        return new Moment(moment.nowMs(), moment.wallClock(), moment.random(), electedAt);
     }
 
     private void ask(Moment moment) {

@@ -133,13 +133,6 @@ final class Releases {
         }
     }
 
-    /// Returns the latest release whose records every manager can read.
-    int common(View latestView) {
-        return latestView.release() == Since.RELEASE ? Since.RELEASE
-                : Math.max(latestView.release(), others(latestView).keySet().stream()
-                        .mapToInt(this::release).min().orElse(Since.RELEASE));
-    }
-
     private int release(MemberId member) {
         return heard.getOrDefault(member, Since.OLDEST_PEER);
     }

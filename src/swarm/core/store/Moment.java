@@ -2,15 +2,12 @@ package swarm.core.store;
 
 import java.time.Instant;
 import java.util.random.RandomGenerator;
-import swarm.json.Since;
 
 /// Time and randomness for one decision of the leader. `nowMs` is monotonic and drives deadlines;
 /// `wallClock` is only recorded; `random` is for ids. The two clocks are never compared.
-/// `release` is the latest whose records every manager can read. The times in the entries up to the
-/// index `electedAt` are those of former leaders' clocks.
-public record Moment(long nowMs, Instant wallClock, RandomGenerator random, int release,
-        long electedAt) {
+/// The times in the entries up to the index `electedAt` are those of former leaders' clocks.
+public record Moment(long nowMs, Instant wallClock, RandomGenerator random, long electedAt) {
     public Moment(long nowMs, Instant wallClock, RandomGenerator random) {
-        this(nowMs, wallClock, random, Since.RELEASE, 0);
+        this(nowMs, wallClock, random, 0);
     }
 }

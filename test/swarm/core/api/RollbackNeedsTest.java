@@ -16,7 +16,6 @@ import swarm.core.model.UpdateStatus;
 import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
-import swarm.json.Since;
 
 /// The secret, the config and the network that an update has taken from a service. They cannot be
 /// removed while a rollback may be the only way back to running tasks.
@@ -43,7 +42,7 @@ final class RollbackNeedsTest {
         setStatus(UpdateStatus.State.UPDATING);
         Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
         assertTrue(Rollback.user(swarm.file("secret:old"), swarm.view(),
-                new Moment(0, ahead, new Random(1), Since.RELEASE, swarm.view().index()))
+                new Moment(0, ahead, new Random(1), swarm.view().index()))
                 .isPresent());
     }
 

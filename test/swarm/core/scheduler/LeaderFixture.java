@@ -36,9 +36,7 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.json.JsonException;
-import swarm.json.JsonView;
 import swarm.json.RecordCodec;
-import swarm.json.Since;
 
 /// A simulated leader for tests of control loops. It runs the loops until none has anything to do,
 /// applies their decisions, moves a virtual clock from deadline to deadline, and acts as the nodes'
@@ -60,8 +58,6 @@ public final class LeaderFixture {
     public long now = 1_000;
     /// How far the current leader's wall clock is behind the virtual one, in ms.
     public long clockBehindMs;
-    /// The release that every manager can read.
-    public int release = Since.RELEASE;
     /// The nodes whose agents reject every new task.
     public final TreeSet<NodeId> rejecting = new TreeSet<>();
     /// All events so far, for checks.
@@ -137,21 +133,10 @@ public final class LeaderFixture {
         for (ControlLoop loop : loops) {
             List<Transaction> wanted = loop.decide(view, moment());
             if (!wanted.isEmpty()) {
-                return release == Since.RELEASE ? wanted
-                        : wanted.stream().map(this::readable).toList();
+                return wanted;
             }
         }
         return List.of();
-    }
-
-    /// Returns a transaction without the fields that an older manager cannot read.
-    private Transaction readable(Transaction whole) {
-        try {
-            return RecordCodec.fromBytes(Transaction.class,
-                    RecordCodec.toBytes(Transaction.class, whole, JsonView.node(release)));
-        } catch (JsonException e) {
-            throw new AssertionError(whole.toString(), e);
-        }
     }
 
     /// Lets time pass and runs the loops at every deadline.
@@ -173,7 +158,7 @@ public final class LeaderFixture {
     }
 
     public Moment moment() {
-        return new Moment(now, wallClock(), random, release, 0);
+        return new Moment(now, wallClock(), random);
     }
 
     /// Returns the leader's wall clock.
