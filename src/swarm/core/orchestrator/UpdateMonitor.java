@@ -73,8 +73,15 @@ record UpdateMonitor(SlotState slot, SlotTimers timers) {
         if (isNew(task.get()) && task.get().endedByItself()) {
             return slot.withFailure(task.get().id());
         }
-        boolean over = slot.isServed() && timers.passed("runs " + task.get().id(), ms);
+        String timer = "runs " + task.get().id();
+        boolean over = slot.isServed() ? timers.passed(timer, ms)
+                : delayLacksNode() && timers.passed(timer, Math.max(ms, YIELD_MS));
         return over ? slot.withStage(next) : slot;
+    }
+
+    /// The delay also passes without a node. A lost host neither shortens it nor blocks the update.
+    private boolean delayLacksNode() {
+        return slot.roles().isAt(Stage.DELAY) && (slot.isLost() || slot.waitsForNode());
     }
 
     private Optional<Task> completedTask() {

@@ -3,6 +3,7 @@ package swarm.core.orchestrator;
 import swarm.core.model.Node;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
+import swarm.core.model.UpdateProgress;
 import swarm.core.slots.SlotState;
 
 /// What one slot means for its service's update. The first five wait for a turn, in this order.
@@ -53,8 +54,7 @@ enum UpdateState {
         }
         return switch (slot.roles().progress().get().stage()) {
             case TURN -> slot.hasYielded() && slot.waitsForNode() ? MONITORED : BUSY;
-            case DELAY -> !slot.isServed() && slot.waitsForNode() ? MONITORED : BUSY;
-            case DELAY_AFTER_FAILURE -> BUSY;
+            case DELAY, DELAY_AFTER_FAILURE -> BUSY;
             case MONITOR -> slot.isServed() || slot.waitsForNode() ? MONITORED : BUSY;
             case MONITOR_AFTER_FAILURE -> MONITORED;
             case DONE -> slot.isOutdated() ? afterFailure(slot) : DONE;
@@ -68,6 +68,9 @@ enum UpdateState {
     }
 
     private static UpdateState whileClosed(SlotState slot) {
+        if (slot.isLost() && slot.roles().isAt(UpdateProgress.Stage.DELAY)) {
+            return BUSY;
+        }
         if (slot.isOutdated() && slot.failure().isPresent() && afterFailure(slot) == GIVEN_UP) {
             return GIVEN_UP;
         }

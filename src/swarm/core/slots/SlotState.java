@@ -125,6 +125,11 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
                 .isPresent();
     }
 
+    /// Returns whether the node of the current task is down.
+    public boolean isLost() {
+        return current().flatMap(view::nodeOf).filter(Node::down).isPresent();
+    }
+
     /// Returns whether the scheduler has found no node for the candidate.
     public boolean lacksNode() {
         return candidate().filter(task -> task.state().before(TaskState.ASSIGNED)

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
@@ -59,6 +61,38 @@ final class ReleaseStoriesTest extends AppStories {
         assertEquals(List.of("old", "old"), images());
         run(30);
         assertEquals(List.of("new", "new"), images(), "a long absence delays no other replica");
+    }
+
+    @Test void anUpdateStopsNoSecondReplicaWhileTheHostOfAStartingTaskIsBrieflyAway() {
+        onePerNode();
+        deploy("new");
+        Task next = newest();
+        leader.report(next, TaskState.READY);
+        running().stream().filter(Task::shouldStop)
+                .forEach(old -> leader.report(old, TaskState.SHUTDOWN));
+        assertTrue(leader.current(next).mayStart());
+        leader.setStatus(next.nodeId().orElseThrow(), Node.State.DOWN);
+        run(25);
+        assertEquals(List.of("old", "old"), images());
+        run(30);
+        assertEquals(List.of("new", "new"), images());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'Replicated':{'Replicas':3}", GLOBAL})
+    void anUpdateKeepsItsDelayWhenTheHostOfTheNewTaskIsLost(String mode) {
+        leader.node("n2");
+        leader.node("n3");
+        createAs(mode, mode.equals(GLOBAL) ? "'Placement':{}" : "'Placement':{'MaxReplicas':1}",
+                "'Delay':60000000000");
+        run(10);
+        deploy("new");
+        run(5);
+        leader.setStatus(newest().nodeId().orElseThrow(), Node.State.DOWN);
+        run(50);
+        assertEquals(List.of("old", "old"), images());
+        run(100);
+        assertEquals(List.of("new", "new"), images(), "the delay ends without the host");
     }
 
     @Test void releasesPassAReplicaThatWaitsForALostWriter() {
