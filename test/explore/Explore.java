@@ -64,6 +64,13 @@ public final class Explore {
         return PARTS.stream().map(Part::name).toList();
     }
 
+    /// Returns the search of each setup of a part. It throws if a promise is broken.
+    public static List<Runnable> searches(String name) {
+        Part part = PARTS.get(names().indexOf(name));
+        return part.setups.stream().<Runnable>map(setup -> () -> part.search.applyAsInt(setup))
+                .toList();
+    }
+
     /// Returns the first broken promise, with its story on the following lines; empty if all hold.
     public static String firstStory(List<String> parts, String only, Consumer<String> log) {
         for (String name : parts) {

@@ -28,6 +28,11 @@ final class Promises {
         Broken(String message) {
             super(message);
         }
+
+        Broken causedBy(Throwable cause) {
+            initCause(cause);
+            return this;
+        }
     }
 
     private final World world;

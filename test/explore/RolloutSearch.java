@@ -84,7 +84,7 @@ final class RolloutSearch {
         } catch (Promises.Broken e) {
             throw broken(e.getMessage(), story + "\nbefore that: " + world.key());
         } catch (RuntimeException | AssertionError e) {
-            throw broken(e.toString(), story);
+            throw broken(e.toString(), story).causedBy(e);
         }
     }
 

@@ -103,7 +103,8 @@ final class Search {
                 new Promises(from.world).atRest();
             }
         } catch (RuntimeException e) {
-            throw broken(e instanceof Promises.Broken ? e.getMessage() : e.toString(), trail);
+            throw broken(e instanceof Promises.Broken ? e.getMessage() : e.toString(), trail)
+                    .causedBy(e);
         }
         from.state.successors = List.copyOf(successors);
     }

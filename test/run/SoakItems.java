@@ -1,7 +1,6 @@
 package run;
 
 import bench.Bench;
-import e2e.CommandResult;
 import explore.Explore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +13,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import run.SoakQueue.Item;
+import sim.Mutants;
 
-/// `make soak`: lists what is too long for the gate, and gives it to a `SoakQueue`. The results are
-/// kept under a hash of the tree. A hash of `src` chooses the seeds, so a seed that has failed runs
-/// again after its oracle was changed.
+/// `make soak`: lists what is too long for the gate, and gives it to a `SoakQueue`. Each result is
+/// kept under its key from `SoakKeys`. The product's code chooses the seeds, so a seed that has
+/// failed runs again after its oracle was changed.
 public final class SoakItems {
     private static final Path TESTS = Path.of(System.getProperty("test.dir"));
     private static final String NEWEST = "SWARM_TEST_DOCKERD=sid+containerd sid installed";
@@ -33,8 +33,10 @@ public final class SoakItems {
     private static final long MINUTES_MAX = 99_999;
 
     private final List<Item> items = new ArrayList<>();
+    private final SoakKeys keys;
 
-    private SoakItems() {
+    private SoakItems() throws IOException {
+        keys = new SoakKeys(TESTS.getParent());
     }
 
     /// Takes the minutes (no limit if empty), a pattern for a part of the items' names, and the
@@ -42,69 +44,65 @@ public final class SoakItems {
     public static void main(String[] args) throws IOException, InterruptedException {
         long minutes = Argument.of("MINUTES", args, 0).number(1, MINUTES_MAX, MINUTES_MAX);
         Argument only = Argument.of("ONLY", args, 1);
-        String tree = hash("Makefile README.md examples man src test");
         SoakItems soak = new SoakItems();
         List<String> brief = List.of(args[2].split("\\s+"));
         List<String> simulator = List.of(args[3].split("\\s+"));
         soak.addTests(brief);
         soak.addSearches(simulator);
         soak.addBugs(brief);
-        soak.addSeeds(simulator, Long.parseLong(hash("src"), 16));
+        soak.addSeeds(simulator, Long.parseLong(soak.keys.ofProduct(), 16));
         soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
         if (soak.items.isEmpty()) {
             only.refuse("a part of an item's name");
         }
-        new SoakQueue(soak.items, Path.of("build/soak", tree)).run(
+        new SoakQueue(soak.items, Path.of("build/soak")).run(
                 Math.min(8, Runtime.getRuntime().availableProcessors() + 1),
                 Duration.ofMinutes(minutes));
     }
 
-    private static String hash(String paths) throws IOException {
-        return CommandResult.run("sh", "-c", "find " + paths + " -type f -print0 | LC_ALL=C sort -z"
-                + " | xargs -0 sha256sum | sha256sum | head -c 10").ok().text();
-    }
-
     private void addTests(List<String> java) throws IOException {
         for (String name : Run.classes("Soak", "")) {
-            add("class " + name, java, "run.Run", name);
+            add("class " + name, keys.ofRun(name), java, "run.Run", name);
         }
         List<String> onNewest = Stream.concat(Stream.of(NEWEST), java.stream()).toList();
         for (String name : engineClasses()) {
-            add("newest " + name, onNewest, "run.Run", name);
+            add("newest " + name, keys.ofRun(name), onNewest, "run.Run", name);
         }
+        String round = BenchRound.class.getName();
         for (String name : Bench.names()) {
-            add("bench " + name, java, BenchRound.class.getName(), name);
+            add("bench " + name, keys.ofRun(round), java, round, name);
         }
     }
 
     private void addSearches(List<String> java) {
+        String search = Explore.class.getName();
         for (String name : Explore.names()) {
-            add("explore " + name, java, Explore.class.getName(), name);
+            add("explore " + name, keys.ofRun(search), java, search, name);
         }
     }
 
     /// Most bugs are caught before the simulator's optimizing compiler would have paid off.
     private void addBugs(List<String> java) throws IOException {
-        for (String block : Files.readString(TESTS.resolve("sim/mutants.txt")).split("\n\n+")) {
-            block.lines().filter(line -> !line.startsWith("#")).findFirst()
-                    .ifPresent(name -> add("bug " + name, java, "sim.Mutants", name));
+        for (Mutants.Mutant bug : Mutants.all(TESTS)) {
+            add("bug " + bug.name(), keys.ofBug(bug), java, "sim.Mutants", bug.name());
         }
     }
 
     private void addSeeds(List<String> java, long firstSeed) {
+        String key = keys.ofRun("sim.Simulate");
         for (int batch = 0; batch < BATCHES; batch++) {
             String seed = "" + (firstSeed + batch * SEEDS);
-            add("seeds from " + seed, java, "sim.Simulate", seed, "" + SEEDS);
+            add("seeds from " + seed, key, java, "sim.Simulate", seed, "" + SEEDS);
         }
     }
 
     /// Adds an item that runs in a world of its own, which ends with this process.
-    private void add(String name, List<String> java, String... args) {
+    private void add(String name, String key, List<String> java, String... args) {
         List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", "sh",
                 TESTS + "/run/world.sh", "env", "MAKEFLAGS=", "SWARM_TEST_REQUIRED=1"));
         command.addAll(java);
         command.addAll(List.of(args));
-        items.add(new Item(name, DEADLINE, command));
+        items.add(new Item(name, key, DEADLINE, command));
     }
 
     /// Returns the test classes that touch an engine or a firewall, also through other classes. The

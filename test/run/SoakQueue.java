@@ -15,19 +15,20 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs those items of a soak that have not passed yet.
 ///
-/// The idea: an item's output goes to `NAME.log` in a directory. When the item ends, that file
-/// becomes `NAME.passed` or `NAME.failed`, so a later run knows what is left. It begins with the
-/// items that were tried longest ago, or never: short runs starve none.
+/// The idea: an item's output goes to `NAME.KEY.log` in a directory. When the item ends, the suffix
+/// becomes `passed` or `failed`, so a later run knows what is left. It begins with the items that
+/// were tried longest ago, or never: short runs starve none.
 ///
 /// Invariants: also after a signal the last lines name every item without a pass, and the exit
 /// status is 0 only if there is none. An item that passes after a failure is flaky, and fails the
-/// soak until somebody has read `NAME.failed` and removed it.
+/// soak until somebody has read `NAME.KEY.failed` and removed it.
 final class SoakQueue {
     /// The time that a JVM gets to act on a signal.
     private static final Duration SIGNAL = Duration.ofSeconds(2);
 
-    /// A command, which passes if it ends with status 0 before its deadline.
-    record Item(String name, Duration deadline, List<String> command) { }
+    /// A command, which passes if it ends with status 0 before its deadline. Its result holds for
+    /// as long as its `key` is the same.
+    record Item(String name, String key, Duration deadline, List<String> command) { }
 
     private final List<Item> items;
     private final Path dir;
@@ -111,6 +112,7 @@ final class SoakQueue {
     }
 
     private File file(Item item, String state) {
-        return dir.resolve(item.name.replaceAll("[^\\w.]+", "-") + "." + state).toFile();
+        String name = item.name.replaceAll("[^\\w.]+", "-");
+        return dir.resolve(name + "." + item.key + "." + state).toFile();
     }
 }

@@ -23,13 +23,15 @@ class SoakQueueSlow {
 
     @TempDir
     private Path dir;
+    /// The key of `b` at the next start.
+    private String key = "1";
 
-    /// Runs the soak. Takes its directory and its time, and the command and the deadline of `b`.
+    /// Runs the soak. Takes its directory and its time, and the command, deadline and key of `b`.
     public static void main(String[] args) throws IOException, InterruptedException {
         List<SoakQueue.Item> items = new ArrayList<>();
         for (String name : List.of("a", "b", "c")) {
             boolean given = name.equals("b");
-            items.add(new SoakQueue.Item(name,
+            items.add(new SoakQueue.Item(name, given ? args[4] : "1",
                     Duration.ofMillis(given ? Long.parseLong(args[3]) : AMPLE_MS), List.of("sh",
                     "-c", "printf " + name + " >>$0/begun; " + (given ? args[2] : ""), args[0])));
         }
@@ -45,6 +47,13 @@ class SoakQueueSlow {
         assertEnd(soak("false"), 0, "3 passed, 0 failed, 0 missing");
     }
 
+    @Test void newKeyDiscardsTheResultOfItsItemAlone() throws IOException {
+        soak("true").ok();
+        key = "2";
+        soak("true").ok();
+        assertEquals("abc" + "b", begun());
+    }
+
     @Test void soakWhoseTimeIsOverFails() throws IOException {
         CommandResult result = soak(1, "exec sleep 1d", AMPLE_MS);
         assertEquals(1, result.status());
@@ -53,14 +62,14 @@ class SoakQueueSlow {
 
     @Test void itemThatHangsFailsAndTheOthersRun() throws IOException {
         assertEnd(soak(AMPLE_MS, "exec sleep 1d", 1), 1,
-                "FAILED b, see " + dir + "/b.failed", "2 passed, 1 failed, 0 missing");
+                "FAILED b, see " + dir + "/b.1.failed", "2 passed, 1 failed, 0 missing");
     }
 
     @Test void secondTryFailsTheSoak() throws IOException {
         assertEnd(soak("echo why; false"), 1, "2 passed, 1 failed, 0 missing");
         assertEnd(soak("true"), 1,
-                "FLAKY b, see " + dir + "/b.failed", "2 passed, 1 failed, 0 missing");
-        assertEquals("why\n", Files.readString(dir.resolve("b.failed")));
+                "FLAKY b, see " + dir + "/b.1.failed", "2 passed, 1 failed, 0 missing");
+        assertEquals("why\n", Files.readString(dir.resolve("b.1.failed")));
     }
 
     @Test void classesWithEnginesAreFoundThroughTheirHarnesses() throws IOException {
@@ -87,7 +96,7 @@ class SoakQueueSlow {
     private CommandResult soak(long timeMs, String command, long deadlineMs) throws IOException {
         return CommandResult.run(Map.of(), List.of(Lab.java(), "-XX:TieredStopAtLevel=1", "-cp",
                 System.getProperty("java.class.path"), SoakQueueSlow.class.getName(),
-                dir.toString(), "" + timeMs, command, "" + deadlineMs));
+                dir.toString(), "" + timeMs, command, "" + deadlineMs, key));
     }
 
     private String begun() throws IOException {

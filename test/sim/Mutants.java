@@ -2,7 +2,6 @@ package sim;
 
 import java.io.IOException;
 import java.io.StringWriter;
-import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.FileSystem;
@@ -11,17 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import run.Argument;
 
 /// `make mutants`: tests the oracles. Plants each bug of mutants.txt, one at a time, in a copy of
-/// the sources, compiles it, and runs its test. A bug that survives is a gap in the tests. A bug
-/// whose lines are no longer in the sources is an error, even if it was not selected.
+/// the sources, compiles it, and runs its [Detector]. A bug that survives is a gap in the tests. A
+/// bug whose lines are no longer in the sources is an error, even if it was not selected.
 ///
 /// The mutated classes have a class loader of their own, which is searched before the others. The
 /// daemons that a test starts run a copy of the jar with these classes.
@@ -34,10 +35,10 @@ public final class Mutants {
     private static final String DETECTED_BY = "by ";
 
     /// The change of one file.
-    record Edit(String file, String removed, String added) {}
+    public record Edit(String file, String removed, String added) {}
 
-    /// One planted bug, and the tests of which each must detect it.
-    record Mutant(String name, List<String> tests, List<Edit> edits) {}
+    /// One planted bug, and the name of its [Detector].
+    public record Mutant(String name, String detector, List<Edit> edits) {}
 
     private final Path root;
     private final Path work;
@@ -47,15 +48,15 @@ public final class Mutants {
         this.work = work;
     }
 
-    /// Plants the mutants whose names contain the argument; all if there is no argument. The order
-    /// is random, so that runs with a time limit try different ones.
+    /// Plants the mutant with the given name, or else those whose names contain it.
     public static void main(String[] args) throws Exception {
         Path tests = Path.of(System.getProperty("test.dir", "test"));
         List<Mutant> all = all(tests);
         Argument name = Argument.of("NAME", args, 0);
-        List<Mutant> chosen = new ArrayList<>(all);
-        chosen.removeIf(mutant -> !mutant.name.contains(name.word()));
-        Collections.shuffle(chosen);
+        List<Mutant> chosen = all.stream().filter(each -> each.name.equals(name.word())).toList();
+        if (chosen.isEmpty()) {
+            chosen = all.stream().filter(each -> each.name.contains(name.word())).toList();
+        }
         if (chosen.isEmpty()) {
             name.refuse("a part of a planted bug's name in test/sim/mutants.txt");
         }
@@ -70,7 +71,7 @@ public final class Mutants {
     }
 
     /// Returns all planted bugs. Each must match exactly one place in the sources.
-    static List<Mutant> all(Path tests) throws IOException {
+    public static List<Mutant> all(Path tests) throws IOException {
         List<Mutant> all = parse(Files.readString(tests.resolve("sim/mutants.txt")));
         for (Mutant mutant : all) {
             for (Edit edit : mutant.edits) {
@@ -85,15 +86,15 @@ public final class Mutants {
         for (Mutant mutant : mutants) {
             Path classes = Files.createTempDirectory(work, "classes");
             compile(plant(mutant), classes);
-            System.setProperty(JAR_PROPERTY, jarWith(classes).toString());
-            for (String test : mutant.tests) {
-                String failure = firstFailure(test, classes);
-                survivors += failure.isEmpty() ? 1 : 0;
-                System.out.println(mutant.name + " | "
-                        + (failure.isEmpty() ? "SURVIVES " + test : failure));
+            try (URLClassLoader mutated = loaderWith(classes)) {
+                MutantVerdict verdict = MutantVerdict.of(
+                        trials(mutant.detector, mutated, jarWith(classes).toString()),
+                        trials(mutant.detector, Mutants.class.getClassLoader(), JAR));
+                survivors += verdict.caught() ? 0 : 1;
+                System.out.println(mutant.name + " | " + verdict.text());
             }
         }
-        System.out.println(survivors == 0 ? "all caught" : survivors + " SURVIVE");
+        System.out.println(survivors == 0 ? "all caught" : survivors + " NOT CAUGHT");
         return survivors;
     }
 
@@ -111,17 +112,30 @@ public final class Mutants {
         return jar;
     }
 
-    private static String firstFailure(String test, Path classes) throws Exception {
+    private static URLClassLoader loaderWith(Path classes) throws IOException {
         List<URL> path = new ArrayList<>(List.of(classes.toUri().toURL()));
         for (String each : CLASS_PATH.split(":")) {
             path.add(Path.of(each).toUri().toURL());
         }
-        try (URLClassLoader loader = new URLClassLoader(path.toArray(new URL[0]),
-                ClassLoader.getPlatformClassLoader())) {
+        return new URLClassLoader(path.toArray(new URL[0]), ClassLoader.getPlatformClassLoader());
+    }
+
+    /// Returns a detector's trials, which use the classes of this loader and start this jar.
+    private static SequencedMap<String, Runnable> trials(String detector, ClassLoader loader,
+            String jar) throws ReflectiveOperationException {
+        Runnable select = () -> {
             Thread.currentThread().setContextClassLoader(loader);
-            Method run = loader.loadClass("sim.MutantRunner").getMethod("run", String.class);
-            return (String) run.invoke(null, test);
-        }
+            System.setProperty(JAR_PROPERTY, jar);
+        };
+        select.run();
+        Map<?, ?> loaded = (Map<?, ?>) loader.loadClass(Detector.class.getName())
+                .getMethod("trials", String.class).invoke(null, detector);
+        SequencedMap<String, Runnable> trials = new LinkedHashMap<>();
+        loaded.forEach((name, trial) -> trials.put((String) name, () -> {
+            select.run();
+            ((Runnable) trial).run();
+        }));
+        return trials;
     }
 
     /// Copies the sources that have this bug, with the bug in them.
@@ -184,11 +198,11 @@ public final class Mutants {
     private static Mutant parseBlock(List<String> lines) {
         List<Edit> edits = new ArrayList<>();
         String test = lines.get(1).startsWith(DETECTED_BY)
-                ? lines.get(1).substring(DETECTED_BY.length()) : MutantRunner.RAFT;
+                ? lines.get(1).substring(DETECTED_BY.length()) : Detector.RAFT;
         String file = "";
         StringBuilder removed = new StringBuilder();
         StringBuilder added = new StringBuilder();
-        for (String line : lines.subList(test.equals(MutantRunner.RAFT) ? 1 : 2, lines.size())) {
+        for (String line : lines.subList(test.equals(Detector.RAFT) ? 1 : 2, lines.size())) {
             boolean isAdded = line.startsWith("+");
             if (!isAdded && !added.isEmpty()) {
                 edits.add(new Edit(file, removed.toString(), added.toString()));
@@ -204,6 +218,6 @@ public final class Mutants {
             }
         }
         edits.add(new Edit(file, removed.toString(), added.toString()));
-        return new Mutant(lines.getFirst(), List.of(test.split(" and ")), edits);
+        return new Mutant(lines.getFirst(), test, edits);
     }
 }

@@ -18,10 +18,11 @@ class MutantsTest {
         List<Mutants.Mutant> all = Mutants.all(tests);
         assertFalse(all.isEmpty());
         for (Mutants.Mutant each : all) {
-            for (String test : each.tests()) {
-                Path file = tests.resolve(test.split("#")[0].replace('.', '/') + ".java");
-                assertTrue(!test.contains(".") || Files.readString(file)
-                        .contains(test.replaceFirst(".*[.#]", " ")), test);
+            for (String name : Detector.classes(each.detector())) {
+                String source = Files.readString(tests.resolve(name.replace('.', '/') + ".java"));
+                String[] method = each.detector().split("[#(]");
+                assertTrue(method.length == 1 || source.contains(" " + method[1] + "("),
+                        each.detector());
             }
         }
     }
