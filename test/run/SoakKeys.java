@@ -105,8 +105,8 @@ final class SoakKeys {
                 return sources.containsKey(path) && words.contains(type)
                         && (folder.equals(folder(source)) || code.contains(classOf(path)));
             }
-            if (path.startsWith("test/") && !path.endsWith(".md")) {
-                return code.contains(name + '"');
+            if (path.startsWith("test/")) {
+                return code.contains(path.endsWith(".md") ? path : name + '"');
             }
             boolean listsFolder = !folder.isEmpty() && code.contains('"' + folder + '"');
             return code.contains(path) || listsFolder || runsMake && folder.equals("man");

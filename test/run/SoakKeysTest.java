@@ -27,7 +27,7 @@ class SoakKeysTest {
         }
         append("src/Vote.java", "");
         append("test/a/GuideSoak.java", "/// Unlike LessonSoak, or README.md.\nimport b.Reader;");
-        append("test/b/Reader.java", "read(\"man/guide.7\")");
+        append("test/b/Reader.java", "read(\"test\", \"man/guide.7\")");
         append("test/a/LessonSoak.java", "list(\"examples/lessons\")");
         append("test/a/InstallSoak.java", "run(\"make\", \"-C\", root, \"install\")");
         append("test/a/VoteTest.java", "Oracle.check(\"a/peer.py\")");
@@ -37,6 +37,7 @@ class SoakKeysTest {
     @CsvSource({
         "README.md, ''",
         "src/README.md, ''",
+        "test/README.md, ''",
         "test/sim/mutants.txt, ''",
         "man/guide.7, guide install",
         "man/other.7, install",
