@@ -64,6 +64,14 @@ final class Candidate implements Role {
         return phase == Phase.PRE_VOTE;
     }
 
+    /// Gives way to a rival with a lower id, to which this server has granted a pre-vote.
+    /// Departs: in Ongaro §9.6 both would stand, split the vote, and wait for a timeout.
+    void onPreVoteGranted(MemberId rival) {
+        if (asksForPreVotes() && rival.compareTo(state.self) < 0) {
+            state.become(new Follower(state, Optional.empty(), state.now()), "gives way");
+        }
+    }
+
     @Override public long deadline() {
         return electionDeadlineMs;
     }

@@ -120,6 +120,10 @@ final class Follower implements Role {
         leader = Optional.empty();
     }
 
+    boolean isRemoved() {
+        return removed;
+    }
+
     void onRemoved() {
         if (!removed) {
             removed = true;

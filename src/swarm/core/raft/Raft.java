@@ -21,7 +21,7 @@ import swarm.runtime.NodeTimeouts;
 /// the protocol and RaftInvariants for the invariants.
 public final class Raft {
     /// After the leader's process has ended, the followers start their elections this many ms
-    /// apart. An election takes a fraction of that time, so the vote is not split.
+    /// apart. Giving way settles a tie of two followers, but four could still split the vote.
     private static final long TURN_MS = 100;
 
     private final RaftState state;
@@ -114,6 +114,9 @@ public final class Raft {
                 && request.last().upToDate(state.log.last());
         granted &= state.hardState().mayVote();
         state.send(from, new Message.PreVoteReply(state.term(), request.term(), granted));
+        if (granted && state.role() instanceof Candidate candidate) {
+            candidate.onPreVoteGranted(from);
+        }
         if (granted && state.role() instanceof Follower follower) {
             follower.deferElection(TURN_MS);
         }
@@ -238,6 +241,12 @@ public final class Raft {
     /// know every committed entry.
     public boolean hasCommittedInTerm() {
         return state.role() instanceof Leader leader && leader.hasCommittedInTerm();
+    }
+
+    /// Whether this server is not a member, by its own log or by a leader's notice.
+    public boolean isOutside() {
+        return !configuration().contains(state.self)
+                || state.role() instanceof Follower follower && follower.isRemoved();
     }
 
     /// Whether this server has stopped, because a leader lacks entries that are committed here.

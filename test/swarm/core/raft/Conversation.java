@@ -32,7 +32,7 @@ final class Conversation {
             case "cut" -> disconnected.add(id(words[1]));
             case "mend" -> disconnected.remove(id(words[1]));
             case "stop" -> servers.remove(id(words[1]));
-            case "timeout" -> timeOut(id(words[1]));
+            case "timeout" -> Arrays.stream(words).skip(1).forEach(word -> timeOut(id(word)));
             case "write" -> step(id(words[1]),
                     new RaftInput.Propose(++token, words[2].getBytes()));
             case "read" -> step(id(words[1]), new RaftInput.ReadIndex(++token));

@@ -17,19 +17,25 @@ final class TestServer {
     static final RecoveredState EMPTY =
             new RecoveredState(HardState.START, SnapshotMeta.NONE, List.of());
 
+    static final long START_MS = 1_000_000;
+
     final Raft raft;
     final List<RaftOutput> outputs = new ArrayList<>();
 
     /// The log entries on the disk.
     final List<Entry> disk = new ArrayList<>();
-    long now = 1_000_000;
+    long now = START_MS;
 
     TestServer(RecoveredState found) {
         this(found, 1);
     }
 
     TestServer(RecoveredState found, long self) {
-        raft = new Raft(CONFIG, id(self), found, new Random(1), now);
+        this(found, self, 1);
+    }
+
+    TestServer(RecoveredState found, long self, long seed) {
+        raft = new Raft(CONFIG, id(self), found, new Random(seed), now);
         disk.addAll(found.entries());
     }
 
