@@ -60,7 +60,7 @@ public record NodeTimeouts(long unitMs) {
         return 10 * unitMs;
     }
 
-    /// How long after the loss of the quorum requests still wait for silent managers, whose links
+    /// How long after the loss of the quorum writes still wait for silent managers, whose links
     /// may return. With the shortest unit they fail at once.
     public long quorumGraceMs() {
         return requestMs() - SHORTEST.requestMs();

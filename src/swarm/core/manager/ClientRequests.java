@@ -122,7 +122,8 @@ final class ClientRequests {
     }
 
     /// Answers the reads and writes that wait for a leader, if another manager leads or the quorum
-    /// is lost. A write that may still be committed does not wait for a leader.
+    /// is lost. A write that may still be committed does not wait for a leader. No leader will
+    /// contact a manager that raft has removed, so its callers must ask another one.
     void afterStep(View committed, Moment moment) {
         Optional<Node> leader = quorum.leader(committed);
         if (leader.isPresent() && !raft.isLeader()) {
@@ -131,9 +132,16 @@ final class ClientRequests {
                     releases.refusal(leader.get(), committed, write.operation(), moment),
                     token -> new ManagerOutput.NotLeader(token, addr));
         }
-        if (anyWaiting() && quorum.failsRequests(moment.nowMs())) {
+        if (raft.leader().isEmpty() && raft.isOutside()) {
             answerWaiting(committed, _ -> Optional.empty(),
-                    token -> noLeader(token, committed, moment.nowMs()));
+                    token -> new ManagerOutput.NotLeader(token, ""));
+        }
+        if (anyWaiting() && quorum.quorumLost(moment.nowMs())) {
+            LongFunction<ManagerOutput> fail = token -> noLeader(token, committed, moment.nowMs());
+            answerReads(fail);
+            if (!quorum.mayReturnSoon(moment.nowMs())) {
+                answerWaiting(committed, _ -> Optional.empty(), fail);
+            }
         }
     }
 
@@ -152,7 +160,11 @@ final class ClientRequests {
                     answer -> answer(write.token(), answer),
                     () -> outputs.accept(otherwise.apply(write.token())));
         }
-        parkedReads.takeAll().forEach(read -> outputs.accept(otherwise.apply(read.token())));
+        answerReads(otherwise);
+    }
+
+    private void answerReads(LongFunction<ManagerOutput> answer) {
+        parkedReads.takeAll().forEach(read -> outputs.accept(answer.apply(read.token())));
     }
 
     /// Answers the requests whose time is over. `leading` tells whether this manager leads.

@@ -39,7 +39,8 @@ public sealed interface ManagerOutput {
             MemberNames names) implements Reply { }
 
     /// Another manager leads, and this manager has not performed the client's read or write. The
-    /// request must be sent to the leader, a write with the same request id.
+    /// request must be sent to the leader, a write with the same request id. `addr` is empty if
+    /// this manager is outside raft and knows no leader.
     record NotLeader(long token, String addr) implements Reply { }
 
     /// A message to a node's agent. It is lost if the agent has no link.

@@ -173,11 +173,11 @@ final class QuorumMonitor {
                 && voters.size() / 2 >= voters.size() - missing(now).size();
     }
 
-    /// Whether requests need not wait for a leader: the missing managers refuse connections, or
-    /// have been silent for long.
-    boolean failsRequests(long now) {
+    /// Whether a lost quorum is worth a write's wait. It is not if the missing managers refuse
+    /// connections, or have been silent for long.
+    boolean mayReturnSoon(long now) {
         boolean graceOver = knownAt() <= now - raft.timeouts().quorumGraceMs();
-        return quorumLost(now) && (graceOver || stopped.containsAll(missing(now)));
+        return !graceOver && !stopped.containsAll(missing(now));
     }
 
     /// Returns when a step is needed to evaluate [#quorumLost].

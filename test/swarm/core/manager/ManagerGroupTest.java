@@ -292,6 +292,18 @@ final class ManagerGroupTest {
         assertFalse(managers.leader().machine.configuration().contains(leader.member));
     }
 
+    @Test void removedMemberLetsNoRequestWait() {
+        TestManagers managers = new TestManagers(3, 10_000);
+        for (TestManager demoted : List.of(managers.follower(), managers.leader())) {
+            managers.write(managers.leader(), demoted.node.text(),
+                    role(demoted.node, Node.Role.WORKER));
+            managers.run(3_000);
+            long read = managers.read(demoted);
+            managers.run(1);
+            assertEquals(Optional.of(new ManagerOutput.NotLeader(read, "")), demoted.answer(read));
+        }
+    }
+
     @Test void twoManagersAreDemotedAtOnceAndTheLastOneLeads() {
         TestManagers managers = new TestManagers(3, 10_000);
         TestManager leader = managers.leader();

@@ -101,6 +101,17 @@ final class NoQuorumTest {
         assertNames(answer(left, read), left, managers.managers);
     }
 
+    @Test void onlyWritesWaitForSilentManagers() {
+        TestManager left = managers.leader();
+        managers.useDefaultHeartbeat();
+        stopAllBut(left);
+        managers.run(10_000);
+        long written = managers.write(left, "r", RENAME);
+        assertNames(message(left), left, managers.managers);
+        managers.run(5_000);
+        assertEquals(Optional.empty(), left.answer(written));
+    }
+
     @Test void deadLeaderDoesNotMeanALostQuorum() {
         TestManager dead = managers.leader();
         managers.disconnected.add(dead);

@@ -8,9 +8,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import swarm.core.api.ApiRequest;
+import swarm.core.api.ApiRouter;
 import swarm.core.api.Membership;
+import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -88,6 +92,15 @@ final class TestManagers {
                 new RecoveredState(HardState.START, SnapshotMeta.NONE, List.of()));
         until(() -> leader.status(token) == 200, "the seat is taken");
         return joined;
+    }
+
+    void useDefaultHeartbeat() {
+        long version = leader().machine.committed().cluster().orElseThrow().version().index();
+        ApiRequest request = ApiRequest.of("POST", "/swarm/update?version=" + version,
+                new TreeMap<>())
+                .with("{\"Dispatcher\":{\"HeartbeatPeriod\":4000000000}}".getBytes());
+        write(leader(), "heartbeat", ((Route.Write) ApiRouter.route(request)).operation());
+        until(() -> follower().machine.timeouts().equals(NodeTimeouts.STANDARD), "it is in force");
     }
 
     /// Restarts a manager whose daemon was killed.
