@@ -93,6 +93,7 @@ final class SimRoleReconciler {
                 setTls(SimRpc.tlsInfo(host.tls.trustRoot(), certificate));
             case RoleOutput.CreateLog(long raftId, RpcReply.JoinedRaft joined) -> {
                 host.saveMembership(raftId, joined.managers());
+                host.epochs.adoptOwn(host.epochs.epoch());
                 perform(new RoleOutput.SaveCertificate(joined.certificate()));
             }
             case RoleOutput.StartManager _ -> host.startManager();

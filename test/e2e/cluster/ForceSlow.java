@@ -57,10 +57,9 @@ class ForceSlow {
             awaitOver(cluster, 1);
             assertEquals(1, cluster.node(1).swarm("leave").status());
             cluster.unhurried();
-            for (int back = 1; back < 3; back++) {
-                cluster.node(back).swarm("leave", "--force").ok();
-                cluster.join(back, cluster.token("manager")).ok();
-            }
+            cluster.node(1).swarm("leave", "--force").ok();
+            cluster.join(1, cluster.token("manager")).ok();
+            cluster.node(0).swarm("node", "promote", "node3").ok();
             cluster.awaitStates(TreeMap::new);
             assertEquals(List.of("node1 Leader", "node2 Reachable", "node3 Reachable", "node4"),
                     managers(cluster));

@@ -72,7 +72,8 @@ public final class Messages {
     /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
     /// cause.
     public static String superseded(String why) {
-        return why + ", without this manager. Run `leave --force` here, then join again.";
+        return why + ", without this manager. Run `node promote` for it on a manager, or "
+                + "`leave --force` here.";
     }
 
     /// Warns that an even number of managers tolerates no more losses than one manager less.

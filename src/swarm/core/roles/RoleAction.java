@@ -44,6 +44,14 @@ public enum RoleAction {
         return runs && !raftMember.orElseThrow().addr().equals(manager.addr()) ? MOVE : REST;
     }
 
+    /// Returns the next action of a manager whose epoch is over. It keeps its log until an operator
+    /// promotes it. A record with a raft id belongs to a copy of this node, which was forced.
+    static RoleAction ofSuperseded(RpcReply.IssuedCertificate record) {
+        boolean promoted =
+                record.role().equals(Optional.of(Node.Role.MANAGER)) && record.member().isEmpty();
+        return promoted ? RESIGN : REST;
+    }
+
     /// Whether the desired role and the managers in a message to the agent differ from what this
     /// node is, so that the leader must be asked for the record now.
     public static boolean isNeeded(AgentOutput.RoleAndManagers message, String advertised,

@@ -120,7 +120,7 @@ public final class RoleMachine {
         if (asking || now < Math.min(askAt, certificateAt)) {
             return;
         }
-        boolean wanted = now >= askAt && !self.superseded() || needsCertificate(self);
+        boolean wanted = now >= askAt || needsCertificate(self);
         askAt = now >= askAt ? NEVER : askAt;
         if (!needsCertificate(self)) {
             certificateChecks.succeeded();
@@ -157,7 +157,7 @@ public final class RoleMachine {
         if (needsCertificate(self) && record.role().isPresent()) {
             out.add(new RoleOutput.SaveCertificate(record.certificate()));
         }
-        RoleAction next = self.superseded() ? RoleAction.REST
+        RoleAction next = self.superseded() ? RoleAction.ofSuperseded(record)
                 : RoleAction.next(self.member(), self.runs(), record);
         action = Optional.of(next);
         boolean joins = next == RoleAction.BEGIN && self.member().raftId() == 0;
@@ -180,7 +180,8 @@ public final class RoleMachine {
             lastFailure = "";
             finish(self.served() ? NEVER : now + aloneMs());
         } else {
-            finish(now + RETRY_MS);
+            // A node that has resigned may have been promoted again.
+            finish(next == RoleAction.RESIGN ? now : now + RETRY_MS);
         }
     }
 

@@ -14,7 +14,8 @@ import swarm.core.model.Node;
 import swarm.core.protocol.Greeting;
 import swarm.core.protocol.RpcReply;
 
-/// A certificate that is out of date. Changes of the role are in `sim.worlds.RoleSimulationTest`.
+/// A certificate that is out of date, and a manager whose epoch is over. Other changes of the role
+/// are in `sim.worlds.RoleSimulationTest`.
 class RoleMachineTest {
     private static final RoleInput TICK = new RoleInput.Tick();
     private static final RoleInput FAILED = new RoleInput.Failed("no leader");
@@ -51,6 +52,28 @@ class RoleMachineTest {
             }
         }
         assertTrue(requests >= 10 && requests <= 15, "" + requests);
+    }
+
+    /// A record with a raft id is that of a forced copy of this node, which nobody has promoted.
+    @Test
+    void supersededManagerGivesUpItsLogOnlyIfItIsPromoted() {
+        assertFalse(resigns(Node.Role.WORKER, Optional.empty()));
+        assertFalse(resigns(Node.Role.MANAGER, Optional.of(new Node.Manager(2, "b:1"))));
+        assertTrue(resigns(Node.Role.MANAGER, Optional.empty()));
+        assertTrue(asks(machine.step(0, self(false, false), TICK)), "the next step follows");
+    }
+
+    private boolean resigns(Node.Role role, Optional<Node.Manager> member) {
+        RoleMachine.Self before = self(true, false);
+        RoleMachine.Self superseded = new RoleMachine.Self(before.member(), false, true,
+                before.others(), before.certificate(),
+                new EpochStatus(new SavedEpoch(Epoch.NONE, Optional.of(Epoch.NONE)),
+                        new TreeMap<>(), Greeting.Leader.NONE, Optional.empty()));
+        machine.step(0, superseded, new RoleInput.Hint());
+        assertTrue(asks(machine.step(0, superseded, TICK)));
+        return machine.step(0, superseded, new RoleInput.NodeRecord(
+                new RpcReply.IssuedCertificate(Optional.of(role), member, "new")))
+                .contains(new RoleOutput.Resign());
     }
 
     private static boolean asks(List<RoleOutput> outputs) {
