@@ -15,6 +15,8 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
+import swarm.cli.status.ReportedProblems;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 import swarm.runtime.NodeTimeouts;
 
@@ -127,6 +129,11 @@ final class NodeCommands {
         return node.obj("Status").str("State").equals("down");
     }
 
+    /// Whether a promoted node is down, or reports why it cannot become a manager.
+    private static boolean isBlocked(Json.Obj node) {
+        return isDown(node) || ReportedProblems.has(node, Problem.Kind.ROLE);
+    }
+
     private static long requestMs(CommandContext context) throws CommandException {
         long periodNs = context.get("/swarm").obj("Spec").obj("Dispatcher").num("HeartbeatPeriod");
         return new NodeTimeouts(Duration.ofNanos(periodNs).toMillis()).requestMs();
@@ -139,7 +146,7 @@ final class NodeCommands {
         Json.Obj node = context.get("/nodes/" + id);
         while (!node.obj("ManagerStatus").str("Reachability").equals("reachable")) {
             long waitedMs = context.environment.now().toEpochMilli() - begun;
-            if (waitedMs >= PROMOTED_MS && (isDown(node) || waitedMs >= requestMs(context))) {
+            if (waitedMs >= PROMOTED_MS && (isBlocked(node) || waitedMs >= requestMs(context))) {
                 throw CommandException.of("node " + id + " is not a manager after "
                         + waitedMs / 1_000 + " seconds: " + whyNone(node)
                         + ". It keeps trying until it is demoted.");

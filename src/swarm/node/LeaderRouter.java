@@ -3,10 +3,15 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.ApiRouter;
 import swarm.core.api.Messages;
+import swarm.core.api.NodeUpdate;
 import swarm.core.api.Route;
 import swarm.core.links.LeaderSearch;
 import swarm.core.manager.ManagerOutput;
@@ -21,6 +26,7 @@ import swarm.io.transport.RpcClient;
 import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Protocol;
+import swarm.json.Json;
 import swarm.node.exec.ContainerForwarder;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.Credentials;
@@ -32,7 +38,7 @@ import swarm.runtime.Time;
 ///
 /// Threads: any; the caller waits for the reply.
 public final class LeaderRouter implements AutoCloseable {
-    /// How often a forwarded request checks whether another leader was elected.
+    /// How often a wait checks for a new leader or role.
     private static final long POLL_MS = 50;
 
     private final Membership self;
@@ -49,9 +55,54 @@ public final class LeaderRouter implements AutoCloseable {
     public ApiResponse answer(ApiRequest request, Route.Swarm route) throws IOException {
         ProxiedRequest proxied =
                 new ProxiedRequest(Ids.random(self.host.random()), route instanceof Route.Write);
+        Optional<LocalManager> own = self.manager();
+        if (route instanceof Route.Write(NodeUpdate update) && own.isPresent()
+                && update.awaitsRole(own.get().view(), self.state().node())) {
+            ApiResponse answer = answer(request, route, proxied);
+            if (answer.status() == 200) {
+                own.get().awaitRole(proxied.id(), update);
+            }
+            return answer;
+        }
+        return answer(request, route, proxied);
+    }
+
+    private ApiResponse answer(ApiRequest request, Route.Swarm route, ProxiedRequest proxied)
+            throws IOException {
         return askLeader((part, deadline) -> part.handle(proxied.id(), route, deadline),
                 (leader, replyMs) -> forward(leader,
                         new RpcRequest.Forward(proxied.id(), request), replyMs), proxied);
+    }
+
+    /// Waits until this node's manager has stopped, if the leader has demoted or removed the node.
+    /// Returns whether it has stopped for such a reason.
+    boolean awaitDemotion() throws IOException {
+        ApiResponse record = readOwnRecord();
+        boolean demoted = record.status() == ProxiedRequest.FORBIDDEN
+                || Json.parseOrNull(record.body()).asObj().obj("Spec").str("Role").equals("worker");
+        if (demoted) {
+            Time.poll(Time.now() + self.timeouts().leaderMs(), POLL_MS,
+                    () -> self.manager().isEmpty());
+        }
+        return self.manager().isEmpty() && self.superseded().isEmpty();
+    }
+
+    /// Whether this manager is one of several that have a leader. A read proves that. Without its
+    /// answer, this waits longer than a manager needs to notice the loss of its quorum.
+    boolean hasQuorum() {
+        BooleanSupplier lost = () -> self.manager().filter(LocalManager::hasQuorum).isEmpty();
+        FutureTask<Boolean> read = new FutureTask<>(() -> readOwnRecord().status() == 200);
+        Thread.ofVirtual().name("quorum").start(read);
+        Time.poll(Time.now() + 3 * self.timeouts().electionMs(), POLL_MS, () ->
+                lost.getAsBoolean() || read.state() == Future.State.SUCCESS && read.resultNow());
+        read.cancel(true);
+        return !lost.getAsBoolean();
+    }
+
+    private ApiResponse readOwnRecord() throws IOException {
+        ApiRequest read =
+                ApiRequest.of("GET", "/nodes/" + self.state().node().text(), new TreeMap<>());
+        return answer(read, (Route.Swarm) ApiRouter.route(read));
     }
 
     /// Like [RpcClient#ask], but without a reply as soon as another leader is known.
@@ -135,6 +186,13 @@ public final class LeaderRouter implements AutoCloseable {
         RpcOutcome ask(String addr, long replyMs) throws IOException;
     }
 
+    /// Asks this node's own manager, which may have resigned since the last attempt.
+    private ManagerOutput.Reply askOwn(LocalCall local, long deadline) throws IOException {
+        Optional<LocalManager> part = self.manager();
+        return part.isPresent() ? local.ask(part.get(), deadline)
+                : new ManagerOutput.NoLeader(0, ApiResponse.error(503, Messages.WORKER));
+    }
+
     /// Returns the response to a client's request.
     ///
     /// @throws IOException if a stream was cut short after its start
@@ -147,7 +205,7 @@ public final class LeaderRouter implements AutoCloseable {
         long deadline = part.get().deadline();
         LeaderSearch search = LeaderSearch.forClient(self.timeouts(), deadline);
         LeaderRpc.run(search, attempt -> search.onReply(attempt.toOwnManager()
-                ? request.fromOwn(local.ask(part.get(), deadline))
+                ? request.fromOwn(askOwn(local, deadline))
                 : request.fromOther(remote.ask(attempt.addr(), attempt.replyMs()))));
         ApiResponse answer = request.response(search.result());
         return answer.status() != 503 ? answer : credentials.epochs().conflict().map(split ->

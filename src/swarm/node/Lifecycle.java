@@ -333,9 +333,7 @@ public final class Lifecycle implements AutoCloseable {
         String listen = AdvertiseAddress.named(wanted.listenAddr());
         NodeState moved = moved(wanted.dataPathAddr().isEmpty() ? state
                 : state.withDataPath(wanted.dataPathAddr()), wanted.advertiseAddr(), listen);
-        // Longer than a manager needs to notice that it has lost its quorum.
-        long noticeMs = 3 * old.membership().timeouts().electionMs();
-        if (!Time.poll(Time.now() + noticeMs, RETRY_MS, () -> !old.hasQuorum())) {
+        if (old.router().hasQuorum()) {
             return ApiResponse.error(503, Messages.HAS_QUORUM);
         }
         boolean started = false;
@@ -423,7 +421,7 @@ public final class Lifecycle implements AutoCloseable {
             return ApiResponse.error(503, Messages.NOT_IN_A_SWARM);
         }
         SwarmNode leaving = member.get();
-        if (!force && leaving.state().manager()) {
+        if (!force && leaving.state().manager() && !leaving.router().awaitDemotion()) {
             return ApiResponse.error(503, leaving.membership().superseded().orElseGet(() ->
                     Messages.leavingManager(leaving.managerAddresses().size(),
                             leaving.router().reachableManagers())));

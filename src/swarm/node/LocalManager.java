@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import swarm.ca.NodeSubject;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.NodeUpdate;
 import swarm.core.api.Query;
 import swarm.core.api.QuorumStatus;
 import swarm.core.api.Route;
@@ -237,6 +238,17 @@ public final class LocalManager implements AutoCloseable {
     public Optional<View> view(long index) {
         Time.poll(deadline(), POLL_MS, () -> view().index() >= index);
         return Optional.of(view()).filter(view -> view.index() >= index);
+    }
+
+    /// Waits until the committed update with this request id has given the node its role, at most
+    /// as long as for a leader.
+    void awaitRole(String requestId, NodeUpdate update) {
+        Time.poll(Time.now() + timeouts().leaderMs(), POLL_MS, () -> {
+            ManagerLoop.Status now = loop.now();
+            boolean applied = now.view().answer(requestId).isPresent();
+            return stopped() || applied && !update.isRolePending(now.view(),
+                    raftId -> now.members().isVoter(new MemberId(raftId)));
+        });
     }
 
     ManagerLoop loop() {

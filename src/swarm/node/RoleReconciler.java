@@ -48,6 +48,9 @@ import swarm.runtime.Time;
 /// Threads: one thread makes all changes in turn; the others read them from [Membership].
 final class RoleReconciler implements AutoCloseable {
     private static final String ROOT_UNSAVED = "the new root certificate cannot be saved";
+    /// How long a manager with a certificate out of date looks for a leader before it signs one
+    /// itself. It does not wait for an election, which may need its vote.
+    private static final long OUT_OF_DATE_MS = 2_000;
 
     private final Membership node;
     private final LeaderRouter router;
@@ -135,8 +138,11 @@ final class RoleReconciler implements AutoCloseable {
         put(new RoleInput.Rival());
     }
 
-    /// Returns the time for an election and a request.
+    /// Returns how long a request may take: as a rule, the time for an election and its outcome.
     private long timeoutMs() {
+        if (credentials.outOfDate() && node.manager().isPresent()) {
+            return OUT_OF_DATE_MS;
+        }
         return node.timeouts().leaderMs() + node.timeouts().requestMs();
     }
 
@@ -271,6 +277,7 @@ final class RoleReconciler implements AutoCloseable {
             throw new IOException("the managers do not know node " + node.state().node().text()
                     + "; if it was removed, run `swarm leave --force` here");
         }
+        stopManager();
         callbacks.onRemoved().run();
     }
 

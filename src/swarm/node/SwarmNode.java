@@ -28,6 +28,7 @@ import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.Origin;
 import swarm.runtime.Mailbox;
+import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// A node that is in a swarm. This class creates its parts, gives each the others that it needs,
@@ -205,11 +206,6 @@ public final class SwarmNode implements AutoCloseable {
         }
     }
 
-    /// Whether this manager has a leader and is not the only one.
-    boolean hasQuorum() {
-        return manager().filter(LocalManager::hasQuorum).isPresent();
-    }
-
     /// Waits until the node is ready: a worker when its agent has a session, a manager when it also
     /// votes and its own store has its node record. Returns false after the timeout.
     boolean awaitReady(long ms) {
@@ -251,10 +247,13 @@ public final class SwarmNode implements AutoCloseable {
         if (others.isEmpty()) {
             return;
         }
+        // A leader may be slow, but a node that has long had none does not expect one now.
+        boolean cutOff = Problem.Kind.NO_MANAGER.isIn(agent.current());
+        NodeTimeouts timeouts = cutOff ? NodeTimeouts.SHORTEST : self.timeouts();
         handOver();
         try {
             router.ask(others, new RpcRequest.Leave(state().joinedMs()), RpcReply.Result.class,
-                    self.timeouts().leaderMs());
+                    timeouts.leaderMs());
         } catch (IOException untold) {
             host.log().warn("the other managers may not know that this node leaves", untold);
         }

@@ -14,6 +14,8 @@ import swarm.json.RecordCodec;
 /// the state behind it may be. `stale` is empty if the state is current.
 public record ApiResponse(int status, String contentType, @JsonName("Body") Content content,
         String stale) {
+    /// The status of a leader that must be asked again, because an earlier change is in progress.
+    public static final int NOT_YET = 202;
     /// The header that carries `stale`.
     public static final String STALE_HEADER = "Swarm-Stale";
     /// The header that warns of a problem of the node that answers.

@@ -132,7 +132,7 @@ public final class Membership {
             refuseIf(raftMembers(latestView).allMatch(other -> other.id().equals(id)), 503,
                     Messages.LAST_MANAGER);
             return new WriteResult.Propose(worker.equals(node.get()) ? List.of()
-                    : List.of(put(worker)), ApiResponse.empty(202));
+                    : List.of(put(worker)), ApiResponse.empty(ApiResponse.NOT_YET));
         });
     }
 

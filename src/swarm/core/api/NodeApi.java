@@ -11,7 +11,6 @@ import swarm.core.model.NodeProblems;
 import swarm.core.model.Problem;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
-import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -100,39 +99,20 @@ final class NodeApi {
     static Route update(String id, ApiRequest request) throws ApiException {
         Node.Spec spec = RequestBody.read(request, Node.Spec.class);
         Version version = RequestBody.version(request, "node");
-        return Route.write((latestView, _) -> {
-            Node node = Lookup.node(latestView, id);
-            if (spec.role() == Node.Role.WORKER && node.spec().role() == Node.Role.MANAGER) {
-                checkDemotion(latestView, node);
-            }
-            GrpcCode.checkSequence(latestView.hadSpecAt(node, version));
-            return new WriteResult.Propose(new Change.Update(node.withSpec(spec)), 200);
-        });
-    }
-
-    /// Refuses to demote a manager if the swarm would lose its quorum: a majority of the remaining
-    /// managers must be reachable. Raft has more recent data and would wait for the majority; this
-    /// check gives the client an error at once.
-    private static void checkDemotion(View latestView, Node node) throws ApiException {
-        boolean last = latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
-                && other.spec().role() == Node.Role.MANAGER);
-        refuseIf(last, FAILED_PRECONDITION, "attempting to demote the last manager of the swarm");
-        List<Node> left = Membership.raftMembers(latestView)
-                .filter(other -> !other.id().equals(node.id())).toList();
-        long ready = left.stream()
-                .filter(other -> other.status().state() == Node.State.READY).count();
-        refuseIf(node.manager().isPresent() && 2 * ready <= left.size(), FAILED_PRECONDITION,
-                "can't remove member from the raft: this would result in a loss of quorum");
+        return new Route.Write(new NodeUpdate(id, spec, version));
     }
 
     static Route remove(String id, boolean force) {
         return Route.write((latestView, _) -> {
             Node node = Lookup.node(latestView, id);
-            refuseIf(node.manager().isPresent() || node.spec().role() == Node.Role.MANAGER,
+            refuseIf(node.spec().role() == Node.Role.MANAGER,
                     FAILED_PRECONDITION, "node " + node.key() + " is a cluster manager and is a "
                     + "member of the raft cluster. It must be demoted to worker before removal");
             refuseIf(!force && node.status().state() == Node.State.READY, FAILED_PRECONDITION,
                     "node " + node.key() + " is not down and can't be removed");
+            refuseIf(node.manager().isPresent(), ApiResponse.NOT_YET, "node " + node.key()
+                    + " is demoted, but still a member of the raft cluster; start the managers "
+                    + "that are unreachable, then try again");
             return new WriteResult.Propose(Change.Delete.of(node), 200);
         });
     }

@@ -3,6 +3,7 @@ package swarm.core.links;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.api.ApiResponse;
 import swarm.core.protocol.RpcReply;
 import swarm.runtime.Backoff;
 import swarm.runtime.NodeTimeouts;
@@ -12,8 +13,6 @@ import swarm.runtime.NodeTimeouts;
 /// asked in turn. The search fails at its deadline, or when every manager has failed to reply.
 /// `LeaderRpc` makes the attempts in the daemon, and the simulator makes them on its own network.
 public final class LeaderSearch {
-    /// The status of a leader that has started the request and must be asked again.
-    private static final int NOT_YET = 202;
     /// An attempt that takes longer than this shows a slow host, which needs longer for an election
     /// too. A node that joins does not know the swarm's timeouts yet.
     private static final long SLOW_MS = 7_000;
@@ -135,8 +134,9 @@ public final class LeaderSearch {
                 failure = Optional.of(new IOException("the swarm has no leader now: the manager at "
                         + asked + " knows of none"));
             }
-            case RpcReply.Result(var answer) when answer.status() == NOT_YET -> failure =
-                    Optional.of(new IOException("the manager at " + asked + " is not done yet"));
+            case RpcReply.Result(var answer) when answer.status() == ApiResponse.NOT_YET ->
+                failure = Optional.of(
+                        new IOException("the manager at " + asked + " is not done yet"));
             case RpcReply _ -> result = Optional.of(reply);
         }
     }

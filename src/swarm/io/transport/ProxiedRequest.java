@@ -16,12 +16,14 @@ import swarm.core.protocol.RpcReply;
 /// replied, the client gets the result from that manager or another one, or "outcome unknown".
 public final class ProxiedRequest {
     /// The status with which a leader refuses a node that is not a manager.
-    private static final int FORBIDDEN = 403;
+    public static final int FORBIDDEN = 403;
 
     private final String id;
     private final boolean write;
     /// Whether a write was sent to a manager that has not replied.
     private boolean doubtful;
+    /// The error if the time runs out: why the leader has last put the request off, if it has.
+    private String obstacle = Messages.NO_LEADER;
 
     public ProxiedRequest(String id, boolean write) {
         this.id = id;
@@ -36,7 +38,7 @@ public final class ProxiedRequest {
     /// Converts the reply of this node's own manager. If it has found no leader, the search ends.
     public RpcReply fromOwn(ManagerOutput.Reply reply) {
         return switch (reply) {
-            case ManagerOutput.Answer answer -> new RpcReply.Result(answer.answer());
+            case ManagerOutput.Answer answer -> result(answer.answer());
             case ManagerOutput.NoLeader none -> refusal(none.answer());
             case ManagerOutput.NotLeader notLeader -> new RpcReply.NotLeader(notLeader.addr());
             case ManagerOutput.ReadView _, ManagerOutput.RaftView _ ->
@@ -50,9 +52,17 @@ public final class ProxiedRequest {
     public RpcReply fromOther(RpcOutcome outcome) {
         doubtful |= write && outcome instanceof RpcOutcome.Unanswered;
         if (outcome instanceof RpcOutcome.Replied(RpcReply.Result result)) {
-            return result.response().status() == FORBIDDEN ? refusal(result.response()) : result;
+            return result.response().status() == FORBIDDEN ? refusal(result.response())
+                    : result(result.response());
         }
         return new RpcReply.NotLeader("");
+    }
+
+    private RpcReply result(ApiResponse answer) {
+        if (answer.status() == ApiResponse.NOT_YET) {
+            obstacle = answer.message();
+        }
+        return new RpcReply.Result(answer);
     }
 
     private RpcReply refusal(ApiResponse why) {
@@ -64,7 +74,6 @@ public final class ProxiedRequest {
         if (result.isPresent() && result.get() instanceof RpcReply.Result(ApiResponse response)) {
             return response;
         }
-        return doubtful ? WriteAnswers.outcomeUnknown("")
-                : ApiResponse.error(503, Messages.NO_LEADER);
+        return doubtful ? WriteAnswers.outcomeUnknown("") : ApiResponse.error(503, obstacle);
     }
 }

@@ -1,6 +1,7 @@
 package swarm.core.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -237,6 +238,26 @@ final class MembershipTest {
         done(joinRaft(MANAGER, HEARD, 9, ADDR));
         assertEquals(200, role(HEARD, "worker").status());
         assertEquals(Optional.of(new Node.Manager(9, ADDR)), node(HEARD).manager());
+    }
+
+    @Test void removalOfADemotedNodeIsPutOffUntilRaftHasRemovedIt() {
+        done(joinRaft(MANAGER, HEARD, 9, ADDR));
+        role(HEARD, "worker");
+        String target = "/nodes/" + HEARD + "?force=1";
+        assertEquals(ApiResponse.NOT_YET, swarm.ask("DELETE", target, "", "").status());
+        swarm.apply(new Change.Update(node(HEARD).withManager(Optional.empty())));
+        assertEquals(200, swarm.ask("DELETE", target, "", "").status());
+    }
+
+    @Test void promotionIsPendingUntilTheNodeVotesOrIsDown() {
+        role(HEARD, "manager");
+        NodeUpdate update = new NodeUpdate(HEARD.text(), node(HEARD).spec(), node(HEARD).version());
+        assertFalse(update.awaitsRole(swarm.view(), LEADER), "it has that role already");
+        done(isNotRequested(HEARD));
+        assertTrue(update.isRolePending(swarm.view(), _ -> false));
+        assertFalse(update.isRolePending(swarm.view(), raftId -> raftId == 9));
+        state(HEARD, Node.State.DOWN);
+        assertFalse(update.isRolePending(swarm.view(), _ -> false));
     }
 
     @Test void demotionThatLeavesNoMajorityOfReachableManagersIsRefused() {

@@ -59,6 +59,11 @@ class ProxiedRequestTest {
         assertEquals(Optional.empty(), search.next(now));
     }
 
+    @Test void requestThatIsPutOffToTheEndFailsWithTheLeadersReason() {
+        write.fromOther(replied(RpcReply.error(ApiResponse.NOT_YET, "why")));
+        assertEquals("why", write.response(Optional.empty()).message());
+    }
+
     @Test void allAttemptsHaveOneId() {
         write.fromOther(new RpcOutcome.Unanswered());
         assertEquals("id", write.id());
