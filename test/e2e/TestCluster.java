@@ -10,7 +10,7 @@ import swarm.json.Json;
 
 /// Several daemons on this machine that form one swarm: first the managers, then the workers. Each
 /// has its own directory, processes and address. The heartbeat is 1 s, so that tests which wait
-/// for a loss are short.
+/// for a loss are short. That also shortens needless waits, which only `withDefaults` shows.
 ///
 /// Invariants: `close` leaves no process and no file of any of them.
 public final class TestCluster implements AutoCloseable {
@@ -25,6 +25,8 @@ public final class TestCluster implements AutoCloseable {
     private final Optional<TestNetwork> net;
     /// The program that nodes begin with.
     private String jar = System.getProperty("swarm.jar");
+    /// The further fields of the request to `init`; empty for the default settings.
+    private String settings = ",\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":1000000000}}";
 
     private TestCluster(int managers, Optional<TestNetwork> net) {
         this.managers = managers;
@@ -36,10 +38,18 @@ public final class TestCluster implements AutoCloseable {
         return of(new TestCluster(managers, Optional.empty()), workers);
     }
 
-    /// Like `of`, with managers only, which run another version of the program.
+    /// Like `of`, with the default heartbeat.
+    public static TestCluster withDefaults(int managers, int workers) throws IOException {
+        TestCluster cluster = new TestCluster(managers, Optional.empty());
+        cluster.settings = "";
+        return of(cluster, workers);
+    }
+
+    /// Like `withDefaults`, with managers only, which run another version of the program.
     public static TestCluster of(int managers, String jar) throws IOException {
         TestCluster cluster = new TestCluster(managers, Optional.empty());
         cluster.jar = jar;
+        cluster.settings = "";
         return of(cluster, 0);
     }
 
@@ -88,7 +98,7 @@ public final class TestCluster implements AutoCloseable {
             for (int i = 0; i < managers + workers; i++) {
                 cluster.add();
             }
-            cluster.enter(0, "init", ",\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":1000000000}}");
+            cluster.enter(0, "init", cluster.settings);
             for (int i = 1; i < managers + workers; i++) {
                 cluster.enter(i, "join", ",\"RemoteAddrs\":[\"%s\"],\"JoinToken\":\"%s\"".formatted(
                         cluster.address(0), cluster.token(i < managers ? "manager" : "worker")));

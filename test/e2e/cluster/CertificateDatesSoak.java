@@ -19,7 +19,7 @@ class CertificateDatesSoak {
 
     @Test
     void nodesReturnAfterTheirCertificatesExpired() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, 2)) {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 2)) {
             stopWithCertificates(cluster, EXPIRED, 4);
             cluster.start(4);
             cluster.awaitStates(TreeMap::new);
@@ -35,18 +35,16 @@ class CertificateDatesSoak {
     @Test
     void majorityWithOneExpiredCertificateElectsALeaderAndKeepsARemovedManagerOut()
             throws Exception {
-        try (TestCluster cluster = TestCluster.of(4, 0)) {
+        try (TestCluster cluster = TestCluster.withDefaults(4, 0)) {
             stopWithCertificates(cluster, EXPIRED, 3);
             cluster.node(0).swarm("node", "demote", cluster.id(3)).ok();
-            Lab.await("it is removed", () ->
-                    cluster.node(0).swarm("node", "rm", "--force", cluster.id(3)).status() == 0);
+            cluster.node(0).swarm("node", "rm", "--force", cluster.id(3)).ok();
             cluster.node(2).kill();
             cluster.node(1).kill();
             stopWithCertificates(cluster, EXPIRED, 0);
             cluster.start(1);
             cluster.start(0);
-            Lab.await("two of three write", () -> cluster.node(0).swarm("node", "update",
-                    "--label-add", "back=yes", cluster.id(0)).status() == 0);
+            cluster.node(0).swarm("node", "update", "--label-add", "back=yes", cluster.id(0)).ok();
             cluster.node(0).kill();
             startAndAwaitCertificates(cluster, 3);
             cluster.start(0);

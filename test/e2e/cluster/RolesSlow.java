@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import swarm.ca.Certificate;
 import swarm.ca.NodeSubject;
@@ -42,6 +43,7 @@ import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.json.RecordCodec;
+import swarm.runtime.IoAction;
 
 /// Changes of roles while the daemons run: workers become managers and managers become workers,
 /// while their containers keep running. Nodes that are removed notice it.
@@ -51,7 +53,7 @@ class RolesSlow {
 
     @Test
     void workerBecomesAManagerAndAWorkerAgainWhileItsTasksRun() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
             TreeMap<String, Long> before = create(cluster);
             CommandResult promote = cluster.node(0).swarm("node", "promote", "node2", "node3");
             // On a busy machine the command's ten seconds may end first.
@@ -76,9 +78,42 @@ class RolesSlow {
         }
     }
 
+    /// `node update --role` stands for Docker's client, which does not wait by itself.
+    @Test
+    void eachCommandOfAScriptSeesTheEffectOfTheOneBefore() throws IOException {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
+            script(cluster, """
+                    2 node update --availability drain node3
+                    2 node update --role worker node3
+                    3 leave
+                    2 node rm node3""");
+            cluster.join(2, cluster.token("worker")).ok();
+            script(cluster, """
+                    2 node update --role manager node3
+                    3 node update --role worker node2
+                    3 node update --role manager node2
+                    2 node update --availability drain node1
+                    1 node update --role worker node1
+                    1 leave
+                    2 node rm node1
+                    3 node update --role worker node3
+                    2 node rm --force node3""");
+            assertEquals(1, cluster.list(1, "/nodes").size());
+        }
+    }
+
+    /// Runs commands, each on the node whose number begins its line.
+    private static void script(TestCluster cluster, String lines) throws IOException {
+        for (String line : lines.lines().toList()) {
+            CommandResult result =
+                    cluster.node(line.charAt(0) - '1').swarm(line.substring(2).split(" "));
+            assertEquals(0, result.status(), line + ": " + result.err() + cluster.logs());
+        }
+    }
+
     @Test
     void failedPromotionIsReportedWithItsReason() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
             HostPort port = HostPort.of(cluster.address(1), 0).orElseThrow();
             try (ServerSocket _ = new ServerSocket(port.port(), 1,
                     InetAddress.ofLiteral(port.host()))) {
@@ -94,10 +129,10 @@ class RolesSlow {
     }
 
     @Test
-    void newManagerCanLeave() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
-            cluster.node(0).swarm("node", "update", "--role", "manager", "node2").ok();
-            cluster.node(1).swarm("leave", "--force").ok();
+    void newManagerCanLeave() throws Exception {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
+            duringRoleChange(cluster, "manager",
+                    () -> cluster.node(1).swarm("leave", "--force").ok());
             cluster.awaitStates(() -> new TreeMap<>(Map.of(1, "down")));
             awaitManagers(cluster, 0, 0);
             cluster.node(0).swarm("node", "promote", "node3").ok();
@@ -110,7 +145,7 @@ class RolesSlow {
 
     @Test
     void removedNodeStopsItsTasksAndForgetsTheSwarm() throws Exception {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
             create(cluster);
             List<Long> there = pids(cluster, 0).entrySet().stream()
                     .filter(each -> each.getKey().startsWith(cluster.id(1)))
@@ -144,7 +179,7 @@ class RolesSlow {
     /// before it deleted its state.
     @Test
     void interruptedLeaveIsFinishedAtTheNextStart() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
             Lab left = cluster.node(1);
             Path before = left.state().resolveSibling("before");
             CommandResult.run("cp", "-a", left.state().toString(), before.toString()).ok();
@@ -163,7 +198,7 @@ class RolesSlow {
     /// The removed manager still has its certificate, and claims to have started a new epoch.
     @Test
     void removedManagerEndsNoEpoch() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, 0)) {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
             Dialer honest = dialer(cluster.node(2), 0);
             Dialer liar = dialer(cluster.node(2), 1);
             cluster.node(0).swarm("node", "demote", "node3").ok();
@@ -185,7 +220,7 @@ class RolesSlow {
 
     @Test
     void leaderDialsNoAddressForANodeThatMayNotBecomeAManager() throws Exception {
-        try (TestCluster cluster = TestCluster.of(1, 1);
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1);
                 ServerSocketChannel port = ServerSocketChannel.open()
                         .bind(new InetSocketAddress("127.0.0.1", 0));
                 Link link = dialer(cluster.node(1), 0).dial(cluster.address(0), Protocol.ASK,
@@ -213,6 +248,19 @@ class RolesSlow {
         Epoch output = new Epoch(now.number() + later, now.lineage(), now.by(), now.since());
         return new Dialer(new HandshakeConfig(() -> tls,
                 new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
+    }
+
+    /// Gives node2 a role, and acts as soon as that is stored.
+    static void duringRoleChange(TestCluster cluster, String role, IoAction action)
+            throws Exception {
+        Lab manager = cluster.node(0);
+        FutureTask<CommandResult> update =
+                new FutureTask<>(() -> manager.swarm("node", "update", "--role", role, "node2"));
+        Thread.ofVirtual().start(update);
+        Lab.await("the role is stored", () -> manager.swarm("node", "inspect", "--format",
+                "{{.Spec.Role}}", "node2").text().equals(role));
+        action.run();
+        update.get().ok();
     }
 
     static void refused(TestCluster cluster, String why, String... args)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class RolesSoak {
     @Test
     void leaderDemotesItselfAndTheOtherManagerLeads() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 0)) {
+        try (TestCluster cluster = TestCluster.withDefaults(2, 0)) {
             for (int round = 0; round < 2; round++) {
                 int leader = cluster.leader(0).orElseThrow();
                 int other = 1 - leader;
@@ -42,7 +42,7 @@ class RolesSoak {
 
     @Test
     void rapidRoleChangesDoNotDisturbTasks() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
             TreeMap<String, Long> before = create(cluster);
             for (int round = 0; round < 5; round++) {
                 cluster.node(0).swarm("node", "promote", "node2", "node3").ok();
@@ -59,7 +59,7 @@ class RolesSoak {
 
     @Test
     void roleSetWhileANodeWasOfflineAppliesWhenItReturns() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 1)) {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 1)) {
             cluster.node(2).kill();
             cluster.node(3).kill();
             cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down", 3, "down")));
@@ -76,16 +76,13 @@ class RolesSoak {
     }
 
     @Test
-    void roleChangeContinuesAfterAKill() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
-            cluster.unhurried();
+    void roleChangeContinuesAfterAKill() throws Exception {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
             TreeMap<String, Long> before = create(cluster);
             for (int round = 0; round < 3; round++) {
-                cluster.node(0).swarm("node", "update", "--role", "manager", "node2").ok();
-                again(cluster, 1);
+                RolesSlow.duringRoleChange(cluster, "manager", () -> again(cluster, 1));
                 awaitManagers(cluster, 0, 0, 1);
-                cluster.node(0).swarm("node", "demote", "node2").ok();
-                again(cluster, 1);
+                RolesSlow.duringRoleChange(cluster, "worker", () -> again(cluster, 1));
                 awaitWorker(cluster, 1);
                 awaitManagers(cluster, 0, 0);
             }
@@ -100,7 +97,7 @@ class RolesSoak {
 
     @Test
     void interruptedManagerJoinCanBeRepeated() throws Exception {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
             cluster.node(1).swarm("leave").ok();
             String token = cluster.token("manager");
             for (Lab.Condition killed : List.<Lab.Condition>of(

@@ -41,7 +41,7 @@ class BusyUpgradeSoak extends StackHosts {
     @Test
     void updateDrainAndWaitForDataEndAndNoOtherContainerIsReplaced() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
-        form(released, 1, "3s");
+        form(released, 1);
         createServices();
         beginOperations();
         int last = leader();
@@ -98,8 +98,6 @@ class BusyUpgradeSoak extends StackHosts {
         nodes.get(WORKER).kill();
         onEngine(running("db").getFirst(), "kill %s");
         Lab.await("db waits", () -> docker("service ps db").contains("Pending"));
-        // No further node is to be lost, and a busy host may need over 30 s to restart its daemon.
-        docker("swarm update --dispatcher-heartbeat 20s");
         docker("service update -d --update-delay " + DELAY.toSeconds() + "s " + HELD + " web");
         awaitStarting("web");
         drainCounted = System.nanoTime();

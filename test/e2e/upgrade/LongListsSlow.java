@@ -24,7 +24,7 @@ class LongListsSlow {
     }
 
     static void assertEachManagerLists(int count) throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 0)) {
+        try (TestCluster cluster = TestCluster.withDefaults(2, 0)) {
             cluster.unhurried();
             create(cluster.node(0), count);
             for (Lab manager : cluster.nodes()) {

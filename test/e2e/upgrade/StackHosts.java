@@ -60,12 +60,11 @@ abstract class StackHosts {
     }
 
     void form(String jar) throws IOException {
-        // A daemon may start slowly, and one of version 0.1 does not announce its restart.
-        form(jar, 0, "20s");
+        form(jar, 0);
     }
 
-    /// The same, with workers on further hosts, and a heartbeat period.
-    void form(String jar, int workers, String heartbeat) throws IOException {
+    /// The same, with workers on further hosts.
+    void form(String jar, int workers) throws IOException {
         net = TestNetwork.of(HOSTS + workers);
         for (int host = 0; host < HOSTS + workers; host++) {
             engines.add(TestEngine.start(net, host));
@@ -74,8 +73,7 @@ abstract class StackHosts {
             start(host);
         }
         Lab first = nodes.getFirst();
-        first.docker("swarm", "init", "--advertise-addr", net.address(0), "--dispatcher-heartbeat",
-                heartbeat).ok();
+        first.docker("swarm", "init", "--advertise-addr", net.address(0)).ok();
         for (int host = 1; host < nodes.size(); host++) {
             String role = host < HOSTS ? "manager" : "worker";
             String token = first.docker("swarm", "join-token", "-q", role).ok().text();

@@ -76,7 +76,7 @@ class StackUpgradeSlow extends StackHosts {
         int leader = leader();
         BackgroundWriters writers = new BackgroundWriters(nodes);
         try (writers) {
-            for (String period : List.of("4s", "10s")) {
+            for (String period : List.of("10s", "4s")) {
                 nodes.getFirst().swarm("update", "--dispatcher-heartbeat", period).ok();
                 writers.awaitMore();
             }

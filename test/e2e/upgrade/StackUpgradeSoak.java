@@ -26,6 +26,8 @@ class StackUpgradeSoak extends StackHosts {
 
     private void upgradeTogether(String commit) throws IOException {
         form(ReleasedJar.of(commit));
+        // A daemon may start slowly, and one of version 0.1 does not announce its restart.
+        nodes.getFirst().docker("swarm", "update", "--dispatcher-heartbeat", "20s").ok();
         deploy(1);
         List<String> containers = containers();
         for (Lab lab : nodes) {

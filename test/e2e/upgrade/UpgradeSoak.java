@@ -51,7 +51,6 @@ class UpgradeSoak {
     void swarmIsUpgradedWithoutLoss(boolean leaderFirst) throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
         try (TestCluster cluster = TestCluster.of(MANAGERS, released)) {
-            cluster.unhurried();
             cluster.createWeb(0);
             TreeMap<String, String> tasks = cluster.runningTasks(0);
             int leader = cluster.leader(0).orElseThrow();
