@@ -73,6 +73,8 @@ public final class SimRaftLinks {
             Optional<SimManager> peer =
                     opened.listener.manager().filter(other -> other.member.equals(to));
             if (peer.isEmpty() || !wanted()) {
+                opened.listener.manager().ifPresent(other -> other.raftLinks.announcedAddresses
+                        .put(manager.member, manager.host.addr()));
                 opened.close(true);
                 onFailure();
                 return;
@@ -161,9 +163,10 @@ public final class SimRaftLinks {
     }
 
     private Optional<String> addr(MemberId member) {
-        return RaftPeers.address(member, announcedAddresses, _ -> manager.host.managerAddresses
-                .stream().filter(stored -> stored.raftId() == member.number())
-                .map(ManagerAddress::addr).findFirst());
+        return RaftPeers.address(member, manager.member, manager.host.addr(), announcedAddresses,
+                id -> manager.host.managerAddresses.stream()
+                        .filter(stored -> stored.raftId() == id.number())
+                        .map(ManagerAddress::addr).findFirst());
     }
 
     void onEvent(RaftEvent event) {

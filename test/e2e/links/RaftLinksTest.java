@@ -109,6 +109,22 @@ class RaftLinksTest {
         awaitHeard(two, one, 1);
     }
 
+    /// Each member has the stored address of the next one.
+    @Test
+    void membersWithExchangedAddressesFindEachOther() throws IOException {
+        List<Member> all = List.of(one, fixture.opened(new Member(3, addresses)),
+                fixture.opened(new Member(4, addresses)));
+        for (int at = 0; at < all.size(); at++) {
+            addresses.put(all.get((at + 1) % all.size()).id, LinkFixture.addr(all.get(at).server));
+        }
+        all.forEach(member -> member.links.setMembers(
+                new Configuration(all.stream().map(each -> each.id).toList(), List.of())));
+        for (int at = 0; at < all.size(); at++) {
+            awaitHeard(all.get(at), all.get((at + 1) % all.size()), 1);
+            awaitHeard(all.get((at + 1) % all.size()), all.get(at), 1);
+        }
+    }
+
     /// The manager's own thread changes the members, so that two changes keep their order.
     @Test
     void changeOfMembersDoesNotWaitForALinkThatHangs() throws IOException {

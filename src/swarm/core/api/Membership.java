@@ -94,7 +94,11 @@ public final class Membership {
                     .equals(Optional.of(Node.Role.MANAGER));
             refuseIf(!allowed, 400, Messages.INVALID_TOKEN);
             Node before = recordOf(requester, host(addr), latestView, moment.wallClock());
-            Optional<Node> holder = latestView.nodes().stream().filter(node -> !node.id().equals(id)
+            // A member that moves displaces no other: two managers may have exchanged addresses.
+            boolean moves = before.manager().filter(m -> m.raftId() == raftMember.raftId())
+                    .isPresent();
+            Optional<Node> holder = latestView.nodes().stream().filter(node -> !moves
+                    && !node.id().equals(id)
                     && node.manager().filter(m -> m.addr().equals(addr)).isPresent()).findFirst();
             if (holder.filter(node -> node.status().state() != Node.State.DOWN).isPresent()) {
                 throw ALREADY_EXISTS.exception("address " + addr + " is in use by manager "

@@ -130,7 +130,8 @@ public final class LeaderSearch {
         replied = true;
         switch (reply) {
             case RpcReply.NotLeader(String leader) -> {
-                hint = leader;
+                // A manager that names its own address has taken it over from the leader.
+                hint = leader.equals(asked) ? "" : leader;
                 failure = Optional.of(new IOException("the swarm has no leader now: the manager at "
                         + asked + " knows of none"));
             }

@@ -18,9 +18,12 @@ public record RaftPeers(List<MemberId> open, List<MemberId> close) {
     }
 
     /// Returns the address to dial. The one that the member has announced comes first: a member
-    /// that has moved cannot change the stored one until it is reached.
-    public static Optional<String> address(MemberId member, Map<MemberId, String> announced,
-            Function<MemberId, Optional<String>> stored) {
-        return Optional.ofNullable(announced.get(member)).or(() -> stored.apply(member));
+    /// that has moved cannot change the stored one until it is reached. A member whose address
+    /// `self` has now is sought at the stored address of `self`. So managers that have exchanged
+    /// their addresses in any way dial every other host, and announce themselves there.
+    public static Optional<String> address(MemberId member, MemberId self, String ownAddr,
+            Map<MemberId, String> announced, Function<MemberId, Optional<String>> stored) {
+        return Optional.ofNullable(announced.get(member)).or(() -> stored.apply(member))
+                .flatMap(addr -> addr.equals(ownAddr) ? stored.apply(self) : Optional.of(addr));
     }
 }

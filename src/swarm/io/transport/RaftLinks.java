@@ -31,7 +31,8 @@ import swarm.runtime.Time;
 /// member and sends its messages there, so two ends never wait for each other. The first frame has
 /// the ids of sender and receiver and the cluster's id: a message for the member that had this
 /// address before must not be taken by this one (F45). The frame also has the sender's address, so
-/// that a member which has not applied the sender's record yet can answer.
+/// that a member which has not applied the sender's record yet can answer. That address counts
+/// even if the link is meant for another member, because both may have moved.
 ///
 /// The other end replies only with a byte at limited intervals, which acknowledges the messages, or
 /// with a sentence that refuses them. It refuses a second process that sends as the same member,
@@ -131,10 +132,9 @@ public final class RaftLinks implements AutoCloseable {
             return;
         }
         RaftHello raftHello = RaftHello.of(frame);
-        if (raftHello.to() != self.member().number()
-                || !raftHello.cluster().equals(self.cluster())) {
+        if (!raftHello.cluster().equals(self.cluster())) {
             throw new IOException("a raft link from " + link.remoteAddress()
-                    + " is meant for another member or cluster");
+                    + " is meant for another cluster");
         }
         MemberId from = new MemberId(raftHello.from());
         Optional<LastSender> other = Optional.ofNullable(lastSenders.get(from)).filter(lastSender ->
@@ -149,6 +149,12 @@ public final class RaftLinks implements AutoCloseable {
                     + link.remoteAddress() + " too: " + why);
         }
         announced.put(from, raftHello.addr());
+        if (raftHello.to() != self.member().number()) {
+            link.send(("another manager than the expected one answers at " + self.addr())
+                    .getBytes(StandardCharsets.UTF_8));
+            throw new IOException("a raft link from " + link.remoteAddress()
+                    + " is meant for another member");
+        }
         manager.accept(new ManagerInput.Linked(from, link.release()));
         Optional.ofNullable(links.get(from)).ifPresent(own -> own.onCalled(raftHello.boot()));
         if (takeAll(link, from, raftHello.boot())) {
@@ -221,8 +227,9 @@ public final class RaftLinks implements AutoCloseable {
     }
 
     private Link dial(MemberId peer, int timeouts) throws IOException {
-        String addr = RaftPeers.address(peer, announced, addresses).orElseThrow(() ->
-                new IOException("the address of member " + peer + " is not known"));
+        String addr = RaftPeers.address(peer, self.member(), self.addr(), announced, addresses)
+                .orElseThrow(() ->
+                        new IOException("the address of member " + peer + " is not known"));
         try {
             return dialer.get().after(timeouts).dial(addr, Protocol.RAFT, Dialer.CONNECT_MS);
         } catch (ConnectException refused) {

@@ -154,6 +154,16 @@ final class MembershipTest {
         assertEquals(Node.Role.WORKER, node(HEARD).spec().role());
     }
 
+    @Test void managerThatMovesToTheAddressOfAnotherDoesNotDemoteIt() {
+        done(joinRaft(MANAGER, HEARD, 9, ADDR));
+        done(joinRaft(MANAGER, NEW, 10, "10.78.0.99:2377"));
+        swarm.apply(new Change.Update(node(HEARD).withStatus(
+                new Node.Status(Node.State.DOWN, "heartbeat failure", "10.78.0.12"))));
+        done(joinRaft(MANAGER, NEW, 10, ADDR));
+        assertEquals(Optional.of(new Node.Manager(10, ADDR)), node(NEW).manager());
+        assertEquals(Optional.of(new Node.Manager(9, ADDR)), node(HEARD).manager());
+    }
+
     @Test void nodeThatLeftIsDownAndNoRaftMemberUntilItIsRemoved() {
         done(joinRaft(MANAGER, NEW, 9, ADDR));
         for (int asked = 0; asked < 2; asked++) {

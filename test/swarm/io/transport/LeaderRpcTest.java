@@ -55,6 +55,13 @@ class LeaderRpcTest {
     }
 
     @Test
+    void managerAtTheLeadersOldAddressIsNotAskedAgain() {
+        LeaderSearch search = LeaderSearch.among(List.of("old", "new"), Long.MAX_VALUE);
+        search.onReply(new RpcReply.NotLeader(search.next(0).orElseThrow().addr()));
+        assertEquals("new", search.next(0).orElseThrow().addr());
+    }
+
+    @Test
     void callEndsWithARefusalOrWithoutManagers() {
         RpcReply no = new RpcReply.Result(ApiResponse.error(400, "no"));
         assertThrows(HttpException.class, () -> ask(List.of("a", "b"), Map.of("a", no)));
