@@ -1,6 +1,7 @@
 package swarm.node;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +26,8 @@ import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.Origin;
+import swarm.node.membership.OwnAddress;
+import swarm.node.membership.RemoteManagers;
 import swarm.node.membership.SwarmInit;
 import swarm.node.membership.SwarmJoin;
 import swarm.node.recovery.ForceNewCluster;
@@ -88,7 +91,8 @@ public final class Lifecycle implements AutoCloseable {
             host.log().warn("cannot remove registry logins from " + StateDir.AGENT, e);
         }
         if (state.isPresent()) {
-            NodeState self = moved(state.get(), advertise, listen);
+            NodeState self = moved(advertise.isEmpty() ? exchanged(state.get()) : state.get(),
+                    advertise, listen);
             if (!self.equals(state.get())) {
                 self.write(host.files());
             }
@@ -123,8 +127,19 @@ public final class Lifecycle implements AutoCloseable {
             if (!before.equals(self)) {
                 before.write(host.files());
             }
-            throw refused;
+            throw OwnAddress.open(host, self).ofManager()
+                    .filter(_ -> refused.getCause() instanceof BindException)
+                    .map(lost -> new IOException(lost.cause(), refused)).orElse(refused);
         }
+    }
+
+    /// Returns the state of a manager at another manager's address, if its host has that one in
+    /// place of its own. The swarm dials it already, so the user has nothing to choose.
+    private NodeState exchanged(NodeState state) throws IOException {
+        Optional<String> other = !state.manager() ? Optional.empty() : OwnAddress.open(host, state)
+                .exchangedFor(RemoteManagers.open(host.files(), host.log()).recorded());
+        return other.isEmpty() ? state : state.withAddress(AdvertiseAddress.parse(other.get()),
+                state.listen().equals(state.advertised()) ? other.get() : state.listen());
     }
 
     /// Returns the state with the new addresses, if any. The advertised port follows the port that

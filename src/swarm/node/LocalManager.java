@@ -120,7 +120,8 @@ public final class LocalManager implements AutoCloseable {
         taskLogs = context.taskLogs();
         relay = context.relay();
         images = new ImageForwarder(streams, host.random());
-        rpcServer = new RpcServer(this, streams, credentials, host.random());
+        rpcServer = new RpcServer(this, streams, credentials, host.random(),
+                node::lostManagerAddress);
     }
 
     /// Starts the manager and opens its port.

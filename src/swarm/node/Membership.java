@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import swarm.core.api.Messages;
 import swarm.core.model.Problem;
+import swarm.core.raft.MemberId;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.io.wire.EpochTracker;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.membership.OwnAddress;
 import swarm.node.membership.RemoteManagers;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.RetriedWrite;
@@ -25,6 +27,7 @@ final class Membership {
     final NodeContext host;
     final Credentials credentials;
     final RemoteManagers addresses;
+    final OwnAddress ownAddress;
     /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
     final BiConsumer<Problem.Kind, String> problems;
     /// The timeouts that the last daemon has saved; empty if it has saved none.
@@ -48,6 +51,7 @@ final class Membership {
                 NodeState.root(host.files()), NodeState.epochs(host.files(), onRival),
                 host.files(), host.random());
         addresses = RemoteManagers.open(host.files(), host.log());
+        ownAddress = OwnAddress.open(host, state);
         timeoutsFile = new RetriedWrite("the swarm's heartbeat cannot be saved", host.log());
         savedTimeouts = host.files().read(StateDir.HEARTBEAT)
                 .map(bytes -> new String(bytes, StandardCharsets.US_ASCII).strip())
@@ -85,6 +89,23 @@ final class Membership {
         return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
                 Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch())))
                 .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));
+    }
+
+    /// Returns the problem of a manager whose host has lost its address.
+    Optional<Problem> lostManagerAddress() {
+        return addresses.recorded().size() > 1 ? ownAddress.ofManager()
+                : ownAddress.ofOnlyManager();
+    }
+
+    /// Whether this node is a manager that the others know at another address.
+    boolean hasMoved() {
+        return state.manager() && addresses.of(new MemberId(state.raftId()))
+                .filter(addr -> !addr.equals(state.advertised())).isPresent();
+    }
+
+    /// Returns the other managers, each once: a second link of the relay would close the first.
+    List<String> relayManagers() {
+        return otherManagers().stream().filter(addresses.recorded()::contains).toList();
     }
 
     /// Returns the addresses of the other managers.

@@ -51,7 +51,7 @@ final class NodeTraffic implements AutoCloseable {
                 problem -> node.problems.accept(Problem.Kind.NETWORKS, problem),
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
-        relay = new Relay(state.node(), node.credentials::dialer, node::otherManagers,
+        relay = new Relay(state.node(), node.credentials::dialer, node::relayManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY, problem));
         DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
                 .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET, problem)));

@@ -21,6 +21,7 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.store.Moment;
@@ -41,7 +42,7 @@ import swarm.runtime.Time;
 /// other managers forward. Requests on one link are served in turn, on the link's own thread. A
 /// manager that does not lead returns the leader's address. The leader decides by [RpcDecision].
 record RpcServer(LocalManager manager, StreamBroker streams, Credentials credentials,
-        SecureRandom random) {
+        SecureRandom random, Supplier<Optional<Problem>> lostAddress) {
     /// Timeout of the dial-back. A node that the leader cannot reach does not become a manager.
     private static final long DIAL_BACK_MS = 2_000;
 
@@ -117,6 +118,12 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
     }
 
     private RpcReply join(RpcRequest.Join join, Link link) throws MalformedException {
+        Optional<Problem> unreachable = Membership.roleOf(manager.view(), join.token())
+                .filter(Node.Role.MANAGER::equals).flatMap(_ -> lostAddress.get());
+        if (unreachable.isPresent()) {
+            return RpcReply.error(503, "cannot join as a manager while the manager at that address "
+                    + "reports: " + unreachable.get().cause());
+        }
         SigningRequest request = SigningRequest.fromPem(join.request());
         RpcDecision.Caller caller = new RpcDecision.Caller(new NodeId(request.nodeId()),
                 link.remoteAddress());

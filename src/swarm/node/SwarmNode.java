@@ -86,6 +86,9 @@ public final class SwarmNode implements AutoCloseable {
         SwarmNode node = new SwarmNode(host, state, removed);
         node.report(Problem.Kind.COPY, Origin.problem(host, state));
         node.roles.start(joins);
+        if (node.self.hasMoved()) {
+            node.roles.checkNow();
+        }
         node.agent.start();
         node.builds.start();
         return node;
@@ -109,7 +112,7 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Returns the addresses of the managers that this node knows.
     public List<String> managerAddresses() {
-        return self.addresses.addresses();
+        return self.addresses.recorded();
     }
 
     /// Returns the containers of all nodes on a network that this node is on.
@@ -143,13 +146,24 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Returns all problems of this node and of its membership, as far as they are known.
     public List<Problem> problems() {
-        return Stream.of(self.superseded().or(self.credentials.epochs()::conflict)
-                .map(Problem.Kind.SPLIT::of).stream(),
+        return Stream.of(lostAddress().stream(),
+                self.superseded().or(self.credentials.epochs()::conflict)
+                        .map(Problem.Kind.SPLIT::of).stream(),
                 agent.refusal().map(Problem.Kind.REFUSED::of).stream(),
                 self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
                 agent.current().stream().flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
+    }
+
+    /// Returns the problem of a lost address. A worker that reaches a manager has none: the other
+    /// nodes follow it to its new address.
+    private Optional<Problem> lostAddress() {
+        if (manager().isPresent()) {
+            return self.lostManagerAddress();
+        }
+        return Problem.Kind.NO_MANAGER.isIn(agent.current()) ? self.ownAddress.ofWorker()
+                : Optional.empty();
     }
 
     /// Adds the failed dials to the problem that no leader answers a worker. On a manager that
@@ -276,8 +290,8 @@ public final class SwarmNode implements AutoCloseable {
     /// Returns the managers that the agent may dial, this node's own first.
     private List<String> managers() {
         Optional<LocalManager> own = manager();
-        return Stream.concat(own.stream().map(_ -> OWN), managerAddresses().stream().filter(addr ->
-                own.filter(part -> part.advertises(addr)).isEmpty())).toList();
+        return Stream.concat(own.stream().map(_ -> OWN), self.addresses.addresses().stream()
+                .filter(addr -> own.filter(part -> part.advertises(addr)).isEmpty())).toList();
     }
 
     /// Has the agent report this node's new certificate or root certificate.

@@ -3,7 +3,6 @@ package swarm.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import swarm.ca.JoinToken;
 import swarm.ca.MalformedException;
 import swarm.core.api.ApiResponse;
@@ -40,8 +39,7 @@ record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
             return ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
         }
         String leader = findLeader();
-        self.addresses.replaceAddresses(Stream.concat(Stream.of(leader),
-                self.addresses.addresses().stream()).distinct().toList());
+        self.addresses.addReached(leader);
         Optional<Greeting> greeting = self.credentials.greet(leader, List.of());
         if (greeting.isPresent()) {
             self.credentials.epochs().follow(greeting.get().epoch());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// the page. Only addresses and tokens are replaced. Each test leaves the site for the next one.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GuideSoak {
-    private static final Path PAGE =
+    static final Path PAGE =
             Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
     private static final Path TRAEFIK = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
             System.getenv("HOME") + "/.cache"), "swarm/traefik/bin/traefik");
@@ -221,8 +221,8 @@ class GuideSoak {
     }
 
     @Order(10)
-    @Test void everyRecipeWasTried() {
-        assertEquals(List.of(), List.copyOf(UNTRIED.keySet()));
+    @Test void everyRecipeWithoutATestOfItsOwnWasTried() {
+        assertEquals(List.of(NewAddressesSoak.TITLE), List.copyOf(UNTRIED.keySet()));
     }
 
     private static DebianHost node(int number) {

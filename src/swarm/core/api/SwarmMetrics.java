@@ -28,7 +28,7 @@ public final class SwarmMetrics {
     private SwarmMetrics() { }
 
     public static void write(View view, Instant wallClock, MetricsText out) {
-        List<Problem> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>(NodeProblems.takenAddresses(view.nodes()));
         List<Counts> services = new ArrayList<>();
         Instant since = wallClock.minus(RECENT);
         view.nodes().forEach(node -> problems.addAll(NodeProblems.of(node)));

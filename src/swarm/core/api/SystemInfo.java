@@ -8,6 +8,7 @@ import swarm.Program;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.NodeProblems;
 import swarm.core.model.Problem;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -51,6 +52,7 @@ public final class SystemInfo {
         Json.Obj swarm = member(quorum.self().text(), addr, "active", true)
                 .with("Error", "").with("RemoteManagers", json(remote))
                 .with("Nodes", view.nodes().size()).with("Managers", managers.size());
+        swarm = ProblemsJson.added(swarm, NodeProblems.takenAddresses(view.nodes()));
         Optional<Cluster> cluster = view.cluster();
         if (cluster.isPresent()) {
             swarm = swarm.with("Cluster", cluster(cluster.get()).without("JoinTokens"));

@@ -1,8 +1,10 @@
 package swarm.core.model;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.runtime.NodeTimeouts;
 
@@ -30,6 +32,32 @@ public final class NodeProblems {
         return of(node.description(), node.status().state() == Node.State.UNKNOWN).stream()
                 .map(found -> found.subject().isEmpty() ? found.withSubject(hostname) : found)
                 .toList();
+    }
+
+    /// Returns a problem for each node whose containers are sought on another node's host. Daemons
+    /// on one machine all have their address. Hosts behind one NAT connect from its address, or no
+    /// node has it.
+    public static List<Problem> takenAddresses(Collection<Node> nodes) {
+        TreeMap<String, String> owners = new TreeMap<>();
+        List<Node> claimants = new ArrayList<>();
+        for (Node node : nodes) {
+            node.description().dataPath().filter(_ -> !node.down() && !node.relayed())
+                    .ifPresent(path -> {
+                        if (path.addresses().contains(node.dataAddress())) {
+                            owners.put(node.dataAddress(), node.description().hostname());
+                        } else if (path.fixed() && !path.address().equals(node.status().addr())) {
+                            claimants.add(node);
+                        }
+                    });
+        }
+        return claimants.stream().filter(node -> owners.containsKey(node.dataAddress()))
+                .map(node -> addressTaken(node, owners.get(node.dataAddress()))).toList();
+    }
+
+    private static Problem addressTaken(Node node, String owner) {
+        String name = node.description().hostname();
+        return Problem.Kind.ADDRESS_TAKEN.about(name, name + " advertises " + node.dataAddress()
+                + ", which is the address of " + owner + ", so other nodes cannot reach its tasks");
     }
 
     /// Returns the problem of a node that keeps coming back.

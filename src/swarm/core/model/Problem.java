@@ -16,6 +16,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     /// The table of all kinds, each with its remedy, in which `%1$s` is the subject. The problems
     /// that the parts of a node report are shown in this order. The names are stored and sent.
     public enum Kind {
+        /// The host no longer has the address that its node advertises.
+        ADDRESS_LOST,
         /// The swarm goes on in another epoch, or the node has met two epochs.
         SPLIT,
         /// The node's state directory was copied from another host.
@@ -37,6 +39,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The node's clock differs from those of the others.
         CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
                 + "`timedatectl set-ntp true`."),
+        /// The subject advertises the address of another node's host.
+        ADDRESS_TAKEN("Run `swarm leave` on %1$s, and join again without that address in "
+                + "--advertise-addr or --data-path-addr."),
         NODE_LEFT("Run `swarm node rm %1$s`."),
         NODE_DOWN("Start the daemon there. If the node is lost for good, run "
                 + "`swarm node rm %1$s`."),

@@ -62,6 +62,8 @@ public final class StateDir implements AutoCloseable {
     public static final String EPOCH = "epoch.json";
     /// The addresses of the managers.
     public static final String MANAGERS = "managers.json";
+    /// The advertised address, if an interface of the host has had it.
+    public static final String ADDRESS = "address";
     /// The unit of the swarm's timeouts, in ms.
     public static final String HEARTBEAT = "heartbeat";
     /// The tasks that are assigned to the node.
@@ -99,7 +101,7 @@ public final class StateDir implements AutoCloseable {
     /// release 2 wrote `led.json`, and only release 7 `joining`.
     private static final List<String> MEMBERSHIP =
             List.of(NODE, RAFT, DATA_KEY, AutoLock.FILE, CERTIFICATE, ROOT, EPOCH, MANAGERS, AGENT,
-                    ROUTES, ROUTE_CHANGES, HEARTBEAT, LEAVE_SENT, "joining", "led.json");
+                    ROUTES, ROUTE_CHANGES, HEARTBEAT, ADDRESS, LEAVE_SENT, "joining", "led.json");
     /// The directory to which `setAside` moves them.
     private static final String REMOVED = "removed";
 

@@ -1,8 +1,10 @@
 package swarm.node.membership;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.raft.MemberId;
 import swarm.io.disk.StateDir;
@@ -14,7 +16,13 @@ import swarm.runtime.RetriedWrite;
 
 /// The managers' addresses that this node last received. They are kept across restarts, so that a
 /// worker can reconnect, and managers that all restart find each other before one of them leads.
+///
+/// The list may end with the address at which a `join` has reached the leader, whose recorded
+/// address may be dead. That one stays until the recorded addresses change.
 public final class RemoteManagers {
+    /// The raft id of the address of a `join`.
+    private static final long REACHED = -1;
+
     private final StateFiles files;
     private final RetriedWrite file;
     /// The content of the file; replaced as a whole.
@@ -41,32 +49,52 @@ public final class RemoteManagers {
                 .map(ManagerAddress::addr).findFirst();
     }
 
+    /// Returns the managers as the swarm has recorded them.
     public List<ManagerAddress> managers() {
-        return managers;
+        return managers.stream().filter(manager -> manager.raftId() != REACHED).toList();
     }
 
+    public List<String> recorded() {
+        return managers().stream().map(ManagerAddress::addr).toList();
+    }
+
+    /// Returns all addresses at which a manager may answer.
     public List<String> addresses() {
         return managers.stream().map(ManagerAddress::addr).toList();
     }
 
-    /// Replaces the list. Raft ids are kept for known addresses, and are 0 for new ones.
-    public void replaceAddresses(List<String> addrs) {
-        replace(addrs.stream().map(addr -> managers.stream()
-                .filter(managerAddress -> managerAddress.addr().equals(addr)).findFirst()
-                .orElse(new ManagerAddress(0, addr))).toList());
+    /// Keeps the address at which a `join` has reached the leader.
+    public synchronized void addReached(String addr) {
+        if (!addresses().contains(addr)) {
+            set(Stream.concat(managers().stream(), Stream.of(new ManagerAddress(REACHED, addr)))
+                    .toList());
+        }
     }
 
-    /// Replaces the list. An empty list is ignored, because no manager would be left to ask. A mere
-    /// change of order is not saved: the store and the session differ in that.
+    /// Replaces the list. Raft ids are kept for known addresses, and are 0 for new ones. An address
+    /// occurs twice while two managers exchange theirs.
+    public synchronized void replaceAddresses(List<String> addrs) {
+        List<ManagerAddress> now = new ArrayList<>();
+        for (String addr : addrs) {
+            now.add(managers().stream()
+                    .filter(known -> known.addr().equals(addr) && !now.contains(known)).findFirst()
+                    .orElse(new ManagerAddress(0, addr)));
+        }
+        replace(now);
+    }
+
+    /// Replaces the list. An empty list is ignored, because no manager would be left to ask. So is
+    /// a mere change of order: the store and the session differ in that.
     public synchronized void replace(List<ManagerAddress> now) {
-        if (now.isEmpty()) {
-            return;
+        List<ManagerAddress> before = managers();
+        if (!now.isEmpty() && !(now.containsAll(before) && before.containsAll(now))) {
+            set(now);
         }
-        boolean same = now.containsAll(managers) && managers.containsAll(now);
+    }
+
+    private void set(List<ManagerAddress> now) {
         managers = List.copyOf(now);
-        if (!same) {
-            file.run(() -> files.replace(StateDir.MANAGERS, bytes(managers)));
-        }
+        file.run(() -> files.replace(StateDir.MANAGERS, bytes(managers)));
     }
 
     /// Returns the content of the file for these managers.

@@ -52,13 +52,15 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         client.checkRoot(NodeState.trust(host.files(), joined.root()));
         HostPort addr = advertised(leader.addr());
         String node = NodeState.certify(host.files(), joined.certificate(), key).node().nodeId();
-        RemoteManagers.open(host.files(), host.log()).replace(joined.managers());
+        RemoteManagers managers = RemoteManagers.open(host.files(), host.log());
+        managers.replace(joined.managers());
         NodeState state = new NodeState(new NodeId(node), joined.cluster(), askedMs, 0,
                 addr.host(), addr.port(), AdvertiseAddress.listen(wanted.listenAddr(), addr))
                 .withDataPath(wanted.dataPathAddr());
         if (joined.role() == Node.Role.MANAGER) {
             return new Joined(state, Optional.of(wanted));
         }
+        managers.addReached(leader.addr());
         state.write(host.files());
         return new Joined(state, Optional.empty());
     }

@@ -64,7 +64,7 @@ class SplitVoteTest {
                 TestServer server =
                         new TestServer(TestServer.log(voters, 1, 1), id, random.nextLong());
                 server.step(
-                        new RaftInput.SetTimeouts(NodeTimeouts.STANDARD, NodeTimeouts.STANDARD));
+                        new RaftInput.SetTimeouts(NodeTimeouts.STANDARD));
                 server.receive(voters, new Message.Heartbeat(1, 1, 0));
                 servers.put(id, server);
                 plan(delayMs(), id, new RaftInput.ConnectionRefused(TestServer.id(voters)));

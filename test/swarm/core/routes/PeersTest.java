@@ -12,8 +12,10 @@ import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.NodeProblems;
 import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
@@ -80,6 +82,22 @@ class PeersTest extends DispatcherFixture {
         register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
         register(N2, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
         assertEquals(List.of(false, false), sent().peers().stream().map(Peer::tunnel).toList());
+    }
+
+    @Test void onlyTheAddressOfAnotherHostIsReportedAsTaken() {
+        register(N1, "10.0.0.1", "10.0.0.1", false, "10.0.0.1");
+        assertEquals(List.of("n2"), taken("10.0.0.2", "10.0.0.1", "10.0.0.2"));
+        assertEquals(List.of(), taken("127.0.0.1", "10.0.0.1", "10.0.0.1"), "one machine");
+        assertEquals(List.of(), taken("10.0.0.1", "10.0.0.1", "10.9.0.2"), "n1 is its NAT");
+        register(N1, "10.0.0.1", "203.0.113.1", true, "10.0.0.1");
+        assertEquals(List.of(), taken("10.0.0.2", "203.0.113.1", "10.0.0.2"), "behind one NAT");
+    }
+
+    private List<String> taken(String source, String address, String own) {
+        register(N2, source, address, true, own);
+        settle();
+        return NodeProblems.takenAddresses(committed.nodes()).stream().map(Problem::subject)
+                .toList();
     }
 
     @Test void olderNodeOpensNoPortThatIsLimitedToSomeAddresses() throws JsonException {

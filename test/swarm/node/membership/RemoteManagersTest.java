@@ -27,4 +27,18 @@ class RemoteManagersTest {
             assertEquals(List.of("a"), RemoteManagers.open(new StateFiles(disk), log).addresses());
         }
     }
+
+    @Test void addressOfAJoinStaysUntilTheRecordedOnesChange() throws IOException {
+        StateFiles files = new StateFiles(new SimDisk(1));
+        try (EventLog log = new EventLog(System.err, _ -> { })) {
+            RemoteManagers managers = RemoteManagers.open(files, log);
+            managers.replace(List.of(new ManagerAddress(1, "dead")));
+            managers.addReached("typed");
+            managers.replaceAddresses(List.of("dead"));
+            assertEquals(List.of("dead", "typed"), RemoteManagers.open(files, log).addresses());
+            assertEquals(List.of("dead"), managers.recorded());
+            managers.replaceAddresses(List.of("new"));
+            assertEquals(List.of("new"), managers.addresses());
+        }
+    }
 }
