@@ -97,7 +97,9 @@ final class NodeCommands {
                 context.print("Node " + node.str("ID") + " is already a " + role + ".\n");
                 continue;
             }
-            context.update("/nodes/", context.node(name), "", spec -> spec.with("Role", role));
+            try (var _ = context.waitFor("node " + name + " to become a " + role)) {
+                context.update("/nodes/", context.node(name), "", spec -> spec.with("Role", role));
+            }
             context.print(up ? "Node " + name + " promoted to a manager in the swarm.\n"
                     : "Manager " + name + " demoted in the swarm.\n");
             changed.add(node.str("ID"));

@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import swarm.core.api.Messages;
+import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
 import swarm.core.raft.MemberId;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.io.wire.EpochTracker;
+import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -27,7 +29,6 @@ final class Membership {
     final NodeContext host;
     final Credentials credentials;
     final RemoteManagers addresses;
-    final OwnAddress ownAddress;
     /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
     final BiConsumer<Problem.Kind, String> problems;
     /// The timeouts that the last daemon has saved; empty if it has saved none.
@@ -36,6 +37,8 @@ final class Membership {
 
     /// The timeouts that the agent has received last. Set by its thread.
     private volatile NodeTimeouts agentTimeouts;
+    /// Follows the address in `state`.
+    volatile OwnAddress ownAddress;
     /// The content of `node.json`.
     private volatile NodeState state;
     /// Present while this node's manager runs.
@@ -128,6 +131,21 @@ final class Membership {
         NodeState next = state.withRaftId(raftId);
         next.write(host.files());
         state = next;
+    }
+
+    /// Has a worker that has lost its address advertise the one that a join would choose now. Only
+    /// a manager is dialed, so this waits for a promotion.
+    void replaceLostAddress() throws IOException {
+        if (state.manager() || !ownAddress.isLost()) {
+            return;
+        }
+        String listen = AdvertiseAddress.everywhere(state.listen());
+        HostPort now = AdvertiseAddress.chooseForJoin("", listen, addresses.addresses().getLast());
+        NodeState next = state.withAddress(now,
+                state.listen().equals(state.advertised()) ? now.text() : state.listen());
+        next.write(host.files());
+        state = next;
+        ownAddress = OwnAddress.open(host, next);
     }
 
     void setManager(Optional<LocalManager> running) {

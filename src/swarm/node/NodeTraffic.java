@@ -30,7 +30,7 @@ final class NodeTraffic implements AutoCloseable {
     final Relay relay;
     private final Optional<EngineRulesMonitor> engineRules;
     private final NodeContext host;
-    private final NodeState state;
+    private final Membership membership;
     private final RetriedWrite file;
     /// Used by the thread that writes the agent's saves.
     final RetriedWrite numbers;
@@ -39,7 +39,8 @@ final class NodeTraffic implements AutoCloseable {
 
     NodeTraffic(Membership node) {
         this.host = node.host;
-        this.state = node.state();
+        this.membership = node;
+        NodeState state = node.state();
         files = new RouteFiles(host.files());
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         numbers = new RetriedWrite("the ports of this node's tasks cannot be saved", host.log());
@@ -70,7 +71,7 @@ final class NodeTraffic implements AutoCloseable {
 
     /// Returns this node's way to the others as it is now; empty if it has none.
     Optional<DataPath> dataPath() {
-        return dataPath(host, state, overlay.usable());
+        return dataPath(host, membership.state(), overlay.usable());
     }
 
     private static Optional<DataPath> dataPath(NodeContext host, NodeState state, boolean usable) {

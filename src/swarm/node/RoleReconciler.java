@@ -179,6 +179,10 @@ final class RoleReconciler implements AutoCloseable {
 
     private void step(RoleInput input) {
         try {
+            if (input instanceof RoleInput.NodeRecord(var record)
+                    && record.role().equals(Optional.of(Node.Role.MANAGER))) {
+                node.replaceLostAddress();
+            }
             for (RoleOutput output : machine.step(Time.now(), self(), input)) {
                 perform(output);
             }

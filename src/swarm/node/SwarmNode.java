@@ -157,8 +157,11 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /// Returns the problem of a lost address. A worker that reaches a manager has none: the other
-    /// nodes follow it to its new address.
+    /// nodes follow it to its new address. A clone never had the address.
     private Optional<Problem> lostAddress() {
+        if (isClone()) {
+            return Optional.empty();
+        }
         if (manager().isPresent()) {
             return self.lostManagerAddress();
         }
@@ -294,8 +297,10 @@ public final class SwarmNode implements AutoCloseable {
                 .filter(addr -> own.filter(part -> part.advertises(addr)).isEmpty())).toList();
     }
 
-    /// Has the agent report this node's new certificate or root certificate.
+    /// Has the agent report this node's new certificate or root certificate, and the address with
+    /// which it was promoted.
     private void reportCertificate() {
+        agent.reportDataPath();
         mailbox.put(new AgentInput.CertificateChanged(self.credentials.tlsInfo()));
     }
 

@@ -14,7 +14,9 @@ class MembershipSoak {
     @Test
     void noStepDoesHarm(@TempDir Path dir) throws IOException {
         Path log = dir.resolve("log");
-        List<String> harms = MembershipPlayer.play(List.of(MembershipStep.values()), true, log);
+        // In this order a worker is promoted after it has got another address.
+        List<MembershipStep> script = List.of(MembershipStep.values()).reversed();
+        List<String> harms = MembershipPlayer.play(script, true, log);
         assertEquals(List.of(), harms, Files.readString(log));
     }
 }

@@ -235,7 +235,7 @@ class RaftLinksTest {
             return !copy.events.isEmpty();
         });
         assertEquals(List.of("this manager's state is in use by another machine, at 127.0.0.1, and "
-                + "this one has a copy of it: stop the daemon here, empty its state directory, and "
+                + "this one has a copy of it: run `swarm leave --force` here, and "
                 + "let it join as a new node"), copy.events);
         assertEquals(List.of(), one.events);
         assertEquals(false, two.inputs.contains(new RaftInput.Received(one.id,

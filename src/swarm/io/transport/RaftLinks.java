@@ -142,8 +142,8 @@ public final class RaftLinks implements AutoCloseable {
                 && Time.now() - lastSender.atMs() < timeouts().electionMs());
         if (other.isPresent()) {
             String why = "this manager's state is in use by another machine, at "
-                    + other.get().host() + ", and this one has a copy of it: stop the daemon here, "
-                    + "empty its state directory, and let it join as a new node";
+                    + other.get().host() + ", and this one has a copy of it: run "
+                    + "`swarm leave --force` here, and let it join as a new node";
             link.send(why.getBytes(StandardCharsets.UTF_8));
             throw new IOException("raft member " + from + " speaks from "
                     + link.remoteAddress() + " too: " + why);

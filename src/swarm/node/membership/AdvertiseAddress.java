@@ -125,7 +125,8 @@ public final class AdvertiseAddress {
 
     /// Returns the address to advertise for a node that joins: the one that the user named, or
     /// otherwise the one from which this machine reaches the manager.
-    static HostPort chooseForJoin(String wanted, String listen, String manager) throws IOException {
+    public static HostPort chooseForJoin(String wanted, String listen, String manager)
+            throws IOException {
         HostPort listened = listened(listen);
         if (!wanted.isEmpty() || !anyLocal(listened.host())) {
             return choose(wanted, listen);

@@ -37,7 +37,7 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
 
     /// Whether the host had the address, and no longer has it. Each request of a client asks, so
     /// the interfaces are listed only if the address cannot be bound.
-    private boolean isLost() {
+    public boolean isLost() {
         InetAddress address = InetAddress.ofLiteral(advertised.host());
         try {
             return wasOwn && !canBind(address) && !HostInterface.anyHas(address);
