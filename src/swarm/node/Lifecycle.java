@@ -195,6 +195,10 @@ public final class Lifecycle implements AutoCloseable {
         return host.hostname();
     }
 
+    public String dataPathWarning(Route.Restore wanted) {
+        return SwarmRestore.dataPathWarning(wanted, host.hostname());
+    }
+
     public Optional<SwarmNode> member() {
         return member;
     }

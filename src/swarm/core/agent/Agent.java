@@ -393,25 +393,14 @@ public final class Agent {
 
     private void onListed(List<Container> containers, List<AgentOutput> out) {
         SortedMap<String, Container> byTask = new TreeMap<>();
-        List<Container> strays = new ArrayList<>();
         for (Container container : containers) {
             String task = container.labels().getOrDefault(Container.TASK, "");
             Optional<TaskMachine> machine = machines.wake(new TaskId(task));
             if (self.owns(container) && machine.filter(own -> own.owns(container)).isPresent()) {
                 byTask.put(task, container);
             }
-            boolean stray = container.isTask() && (self.owns(container) ? machine.isEmpty()
-                    : self.creator().hasCreated(container));
-            if (stray) {
-                strays.add(container);
-            }
-            boolean mayBeAssigned = !settled && self.owns(container);
-            if (stray && !mayBeAssigned && unassigned.add(container)) {
-                out.add(new AgentOutput.Event(
-                        new AgentEvent.UnassignedContainerFound(container.name())));
-            }
         }
-        unassigned.onListed(strays);
+        unassigned.onListed(containers, self, machines.ids(), settled, out);
         machines.wakeAll().forEach(machine ->
                 machine.listed(Optional.ofNullable(byTask.get(machine.id().text()))));
     }

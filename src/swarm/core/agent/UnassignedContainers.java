@@ -2,6 +2,7 @@ package swarm.core.agent;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.engine.Container;
@@ -9,6 +10,7 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
+import swarm.core.model.TaskId;
 import swarm.runtime.Backoff;
 
 /// Removes the containers of this daemon that have no assigned task. Their tasks were removed while
@@ -56,11 +58,23 @@ final class UnassignedContainers {
         }
     }
 
-    /// Takes the containers without a task from the engine's list.
-    void onListed(List<Container> containers) {
+    /// Finds the containers without a task in the engine's list. Those of this node may still get
+    /// one, unless the `assigned` tasks are `complete`.
+    void onListed(List<Container> containers, AgentConfig self, Set<TaskId> assigned,
+            boolean complete, List<AgentOutput> out) {
         SortedMap<String, Writers.Writer> writers = new TreeMap<>();
-        containers.stream().filter(Container::alive).forEach(container ->
-                writers.put(container.id(), Writers.Writer.of(container)));
+        for (Container container : containers.stream().filter(Container::isTask).toList()) {
+            boolean former = !self.owns(container) && self.creator().hasCreated(container);
+            boolean stray = self.owns(container)
+                    && !assigned.contains(new TaskId(container.labels().get(Container.TASK)));
+            if ((former || stray) && container.alive()) {
+                writers.put(container.id(), Writers.Writer.of(container));
+            }
+            if ((former || stray && complete) && add(container)) {
+                out.add(new AgentOutput.Event(
+                        new AgentEvent.UnassignedContainerFound(container.name())));
+            }
+        }
         running = Optional.of(writers);
     }
 
@@ -104,7 +118,7 @@ final class UnassignedContainers {
         }
         removal.alive = false;
         running.ifPresent(writers -> writers.remove(id));
-        if (made instanceof EngineCall.Remove || answer instanceof EngineAnswer.Failed) {
+        if (made instanceof EngineCall.Remove) {
             removals.remove(id);
         }
     }

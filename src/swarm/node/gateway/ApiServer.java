@@ -39,7 +39,6 @@ import swarm.node.SwarmNode;
 import swarm.node.images.ImageResolver;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.NodeState;
-import swarm.node.recovery.SwarmRestore;
 import swarm.runtime.Time;
 
 /// Docker's API on the daemon's socket. Requests about the swarm are answered by the manager, all
@@ -124,7 +123,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
 
     private String warnings(Route.Restore restore, boolean verified) {
         return Stream.of(verified ? "" : restore.warning(),
-                SwarmRestore.dataPathWarning(restore, lifecycle.hostname()))
+                lifecycle.dataPathWarning(restore))
                 .filter(warning -> !warning.isEmpty()).collect(Collectors.joining("; "));
     }
 
