@@ -30,6 +30,7 @@ final class StoredTypes {
             Map.entry("raft-hello", "swarm.io.transport.RaftLinks$RaftHello"),
             Map.entry("greeting", "swarm.core.protocol.Greeting"),
             Map.entry("file-node", "swarm.node.membership.NodeState"),
+            Map.entry("file-origin", "swarm.node.membership.Origin"),
             Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),
             Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
             Map.entry("file-leftovers", "swarm.node.Leftovers$FileContent"),
