@@ -54,8 +54,7 @@ class NewAddressesSoak {
             Lab.await("the database of node" + home + " has its row", () ->
                     swarm(1, "exec db" + home + ".1 ls /data").text().equals("row"));
         }
-        Lab.await("no node has a problem", () -> !swarm(1, "status --format json").ok().out()
-                .matches("(?s).*\"Kind\":\"(?!tasks_fail).*"));
+        Lab.await("no problem is left", () -> swarm(1, "status --check").status() == 0);
     }
 
     private void startSite() throws IOException {

@@ -243,7 +243,9 @@ final class TaskRun {
     }
 
     private TaskStatus explained(Task task, TaskStatus end) {
-        if (boot.interruption().isPresent()) {
+        // A leave removes both the container and the saved task.
+        boolean nodeHasLeft = !container.ended() && boot.last().isEmpty();
+        if (boot.interruption().isPresent() || nodeHasLeft) {
             return end.withProblem(Problem.Kind.INTERRUPTED.of(end.err()));
         }
         return !container.oomKilled() ? end : end.withProblem(

@@ -1,6 +1,7 @@
 package swarm.core.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -29,6 +30,18 @@ class BootTest {
         restartDaemon();
         world.run(30_000);
         assertEquals(1, host.engine().starts(NAME));
+    }
+
+    @Test
+    void taskWhoseNodeHasLeftAndJoinedIsInterrupted() {
+        begin("run", 2_000);
+        world.killAgent(host);
+        world.wipeDisk(host);
+        host.engine().removeByHand(NAME);
+        world.startAgent(host);
+        world.run(3_000);
+        assertEquals(TaskState.FAILED, world.task("t1").state());
+        assertFalse(world.task("t1").endedByItself());
     }
 
     @Test
