@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import swarm.Program;
 
 /// Managers of the last release are upgraded one by one, and taken back half way after an update.
@@ -19,7 +20,8 @@ import swarm.Program;
 class StackUpgradeSlow extends StackHosts {
     private static final String NEW = Program.VERSION;
 
-    @Test
+    /// Its many starts of daemons take up to ten minutes beside the other tests of a slow machine.
+    @Test @Timeout(1_200)
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
         String old = "0.8.0";
