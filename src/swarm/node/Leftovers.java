@@ -108,6 +108,11 @@ final class Leftovers implements AutoCloseable {
         });
     }
 
+    /// Waits for the end of a removal that is in progress.
+    synchronized void awaitAttempt() {
+        // An attempt holds the lock.
+    }
+
     private void retry() {
         Backoff pauses = new Backoff(FIRST_MS, MAX_MS);
         while (!retries.isShutdown() && attempt().isPresent()) {

@@ -91,12 +91,14 @@ public final class Lifecycle implements AutoCloseable {
             host.log().warn("cannot remove registry logins from " + StateDir.AGENT, e);
         }
         if (state.isPresent()) {
-            NodeState self = moved(advertise.isEmpty() ? exchanged(state.get()) : state.get(),
-                    advertise, listen);
+            Origin.refresh(host, state.get());
+            boolean mayExchange = advertise.isEmpty() && !Origin.isCopy(host);
+            NodeState self =
+                    moved(mayExchange ? exchanged(state.get()) : state.get(), advertise, listen);
             if (!self.equals(state.get())) {
                 self.write(host.files());
             }
-            if (!advertise.isEmpty() || !Origin.isCopy(host)) {
+            if (!advertise.isEmpty()) {
                 Origin.claim(host);
             }
             Optional<String> shortage = new MemoryShortage(host.files()).reason();
@@ -208,9 +210,10 @@ public final class Lifecycle implements AutoCloseable {
         return suspended;
     }
 
-    /// Performs a client's request to change the membership. A leave waits for its containers
-    /// without the lock, so that the daemon can stop during a long grace period.
+    /// Performs a client's request to change the membership. It waits for the containers of a
+    /// leave without the lock, so that the daemon can stop during a long grace period.
     public ApiResponse step(Route.MembershipCommand command) {
+        leftovers.awaitAttempt();
         ApiResponse response = change(command);
         if (command instanceof Route.Leave && member.isEmpty()) {
             leftovers.remove();
@@ -362,6 +365,9 @@ public final class Lifecycle implements AutoCloseable {
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
                     host.dir().log(), host.seal(), host.files(), moved,
                     old.membership().credentials.epochs().newest());
+            if (!wanted.dataPathAddr().isEmpty()) {
+                state.withDataPath(wanted.dataPathAddr()).write(host.files());
+            }
             Origin.claim(host);
             resume(wanted.advertiseAddr(), listen);
             started = true;

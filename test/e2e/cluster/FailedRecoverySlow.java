@@ -14,6 +14,7 @@ import e2e.engine.EngineProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -177,6 +178,10 @@ class FailedRecoverySlow {
             Lab.await("the manager is back",
                     () -> manager.swarm("node", "ls").out().matches("(?s).* Ready .* Leader.*"));
             assertEquals(before, manager.swarm("node", "ls").ok().text());
+
+            manager.swarm("init", "--force-new-cluster", "--data-path-addr", "127.0.0.9").ok();
+            assertTrue(Files.readString(manager.state().resolve("node.json"))
+                    .contains("127.0.0.9"), "one that succeeds has the new data path");
         }
     }
 

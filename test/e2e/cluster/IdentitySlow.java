@@ -79,6 +79,20 @@ class IdentitySlow {
         }
     }
 
+    @Test
+    void stateThatWasCopiedBackOnItsHostStaysTheSameNode() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab worker = cluster.node(1);
+            String id = cluster.id(1);
+            worker.kill();
+            worker.shell("cd " + worker.dir() + "; mv state old; cp -a old state").ok();
+            cluster.start(1);
+            worker.swarm("leave").ok();
+            cluster.join(1, cluster.token("worker")).ok();
+            assertEquals(id, cluster.id(1));
+        }
+    }
+
     /// Without its origin, the copy is like the clone of a disk on a machine with the same UUID.
     @Test
     void refusedCopyLeavesWithoutExpellingTheOriginal() throws IOException {

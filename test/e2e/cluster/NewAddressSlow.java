@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestCluster;
 import e2e.TestNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,6 +77,20 @@ class NewAddressSlow {
         boot(0, "10.77.0.1");
         Lab.await("all three work", () ->
                 status().startsWith("3 nodes (3 managers), 0 services, no problems"));
+    }
+
+    @Test void cloneAtTheAddressOfAnotherManagerIsStillACopy() throws IOException {
+        Lab original = init(2);
+        join(1, "manager", "10.77.0.1").ok();
+        Lab clone = nodes.get(1);
+        original.kill();
+        clone.kill();
+        TempDirectory.remove(clone.state());
+        IdentitySoak.copyState(original, clone);
+        clone.start(net.on(1), "--hostname", "node1");
+        Lab.await("it says so", () -> TestCluster.info(clone).str("Error")
+                .contains("a copy of that of node1 at 10.77.0.1"));
+        clone.kill();
     }
 
     @Test void addressOfAnotherNodeIsReportedAndThatOfANatIsNot() throws IOException {
