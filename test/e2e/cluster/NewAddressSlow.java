@@ -34,8 +34,9 @@ class NewAddressSlow {
         manager.kill();
         boot(0, "10.77.0.11");
         String command = "init --force-new-cluster --advertise-addr 10.77.0.11";
-        assertTrue(status().contains("1 problem\n\n! this host has lost the address 10.77.0.1,"),
-                status());
+        String first = status();
+        assertTrue(first.matches("(?s)[^!]*! this host has lost the address 10.77.0.1,.*"), first);
+        Lab.await("the rest of the node has started", () -> status().contains(", 1 problem\n"));
         assertTrue(status().contains("`swarm " + command + "`"), status());
         assertTrue(manager.swarm("join-token", "worker").ok().err().contains(command));
         assertTrue(join(1, "manager", "10.77.0.11").err().contains(command));
@@ -100,7 +101,7 @@ class NewAddressSlow {
                 status());
         nodes.get(1).swarm("leave").ok();
         join(1, "worker", "10.77.0.1").ok();
-        assertTrue(status().contains("no problems"), status());
+        Lab.await("the problem ends", () -> status().contains("no problems"));
         nodes.get(1).swarm("leave").ok();
         nodes.get(1).swarm("init", "--advertise-addr", "203.0.113.2").ok();
         nodes.get(1).swarm("status", "--check").ok();
