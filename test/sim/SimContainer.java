@@ -109,7 +109,7 @@ public final class SimContainer {
                 Optional.of(new PortAddresses(request.address(), id))
                         .filter(_ -> !request.hostPorts().stream()
                                 .allMatch(PortConfig::onHost)),
-                SimVolumes.writable(request));
+                SimVolumes.writable(request), "");
     }
 
     /// Chooses the number of a port that was requested without one.

@@ -127,7 +127,8 @@ final class HostEnvironment implements Environment {
         }
         return failure.getMessage().endsWith("Permission denied")
                 ? ": permission denied. Run as root or as a member of the socket's group."
-                : ". Is it running? Start it with 'swarm init' or 'swarm daemon'."
+                : ". Is it running? Start it with '%1$s init' or '%1$s daemon'."
+                        .formatted(program())
                 + (env("DOCKER_HOST").startsWith("tcp://")
                 ? " For a daemon at DOCKER_HOST, set SWARM_HOST=$DOCKER_HOST." : "");
     }

@@ -15,8 +15,10 @@ import swarm.cli.command.Flag;
 import swarm.cli.command.HumanFormat;
 import swarm.cli.command.ListFormatter;
 import swarm.cli.command.Rows;
+import swarm.cli.status.ReportedProblems;
 import swarm.cli.status.SwarmState;
 import swarm.core.model.ImageReference;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// `service ps` and `node ps`: tasks with their history. The newest task of a slot comes first,
@@ -86,7 +88,8 @@ final class TaskCommands {
     private static Json.Obj row(Json.Obj task, boolean full, Instant now) {
         Json.Obj status = task.obj("Status");
         String error = status.str("Err");
-        boolean hasCommand = error.contains("`swarm ");
+        boolean hasCommand = ReportedProblems.has(task, Problem.Kind.DATA_AWAITED)
+                && status.obj("Wait").str("Name").equals("for_node");
         if (!full && !hasCommand && error.length() > ERROR_MAX) {
             error = error.substring(0, ERROR_MAX - 1) + "…";
         }

@@ -52,7 +52,7 @@ final class AgentLoop implements AutoCloseable {
     /// The last retry of the saves that have failed. Used by the agent's thread, like `slowDisk`.
     private Future<?> retry = CompletableFuture.completedFuture("");
     /// The problem of the disk that the agent was given last; empty for none.
-    private String slowDisk = "";
+    private Problem slowDisk = Problem.Kind.SLOW_DISK.of("");
     private final CountDownLatch readyToStop = new CountDownLatch(1);
 
     /// Whether the agent has a session with a manager, as of its last event.
@@ -183,11 +183,11 @@ final class AgentLoop implements AutoCloseable {
             retry = disk.submit(() -> files.forEach(RetriedWrite::retry));
         }
         SyncTimes syncs = host.dir().syncTimes();
-        String cause = NodeProblems.slowDisk(syncs.medianMs(Time.now()),
+        Problem found = NodeProblems.slowDisk(syncs.medianMs(Time.now()),
                 syncs.waitingMs(Time.now()), self.timeouts());
-        if (!cause.equals(slowDisk)) {
-            slowDisk = cause;
-            step(new AgentInput.ProblemChanged(Problem.Kind.SLOW_DISK, cause));
+        if (!found.equals(slowDisk)) {
+            slowDisk = found;
+            step(new AgentInput.ProblemChanged(found));
         }
     }
 
@@ -284,10 +284,10 @@ final class AgentLoop implements AutoCloseable {
     /// Keeps what the creation of a container with secrets or configs says about all of them.
     private void onFiles(EngineAnswer answer) {
         switch (answer) {
-            case EngineAnswer.Created _ -> self.problems.accept(Problem.Kind.FILES, "");
+            case EngineAnswer.Created _ -> self.problems.accept(Problem.Kind.FILES.of(""));
             case EngineAnswer.Failed(EngineAnswer.Cause cause, String message)
                     when cause == EngineAnswer.Cause.FILES_UNSEEN ->
-                self.problems.accept(Problem.Kind.FILES, message);
+                self.problems.accept(Problem.Kind.FILES.of(message));
             case EngineAnswer _ -> { }
         }
     }

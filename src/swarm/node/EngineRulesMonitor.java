@@ -2,7 +2,7 @@ package swarm.node;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import swarm.core.model.Problem;
 import swarm.io.engine.docker.DockerApi;
 import swarm.io.engine.docker.EngineBridge;
@@ -22,7 +22,7 @@ final class EngineRulesMonitor implements AutoCloseable {
     private static final long CONFIRM_MS = 1_000;
 
     private final DockerApi engine;
-    private final BiConsumer<Problem.Kind, String> problems;
+    private final Consumer<Problem> problems;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("engine-rules").unstarted(this::run);
     /// The engine's last answer, which is used for as long as nothing seems wrong.
@@ -32,7 +32,7 @@ final class EngineRulesMonitor implements AutoCloseable {
     private boolean checked;
     private boolean listed;
 
-    EngineRulesMonitor(DockerApi engine, BiConsumer<Problem.Kind, String> problems) {
+    EngineRulesMonitor(DockerApi engine, Consumer<Problem> problems) {
         this.engine = engine;
         this.problems = problems;
     }
@@ -64,8 +64,8 @@ final class EngineRulesMonitor implements AutoCloseable {
         Optional<Problem.Kind> found = check(false);
         while (!thread.isInterrupted()) {
             if (!found.equals(reported) && (found.isEmpty() || found.equals(last))) {
-                found.ifPresent(kind -> problems.accept(kind, cause(kind)));
-                reported.ifPresent(kind -> problems.accept(kind, ""));
+                found.ifPresent(kind -> problems.accept(kind.of(cause(kind))));
+                reported.ifPresent(kind -> problems.accept(kind.of("")));
                 reported = found;
             }
             last = found;

@@ -17,6 +17,7 @@ import swarm.core.links.LeaderSearch;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.http.HttpException;
@@ -200,7 +201,8 @@ public final class LeaderRouter implements AutoCloseable {
             throws IOException {
         Optional<LocalManager> part = self.manager();
         if (part.isEmpty() || self.superseded().isPresent()) {
-            return ApiResponse.error(503, self.superseded().orElse(Messages.WORKER));
+            String why = self.superseded().map(Problem::text).orElse(Messages.WORKER);
+            return ApiResponse.error(503, why);
         }
         long deadline = part.get().deadline();
         LeaderSearch search = LeaderSearch.forClient(self.timeouts(), deadline);
@@ -209,6 +211,6 @@ public final class LeaderRouter implements AutoCloseable {
                 : request.fromOther(remote.ask(attempt.addr(), attempt.replyMs()))));
         ApiResponse answer = request.response(search.result());
         return answer.status() != 503 ? answer : credentials.epochs().conflict().map(split ->
-                ApiResponse.error(503, answer.message() + " Also, " + split)).orElse(answer);
+                ApiResponse.error(503, answer.message() + " Also, " + split.text())).orElse(answer);
     }
 }

@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import swarm.ca.UnlockKey;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
@@ -16,6 +17,7 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
 import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
@@ -60,6 +62,9 @@ public final class Lifecycle implements AutoCloseable {
     /// Present while the node is in a swarm, but does not start. Set by the current change, read
     /// by every connection.
     private volatile Optional<Suspended> suspended = Optional.empty();
+
+    /// The number of clients' requests to change the membership that have no answer yet.
+    private final AtomicInteger commands = new AtomicInteger();
 
     /// A node that does not start now, with the reason that clients see.
     public record Suspended(NodeState self, Cause cause, String reason) {
@@ -131,7 +136,7 @@ public final class Lifecycle implements AutoCloseable {
             }
             throw OwnAddress.open(host, self).ofManager()
                     .filter(_ -> refused.getCause() instanceof BindException)
-                    .map(lost -> new IOException(lost.cause(), refused)).orElse(refused);
+                    .map(lost -> new IOException(lost.text(), refused)).orElse(refused);
         }
     }
 
@@ -213,12 +218,22 @@ public final class Lifecycle implements AutoCloseable {
     /// Performs a client's request to change the membership. It waits for the containers of a
     /// leave without the lock, so that the daemon can stop during a long grace period.
     public ApiResponse step(Route.MembershipCommand command) {
-        leftovers.awaitAttempt();
-        ApiResponse response = change(command);
-        if (command instanceof Route.Leave && member.isEmpty()) {
-            leftovers.remove();
+        commands.incrementAndGet();
+        try {
+            leftovers.awaitAttempt();
+            ApiResponse response = change(command);
+            if (command instanceof Route.Leave && member.isEmpty()) {
+                leftovers.remove();
+            }
+            return response;
+        } finally {
+            commands.decrementAndGet();
         }
-        return response;
+    }
+
+    /// Whether a command such as `join`, `restore` or `leave` is in progress.
+    public boolean isChanging() {
+        return commands.get() > 0;
     }
 
     private synchronized ApiResponse change(Route.MembershipCommand command) {
@@ -447,8 +462,8 @@ public final class Lifecycle implements AutoCloseable {
         }
         SwarmNode leaving = member.get();
         if (!force && leaving.state().manager() && !leaving.router().awaitDemotion()) {
-            return ApiResponse.error(503, leaving.membership().superseded().orElseGet(() ->
-                    Messages.leavingManager(leaving.managerAddresses().size(),
+            return ApiResponse.error(503, leaving.membership().superseded().map(Problem::text)
+                    .orElseGet(() -> Messages.leavingManager(leaving.managerAddresses().size(),
                             leaving.router().reachableManagers())));
         }
         List<String> attached = leaving.attachments();

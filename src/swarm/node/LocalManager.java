@@ -330,7 +330,7 @@ public final class LocalManager implements AutoCloseable {
     /// Performs a write; returns `Answer`, `NotLeader` or `NoLeader`. The last room of the log is
     /// kept for removals, which may free the disk, and for the tasks.
     ManagerOutput.Reply write(String requestId, WriteOperation operation, long deadline) {
-        WriteOperation allowed = loop.now().shortage().map(LocalManager::diskFull)
+        WriteOperation allowed = shortage().map(LocalManager::diskFull)
                 .map(operation::onlyIfItRemoves).orElse(operation);
         long begunNs = System.nanoTime();
         ManagerOutput.Reply reply = ask(token ->
@@ -349,6 +349,11 @@ public final class LocalManager implements AutoCloseable {
         ManagerLoop.Status now = loop.now();
         return now.stalled() ? new ManagerOutput.NoLeader(0, diskFull(now.shortage().orElse(MUTE)))
                 : loop.clients().ask(question, deadline + MUTE_MS, silent);
+    }
+
+    /// Returns why the log has no room; empty if it has.
+    Optional<String> shortage() {
+        return loop.now().shortage();
     }
 
     private static ApiResponse diskFull(String shortage) {

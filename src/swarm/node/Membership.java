@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import swarm.core.api.Messages;
 import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
@@ -30,7 +30,7 @@ final class Membership {
     final Credentials credentials;
     final RemoteManagers addresses;
     /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
-    final BiConsumer<Problem.Kind, String> problems;
+    final Consumer<Problem> problems;
     /// The timeouts that the last daemon has saved; empty if it has saved none.
     final Optional<NodeTimeouts> savedTimeouts;
     final RetriedWrite timeoutsFile;
@@ -45,7 +45,7 @@ final class Membership {
     private volatile Optional<LocalManager> manager = Optional.empty();
 
     /// Reads the state directory. `onRival` is called when a peer of another epoch is met.
-    Membership(NodeContext host, NodeState state, BiConsumer<Problem.Kind, String> problems,
+    Membership(NodeContext host, NodeState state, Consumer<Problem> problems,
             Runnable onRival) throws IOException {
         this.host = host;
         this.state = state;
@@ -88,7 +88,7 @@ final class Membership {
 
     /// Returns why this manager no longer counts: its swarm continues without it in another epoch,
     /// or its log has diverged. It keeps its log. Its agent works for the swarm that goes on.
-    Optional<String> superseded() {
+    Optional<Problem> superseded() {
         return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
                 Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch())))
                 .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));

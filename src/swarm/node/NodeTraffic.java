@@ -49,17 +49,17 @@ final class NodeTraffic implements AutoCloseable {
         engineRules = DockerEngine.of(host.engine()).filter(_ -> missing.isEmpty())
                 .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
         overlay = new Overlay(missing, mesh::awaitBound, host.log()::info,
-                problem -> node.problems.accept(Problem.Kind.NETWORKS, problem),
+                problem -> node.problems.accept(Problem.Kind.NETWORKS.of(problem)),
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
         relay = new Relay(state.node(), node.credentials::dialer, node::relayManagers,
-                problem -> node.problems.accept(Problem.Kind.RELAY, problem));
+                problem -> node.problems.accept(Problem.Kind.RELAY.of(problem)));
         DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
-                .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET, problem)));
+                .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET.of(problem))));
     }
 
     private void onPorts(Membership node, String problem) {
-        node.problems.accept(Problem.Kind.PORTS, problem);
+        node.problems.accept(Problem.Kind.PORTS.of(problem));
         overlay.onPortsBound();
     }
 

@@ -234,7 +234,7 @@ final class RoleReconciler implements AutoCloseable {
             case RoleOutput.StopManager _ -> stopManager();
             case RoleOutput.Resign _ -> resign();
             case RoleOutput.Leave _ -> leave();
-            case RoleOutput.Report(String why) -> node.problems.accept(Problem.Kind.ROLE, why);
+            case RoleOutput.Report(String why) -> node.problems.accept(Problem.Kind.ROLE.of(why));
             case RoleOutput.Log(String line) -> host.log().info(line);
         }
     }

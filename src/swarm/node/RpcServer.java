@@ -122,7 +122,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
                 .filter(Node.Role.MANAGER::equals).flatMap(_ -> lostAddress.get());
         if (unreachable.isPresent()) {
             return RpcReply.error(503, "cannot join as a manager while the manager at that address "
-                    + "reports: " + unreachable.get().cause());
+                    + "reports: " + unreachable.get().text());
         }
         SigningRequest request = SigningRequest.fromPem(join.request());
         RpcDecision.Caller caller = new RpcDecision.Caller(new NodeId(request.nodeId()),

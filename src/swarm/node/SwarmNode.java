@@ -57,8 +57,7 @@ public final class SwarmNode implements AutoCloseable {
             throws IOException {
         this.host = host;
         self = new Membership(host, state,
-                (kind, cause) -> mailbox.put(new AgentInput.ProblemChanged(kind, cause)),
-                this::onRival);
+                problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival);
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
         builds = new BuildSweeps(self, router);
@@ -141,14 +140,14 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Sets the node's problem of this kind, for the leader too. An empty cause ends it.
     public void report(Problem.Kind kind, String cause) {
-        self.problems.accept(kind, cause);
+        self.problems.accept(kind.of(cause));
     }
 
     /// Returns all problems of this node and of its membership, as far as they are known.
     public List<Problem> problems() {
         return Stream.of(lostAddress().stream(),
-                self.superseded().or(self.credentials.epochs()::conflict)
-                        .map(Problem.Kind.SPLIT::of).stream(),
+                self.superseded().or(self.credentials.epochs()::conflict).stream(),
+                manager().flatMap(LocalManager::shortage).map(Problem.Kind.DISK_FULL::of).stream(),
                 agent.refusal().map(Problem.Kind.REFUSED::of).stream(),
                 self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),

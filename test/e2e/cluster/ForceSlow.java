@@ -145,7 +145,7 @@ class ForceSlow {
         Lab.await("the manager reports the split", () ->
                 TestCluster.info(manager).str("Error").startsWith(SPLIT));
         String status = manager.swarm("status").out().replaceAll("\\s+", " ");
-        assertTrue(status.contains(SPLIT) && status.contains("`swarm leave --force`"), status);
+        assertTrue(status.contains(SPLIT) && status.contains(".jar leave --force`"), status);
     }
 
     private static String services(Lab lab) throws IOException {

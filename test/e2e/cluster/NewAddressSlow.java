@@ -37,7 +37,7 @@ class NewAddressSlow {
         String first = status();
         assertTrue(first.matches("(?s)[^!]*! this host has lost the address 10.77.0.1,.*"), first);
         Lab.await("the rest of the node has started", () -> status().contains(", 1 problem\n"));
-        assertTrue(status().contains("`swarm " + command + "`"), status());
+        assertTrue(status().contains("swarm.jar " + command + "`"), status());
         assertTrue(manager.swarm("join-token", "worker").ok().err().contains(command));
         assertTrue(join(1, "manager", "10.77.0.11").err().contains(command));
         join(1, "worker", "10.77.0.11").ok();

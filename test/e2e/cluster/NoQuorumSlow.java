@@ -71,7 +71,7 @@ class NoQuorumSlow {
             CommandResult stays = cluster.node(0).swarm("leave");
             assertNotEquals(0, stays.status());
             assertTrue(stays.err().contains("will be inaccessible"), stays.err());
-            assertTrue(stays.err().contains("`init --force-new-cluster`"), stays.err());
+            assertTrue(stays.err().contains("init --force-new-cluster`"), stays.err());
             cluster.node(0).swarm("init", "--force-new-cluster").ok();
             assertEquals(1, TestCluster.info(cluster.node(0)).num("Managers"));
         }

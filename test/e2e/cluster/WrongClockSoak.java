@@ -18,7 +18,7 @@ class WrongClockSoak {
             leader.stop();
             cluster.start(0, ClockSoak.withClock("FAKETIME=+3m"));
             Lab.await("the clock is named", () -> leader.swarm("status").out()
-                    .contains("! node1 is ready: its clock is 180 seconds ahead"));
+                    .contains("! node1: its clock is 180 seconds ahead"));
             leader.stop();
             cluster.start(0);
             Lab.await("all is well", () -> leader.swarm("status", "--check").status() == 0);

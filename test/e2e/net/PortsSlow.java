@@ -243,7 +243,7 @@ class PortsSlow {
         net.sh(2, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
         net.sh(1, "while ip rule del pref 84; do :; done; true");
         Lab.await("the status names it", () -> lab.status().contains("cannot reach the containers "
-                + "on node3: no answer from 10.77.0.3 on 4789/udp; open this port"));
+                + "on node3: no answer from 10.77.0.3 on 4789/udp"));
         Lab.await("the manager has noticed it too", () -> cluster.node(0)
                 .docker("info", "--format", "{{.Swarm.Error}}").ok().text()
                 .contains("cannot reach the containers on node3"));

@@ -31,7 +31,7 @@ class DiskSlow {
                 manager.swarm("service", "create", "-d", "--mode", "global", "x", "sleep", "1d")
                         .ok();
                 Lab.await("the disk is named", () -> manager.swarm("status").out()
-                        .contains("`swarm update --dispatcher-heartbeat 10s`"));
+                        .contains(".jar update --dispatcher-heartbeat 10s`"));
                 assertFalse(cluster.node(1).logText().contains("session invalid"), cluster.logs());
             } finally {
                 delay.destroyForcibly();

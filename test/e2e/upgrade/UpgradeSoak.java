@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UpgradeSoak {
     private static final String THIS = System.getProperty("swarm.jar");
     private static final int MANAGERS = 3;
-    private static final String WAY_OUT = "upgrade the swarm to 0.8.0 first";
+    private static final String WAY_OUT = "Upgrade the swarm to 0.8.0 first";
 
     /// The upgraded manager has no leader until the others follow it.
     @ParameterizedTest

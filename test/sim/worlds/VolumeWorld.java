@@ -125,7 +125,7 @@ public final class VolumeWorld {
     private void follow(Notice notice) {
         log("status: " + notice);
         remedies++;
-        if (notice.remedy.isEmpty()) {
+        if (notice.cause.startsWith("waiting for a choice")) {
             choose(notice);
             return;
         }
@@ -141,11 +141,11 @@ public final class VolumeWorld {
         }
     }
 
-    /// Of the commands in the cause, types the one that names the host with the database's rows.
+    /// Of the commands in the remedy, types the one that names the host with the database's rows.
     private void choose(Notice notice) {
         String node = "/nodes/" + oracle.hostWithRows(VolumeOperations.VOLUME).node.text();
         String host = operator.read(node).asObj().obj("Description").str("Hostname");
-        Violation.unless(notice.cause.contains("move " + notice.service + ".1 " + host + "`"),
+        Violation.unless(notice.remedy.contains("move " + notice.service + ".1 " + host + "`"),
                 "no command leads to the rows: " + notice);
         operator.ask("POST", "/services/" + notice.service + "/move?slot=1&node=" + host,
                 Json.obj());

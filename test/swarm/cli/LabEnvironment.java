@@ -27,6 +27,8 @@ import swarm.http.HttpClient;
 /// to 0.5 s of processor time. The environment is the real one, except for what belongs to a
 /// process: variables, standard streams and signals.
 public final class LabEnvironment implements InvocationHandler {
+    /// The variable with the path of the jar as the user has typed it.
+    public static final String JAR_NAME = "JAR_NAME";
     /// The commands that need nothing but the daemon's socket and files.
     private static final List<String> CLIENTS = List.of("ca", "config", "join-token", "leave",
             "node", "raft", "secret", "service", "status", "unlock-key", "update");
@@ -95,7 +97,8 @@ public final class LabEnvironment implements InvocationHandler {
                 case "readHidden" -> new byte[0];
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
-                case "program" -> HostEnvironment.program(System.getProperty("swarm.jar"));
+                case "program" -> HostEnvironment.program(
+                        variables.getOrDefault(JAR_NAME, System.getProperty("swarm.jar")));
                 default -> method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, args)
                         : method.invoke(host, args);
             };

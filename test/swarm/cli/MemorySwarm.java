@@ -110,7 +110,8 @@ final class MemorySwarm implements Api {
             return new ApiResponse(200, "", lines.toByteArray(), "");
         }
         ApiResponse answer = new MemoryApi(leader.view,
-                new QuorumStatus(id(""), Optional.empty(), new TreeMap<>(), "", Instant.EPOCH),
+                new QuorumStatus(id(""), Optional.empty(), new TreeMap<>(), Optional.empty(),
+                        Instant.EPOCH),
                 new Moment(leader.now, leader.wallClock(), random), changes -> {
                     leader.write(changes);
                     agents.run();

@@ -116,7 +116,7 @@ final class ReturnedHostTest {
         site.join("new", "c");
         List.of("c", "new").forEach(node -> site.createVolume(node, "rows", Map.of()));
         site.create("db", mount);
-        typeAfter("choose with");
+        typeAfter("Choose with");
         assertRunsOn("idc");
     }
 }

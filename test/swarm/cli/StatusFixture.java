@@ -72,6 +72,7 @@ abstract class StatusFixture {
     void script(String error, String query) {
         Problem.Kind kind = query.isEmpty() ? Problem.Kind.PORTS : Problem.Kind.NO_LEADER;
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
+                .with("NodeID", "n1")
                 .with("LocalNodeState", "active").with("ControlAvailable", true)
                 .with("Error", error), kind.ifAny(error).toArray(Problem[]::new))));
         world.respondWith("GET /nodes" + query, 200, new Json.Arr(nodes));

@@ -47,7 +47,7 @@ class StatusJsonTest extends StatusFixture {
         assertEquals(List.of("manager_unreachable node4", "manager_unreachable node5",
                 "ports node6", "tunnel node6", "ports node7", "tunnel node7"), problems.stream()
                 .map(problem -> problem.str("Kind") + " " + problem.str("Subject")).toList());
-        assertEquals("node7 is ready: no tunnel", problems.getLast().str("Cause"));
+        assertEquals("node7: no tunnel", problems.getLast().str("Cause"));
     }
 
     @Test

@@ -119,7 +119,7 @@ class StatusSummaryTest {
         leader.label(swarm.id("one"), "closed", "yes");
         String shown = status("status", "--check").replaceAll("\\s+", " ");
         assertTrue(shown.startsWith("0 ") && shown.contains("once.1 (and 1 more) stays on one")
-                && shown.contains("`swarm service move once.1 NODE`"), shown);
+                && shown.contains("`swarm service move once.1 two`"), shown);
 
         swarm.call("POST /services/once/move?slot=1&node=two", "");
         swarm.call("POST /services/once/move?slot=2&node=two", "");

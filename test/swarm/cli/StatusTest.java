@@ -88,18 +88,14 @@ class StatusTest extends StatusFixture {
                 new Problem("of_a_later_release", "node4", "too hot", "Cool it."));
         fail(serve("db", "Replicated", 1, 0), "pending", "needs its rows", 0);
         type(tasks, 0, Problem.Kind.DATA_AWAITED.about("node3", "needs its rows", "db.1"));
-        script("", "?stale=1");
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
-                .with("ControlAvailable", true), Problem.Kind.NO_LEADER.of("nobody leads"))));
+        script("", "");
         String shown = shown();
-        for (String expected : List.of("5 problems ! nobody leads ",
-                "node2 left the swarm, but is still listed. Run `swarm node rm node2`.",
-                "node3 is unknown: halted Start the daemon there. ",
-                "no engine; too hot Its tasks are replaced", "`docker info`. Cool it.",
+        for (String expected : List.of("5 problems ! node4 is disconnected: no engine Its tasks",
+                "node2 left the swarm, but is still listed.", "run `swarm node rm node2`.",
+                "node3 is unknown: halted Start the daemon there. ", "too hot Cool it.",
                 "db.1: needs its rows. Make node3 available.")) {
             assertTrue(shown.contains(expected), shown);
         }
-        assertFalse(world.events.contains("GET /nodes"));
     }
 
     @Test
@@ -175,6 +171,28 @@ class StatusTest extends StatusFixture {
         return ScriptedEnvironment.text(world.out).replaceAll("\\s+", " ");
     }
 
+    private void failTunnels(int from, int... to) {
+        type(nodes, from - 1, IntStream.of(to).mapToObj(peer -> Problem.Kind.TUNNEL
+                .about("node" + peer, "cannot reach node" + peer)).toArray(Problem[]::new));
+        script("", "");
+    }
+
+    @Test
+    void failingTunnelsAreOneProblemUnlessALostNodeExplainsThem() {
+        have(3, 0);
+        failTunnels(2, 1, 3);
+        assertTrue(shown().contains("1 problem ! node2 cannot reach node1 N"), this::shown);
+        failTunnels(1, 2);
+        failTunnels(3, 2);
+        assertTrue(shown().contains("1 problem ! node1, node3 cannot reach node2 N"), this::shown);
+        failTunnels(3, 1, 2);
+        assertTrue(shown().contains("Tunnels between node1, node3 fail too."), this::shown);
+        failTunnels(3, 2);
+        lose(2, "ready", "");
+        failTunnels(2, 1, 3);
+        assertTrue(shown().contains("1 problem ! 1 of 3 managers is unreachable"), this::shown);
+    }
+
     @Test
     void onlyReadyNodesAreProposedAsManagers() {
         have(1, 3);
@@ -189,8 +207,7 @@ class StatusTest extends StatusFixture {
     @Test
     void problemOfThisNodeCountsOnceAndHidesNoOther() {
         have(3, 0);
-        nodes.set(0, nodes.getFirst().asObj().with("Status",
-                Json.obj().with("State", "ready").with("Message", "port 80 is in use")));
+        type(nodes, 0, Problem.Kind.PORTS.about("node1", "port 80 is in use"));
         script("port 80 is in use", "?stale=1");
         script("port 80 is in use", "");
         assertTrue(shown().contains(", 1 problem "), this::shown);
@@ -210,7 +227,7 @@ class StatusTest extends StatusFixture {
                 .with("ControlAvailable", true), Problem.Kind.PORTS.of("port 80 is in use"),
                 Problem.Kind.EVEN_MANAGERS.of("2 managers. Use an odd number."))));
         world.respondWith("GET /nodes", 503, Json.obj().with("message", "no leader"));
-        assertTrue(shown().contains(", 2 problems ! port 80 is in use ! no leader "), this::shown);
+        assertTrue(shown().contains(", 2 problems ! no leader ! port 80 is in use "), this::shown);
     }
 
     @Test
@@ -268,12 +285,10 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
-    void onlyManagersShowTheStatus() {
-        Json.Obj worker = Json.obj().with("LocalNodeState", "active").with("RemoteManagers",
-                new Json.Arr(List.of(Json.obj().with("Addr", "10.0.0.1:2377"))));
-        assertRefused(worker, "run `swarm status` on a manager, which is at 10.0.0.1:2377");
-        assertRefused(worker.with("LocalNodeState", "error").with("Error", "another node has this "
-                + "node's key"), "cannot show the status: another node has this node's key");
+    void nodeThatTakesNoPartSaysWhy() {
+        assertRefused(Json.obj().with("LocalNodeState", "error").with("Error", "too little memory"),
+                "cannot show the status: too little memory");
+        assertRefused(Json.obj().with("LocalNodeState", "pending"), "wait for that command");
         assertRefused(Json.obj().with("LocalNodeState", "locked"), "run `swarm unlock`");
         assertRefused(Json.obj().with("LocalNodeState", "inactive"), "run `swarm init`");
     }
@@ -295,11 +310,12 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
-    void checkListsMoreProblemsThanFitOnAScreen() {
+    void allProblemsAreListedEvenIfTheyFillTheScreen() {
         have(3, 0);
         IntStream.range(0, 30).forEach(at -> serve("s" + at, "Replicated", 1));
         script("", "");
-        assertEquals(1, world.run("status", "--check"));
+        world.isTerminal = true;
+        assertEquals(0, world.run("status"));
         assertEquals(30, world.out.toString().lines().filter(line -> line.startsWith("!")).count());
     }
 
@@ -325,17 +341,24 @@ class StatusTest extends StatusFixture {
 
     @Test
     void workerIsCheckedByItsOwnProblems() {
-        Json.Obj worker = Json.obj().with("NodeID", "w").with("LocalNodeState", "active");
-        world.respondWith("GET /info", 200, Json.obj().with("Swarm", worker),
-                Json.obj().with("Swarm", typed(worker, Problem.Kind.PORTS.of("no port"))));
+        Json.Obj worker = Json.obj().with("NodeID", "w").with("LocalNodeState", "active")
+                .with("NodeAddr", "10.0.0.2").with("RemoteManagers",
+                        new Json.Arr(List.of(Json.obj().with("Addr", "10.0.0.1:2377"))));
+        Json.Obj info = Json.obj().with("Name", "node2");
+        world.respondWith("GET /info", 200, info.with("Swarm", worker), info.with("Swarm",
+                typed(worker, Problem.Kind.PORTS.of("no port").withRemedy(""))));
         assertEquals(0, world.run("status", "--check"));
         assertEquals(1, world.run("status", "--check"));
         assertEquals(0, world.run("status", "--format", "json"));
         assertEquals("""
                 This worker has no problems
+
+                It is node2, at 10.0.0.2. Its managers show the whole swarm: 10.0.0.1:2377
                 This worker has 1 problem
 
                 ! no port
+
+                It is node2, at 10.0.0.2. Its managers show the whole swarm: 10.0.0.1:2377
                 {"NodeID":"w","Manager":false,"Problems":[{"Kind":"ports","Cause":"no port",\
                 "Remedy":""}],"Nodes":[],"Services":[]}
                 """, world.out.toString());
@@ -350,7 +373,7 @@ class StatusTest extends StatusFixture {
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
                 .with("ControlAvailable", true), Problem.Kind.CERTIFICATE.about("node3", "three"),
                 Problem.Kind.CERTIFICATE.about("node4", "four"))));
-        assertTrue(shown().contains("3 problems ! three Compare the clocks"), this::shown);
+        assertTrue(shown().contains("2 problems ! three Compare the clocks"), this::shown);
         assertFalse(shown().contains("Start the daemon"), this::shown);
     }
 

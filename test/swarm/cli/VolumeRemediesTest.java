@@ -41,11 +41,11 @@ final class VolumeRemediesTest {
         VolumeSite site = new VolumeSite(true);
         List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
         site.create("db", WRITE);
-        String choice = "waiting for a choice: volume rows is on a, c; choose with "
-                + "`swarm service move db.1 a` or `swarm service move db.1 c`; if the data does "
+        String choice = "waiting for a choice: volume rows is on a, c. Choose with "
+                + "`swarm service move db.1 a` or `swarm service move db.1 c`. If the data does "
                 + "not matter, run `swarm service update --label-add swarm.data=none db`";
         assertTrue(site.type("service ps db").contains(choice));
-        assertEquals(List.of("db.1: " + choice + ". "), site.problems());
+        assertEquals(List.of("db.1: " + choice + "."), site.problems());
         site.type("service move db.1 " + host);
         assertEquals(host, site.hosts("db"));
         assertEquals(List.of(), site.problems());
@@ -89,7 +89,7 @@ final class VolumeRemediesTest {
         if (stops) {
             site.compose("c", "rows", false);
         } else {
-            site.follow("stop that one");
+            site.follow("Stop that one");
         }
         assertEquals("c", site.hosts("db"));
     }
@@ -97,7 +97,7 @@ final class VolumeRemediesTest {
     @Test void pinnedReplicaSharesACopyOnlyAfterAMove() {
         VolumeSite site = new VolumeSite(true);
         site.create("db", "--replicas 4 " + WRITE);
-        site.follow("add a node");
+        site.follow("Add a node");
         assertEquals("abca", site.hosts("db"));
     }
 
@@ -141,7 +141,7 @@ final class VolumeRemediesTest {
             site.pass(200);
             assertEquals("", site.hosts("app"));
             site.follow("To ");
-            assertEquals(mount.equals(WRITE) ? "b" : "a", site.hosts("app"));
+            assertEquals("a", site.hosts("app"));
         }
     }
 
@@ -160,7 +160,7 @@ final class VolumeRemediesTest {
         VolumeSite site = withDatabase(true);
         site.type("node update --availability drain c");
         site.follow("To move now");
-        assertEquals("b", site.hosts("db1"));
+        assertEquals("a", site.hosts("db1"));
     }
 
     @Test void slotThatHasLeftItsDataReturnsOrStays() {

@@ -91,7 +91,7 @@ final class VolumeSite {
         String problem = problems().getFirst();
         String sentence = problem.substring(problem.indexOf(words)).split("\\. ")[0];
         Pattern.compile("`swarm ([^`]+)`").matcher(sentence).results()
-                .forEach(command -> type(command.group(1).replace("NODE", "b")));
+                .forEach(command -> type(command.group(1)));
         assertEquals(List.of(), problems());
     }
 

@@ -180,6 +180,13 @@ class WaitsTest {
         assertShows("status --format json", cause, "data_in_use");
     }
 
+    @Test void pinnedReplicaWhoseNodeLacksALabelSaysSo() {
+        run("node update --label-add disk=fast a");
+        start(VOLUME + " --label swarm.data=pinned --constraint node.labels.disk==fast");
+        run("node update --label-add disk=slow a");
+        assertShows("status", "Make a meet the constraints");
+    }
+
     @Test void removedHomeIsNotToBeMadeAvailable() {
         start(VOLUME + " --label swarm.data=pinned");
         swarm.join("b");

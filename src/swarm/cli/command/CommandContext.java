@@ -66,10 +66,15 @@ public final class CommandContext {
         return Json.parseOrNull(checked(environment.upload(version + path, body)).bytes());
     }
 
+    /// Keeps the marks of replies from being printed, for a command that says the same itself.
+    public void omitMarks() {
+        marked = true;
+    }
+
     private Environment.Answer checked(Environment.Answer answer) throws CommandException {
         if (!marked && !answer.mark().isEmpty()) {
             marked = true;
-            environment.printError(answer.mark() + "\n");
+            environment.printError(Text.withProgram(answer.mark(), environment.program()) + "\n");
         }
         if (answer.status() < 200 || answer.status() > 299) {
             byte[] bytes = answer.bytes();

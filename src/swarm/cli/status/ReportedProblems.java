@@ -21,8 +21,12 @@ public final class ReportedProblems {
 
     static List<Problem> ofNode(Json.Obj node) {
         Json.Obj status = node.obj("Status");
-        return status.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(status.str("Message"))
-                : typed(status);
+        if (!status.arr(PROBLEMS).isEmpty()) {
+            return typed(status);
+        }
+        boolean isUnheard = status.str("Message").isEmpty() && !status.str("State").equals("ready");
+        return isUnheard ? List.of(Problem.Kind.NODE_DOWN.of("it has not reported yet"))
+                : Problem.Kind.OTHER.ifAny(status.str("Message"));
     }
 
     /// Returns whether the error of a task is of this kind.

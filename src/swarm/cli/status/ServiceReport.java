@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
@@ -20,11 +20,11 @@ import swarm.core.replies.ServiceSummary.Waiting;
 import swarm.core.replies.TaskError;
 
 /// Words the problems of one service. Its missing replicas are reported once, with their waits, or
-/// else with the latest failure. `hostnames` has the nodes' names by id.
-record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Instant now) {
+/// else with the latest failure. `hostnames` gives the nodes' names by id.
+record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, Instant now) {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
-    private static final int REASON_MAX = 200;
+    private static final int REASON_MAX = 300;
     private static final Comparator<TaskError> BY_TIME =
             Comparator.comparing(task -> task.status().timestamp());
 
@@ -53,8 +53,7 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
             Problem first = alike.getFirst().problem().orElseThrow();
             String slots = service.name() + "." + alike.getFirst().slot()
                     + (alike.size() > 1 ? " and " + (alike.size() - 1) + " more" : "");
-            problems.add(new Problem(first.kind(), first.subject(),
-                    slots + link + first.cause() + ".", first.remedy()));
+            problems.add(first.withCause(slots + link + first.cause() + "."));
         }
         return problems;
     }
@@ -69,12 +68,17 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
         Optional<UpdateStatus> paused = service.updateStatus().filter(UpdateStatus::isPaused);
         if (paused.isPresent()) {
             List<String> all = Stream.concat(reason.stream(), causes.stream()).distinct().toList();
-            return Optional.of(Kind.UPDATE_PAUSED.about("", name + ": " + paused.get().message()
-                    + ". " + running + String.join("; ", all), name));
+            Problem problem = Kind.UPDATE_PAUSED.about("", name + ": " + paused.get().message()
+                    + ". " + running + String.join("; ", all), name);
+            boolean canRollBack = paused.get().state() == UpdateStatus.State.PAUSED;
+            return Optional.of(canRollBack ? problem : problem.withRemedy(remedy(last)));
         }
         if (!causes.isEmpty()) {
             return Optional.of(Kind.TASKS_FAIL.of(name + ": " + running + String.join("; ", causes))
                     .withRemedy(remedyForWaits()));
+        }
+        if (!lacksTasks() && last.filter(task -> task.has(Kind.ROLLED_BACK)).isPresent()) {
+            return reason.map(why -> Kind.ROLLED_BACK.of(name + " was rolled back, after " + why));
         }
         if (last.isPresent() || lacksTasks() && !waitsForData) {
             return Optional.of(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
@@ -111,14 +115,16 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
                 || task.status().timestamp().isAfter(now.minus(RECENT));
     }
 
-    /// Returns why replicas are missing. The scheduler's error says more than the wait for a node.
+    /// Returns why replicas are missing. The scheduler's error, or an exit with 0, says all.
     private List<String> causes() {
         List<String> causes = new ArrayList<>();
         for (Waiting wait : service.waits()) {
             wait.failure().map(this::reason).ifPresent(causes::add);
-            if (wait.failure().isEmpty() || !wait.is(Wait.FOR_NODE)) {
+            boolean isExplained = wait.failure()
+                    .filter(task -> wait.is(Wait.FOR_NODE) || hasCompleted(task)).isPresent();
+            if (!isExplained) {
                 String place = wait.slot() > 0 ? "." + wait.slot()
-                        : " on " + hostnames.getOrDefault(wait.nodeId(), "a node");
+                        : " on " + hostnames.apply(wait.nodeId());
                 String more = wait.count() > 1 ? " (and " + (wait.count() - 1) + " more)" : "";
                 causes.add(service.name() + place + more + " " + wait.message());
             }
@@ -127,14 +133,17 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
     }
 
     private String reason(TaskError task) {
-        String node = hostnames.getOrDefault(task.nodeId(), task.nodeId());
+        String node = hostnames.apply(task.nodeId());
         String subject = (task.slot() > 0 ? service.name() + "." + task.slot() : "A task")
                 + (node.isEmpty() ? "" : " on " + node);
         if (wasInterrupted(task)) {
             return subject + " ended when its host or engine stopped";
         }
+        if (hasCompleted(task)) {
+            return subject + " exits with 0, and is started again each time";
+        }
         TaskState state = task.status().state();
-        String error = task.status().err();
+        String error = task.problem().map(Problem::cause).orElse(task.status().err());
         return subject + (state == TaskState.FAILED ? " " : " is ")
                 + state.name().toLowerCase(Locale.ROOT) + ": "
                 + (error.length() > REASON_MAX ? error.substring(0, REASON_MAX) + "…" : error)
@@ -152,8 +161,14 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
     }
 
     private String remedy(Optional<TaskError> failed) {
-        if (failed.isPresent() && failed.get().has(Kind.OUT_OF_MEMORY)) {
-            return failed.get().problem().orElseThrow().remedy();
+        String own = failed.flatMap(TaskError::problem).map(Problem::remedy).orElse("");
+        if (!own.isEmpty()) {
+            return own;
+        }
+        if (failed.filter(ServiceReport::hasCompleted).isPresent()) {
+            return "The program of a service must stay in the foreground. If it is to run only "
+                    + "once, run `swarm service update --detach --restart-condition on-failure "
+                    + "--update-failure-action continue " + service.name() + "`.";
         }
         String command = failed.map(ServiceReport::command).orElse("ps");
         return "Run `swarm service " + command + " " + service.name() + "`.";
@@ -166,6 +181,10 @@ record ServiceReport(ServiceSummary service, Map<String, String> hostnames, Inst
             return "inspect --pretty";
         }
         return task.exitedWithError() && !wasInterrupted(task) ? "logs --tail 20" : "ps --no-trunc";
+    }
+
+    private static boolean hasCompleted(TaskError task) {
+        return task.status().state() == TaskState.COMPLETE;
     }
 
     /// Returns whether the host has ended the task, so that its exit code means nothing.

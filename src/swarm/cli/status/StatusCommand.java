@@ -23,16 +23,12 @@ import swarm.json.Json;
 /// takes, so that a large swarm is not kept busy.
 public final class StatusCommand {
     public static final List<Flag> FLAGS = List.of(
-            flag("check", SWITCH, "Exit with 1 if there is a problem; works on workers too"),
-            flag("format", STRING, "\"json\" prints all of it on one line; works on workers too"),
+            flag("check", SWITCH, "Exit with 1 if there is a problem"),
+            flag("format", STRING, "\"json\" prints all of it on one line"),
             flag('w', "watch", SWITCH, "Show it again after each change"));
     private static final long POLL_MS = 1_000;
     /// The pause is at least this many times as long as the poll.
     private static final long PAUSES_PER_POLL = 5;
-    /// The number of lines if there is no terminal, or if it does not tell its height.
-    private static final int ROWS = 40;
-    /// The same for a check, whose output goes to a log: one problem must not hide another.
-    private static final int CHECK_ROWS = 1_000;
     private static final int SERVER_ERROR = 500;
     /// Move the cursor to the top left corner, and clear everything after it.
     private static final String CLEAR = "\u001b[H\u001b[J";
@@ -42,7 +38,9 @@ public final class StatusCommand {
 
     public static void run(CommandContext context) throws CommandException {
         Environment environment = context.environment;
-        int rows = environment.terminal() && environment.rows() > 0 ? environment.rows() : ROWS;
+        int height = environment.terminal() ? environment.rows() : 0;
+        int rows = height > 0 ? height : Integer.MAX_VALUE;
+        context.omitMarks();
         Args args = context.args;
         if (args.has("format") && !args.text("format").equals("json")) {
             throw args.command.usageError("status has no format \"" + args.text("format")
@@ -56,9 +54,9 @@ public final class StatusCommand {
             watch(context, text(args, state, rows), rows);
             return;
         }
-        context.print(text(args, state, args.isSet("check") ? CHECK_ROWS : rows));
+        context.print(text(args, state, rows));
         if (args.isSet("check")
-                && !StatusProblems.separately(state).stream().allMatch(Problem::advice)) {
+                && !new StatusProblems(state).find(false).stream().allMatch(Problem::advice)) {
             throw CommandException.silent(1);
         }
     }
@@ -98,12 +96,13 @@ public final class StatusCommand {
         Json.Obj info = context.get("/info");
         Json.Obj swarm = info.obj("Swarm");
         if (!swarm.bool("ControlAvailable")) {
-            if (swarm.str("LocalNodeState").equals("active")
-                    && (context.args.isSet("check") || context.args.has("format"))) {
-                return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
-                        context.environment.now());
+            String program = context.environment.program();
+            if (swarm.str("NodeID").isEmpty()) {
+                throw CommandException.of(
+                        "cannot show the status: " + Text.withProgram(whyNot(swarm), program));
             }
-            throw CommandException.of("cannot show the status: " + whyNot(swarm));
+            return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
+                    context.environment.now(), program);
         }
         try {
             return lists(context, info, ReportedProblems.ofInfo(info));
@@ -117,10 +116,9 @@ public final class StatusCommand {
     }
 
     /// Returns the problems with the refusal of a read as the reason why no leader answers, unless
-    /// they have such a reason. Those that the refusal repeats are left out.
+    /// they have such a reason.
     private static List<Problem> withRefusal(List<Problem> problems, String refusal) {
-        return Problem.Kind.NO_LEADER.isIn(problems) ? problems : Stream.concat(
-                problems.stream().filter(problem -> !refusal.contains(problem.cause())),
+        return Problem.Kind.NO_LEADER.isIn(problems) ? problems : Stream.concat(problems.stream(),
                 Stream.of(Problem.Kind.NO_LEADER.of(refusal))).toList();
     }
 
@@ -130,10 +128,8 @@ public final class StatusCommand {
             case "inactive" -> "this node is not in a swarm; run `swarm init` to start one, or "
                     + "`swarm join` to join one";
             case "locked" -> "this manager is locked; run `swarm unlock`";
-            default -> !swarm.str("Error").isEmpty() ? swarm.str("Error")
-                    : "this node is a worker; run `swarm status` on a manager, which is at "
-                    + swarm.arr("RemoteManagers").stream().findFirst()
-                            .map(manager -> manager.asObj().str("Addr")).orElse("another address");
+            case "pending" -> "this node is entering or leaving a swarm; wait for that command";
+            default -> swarm.str("Error");
         };
     }
 
@@ -143,6 +139,7 @@ public final class StatusCommand {
         List<Json.Obj> nodes = context.list("/nodes" + (stale ? "?stale=1" : ""));
         List<ServiceSummary> items =
                 context.list(ServiceSummary.class, "/tasks?summary=1" + (stale ? "&stale=1" : ""));
-        return new SwarmState(info, problems, nodes, items, context.environment.now());
+        return new SwarmState(info, problems, nodes, items, context.environment.now(),
+                context.environment.program());
     }
 }

@@ -18,7 +18,7 @@ final class StatusJson {
         Map<String, Long> running = state.runningByNode();
         return Json.obj().with("NodeID", state.info().obj("Swarm").str("NodeID"))
                 .with("Manager", state.isManager())
-                .with("Problems", list(StatusProblems.separately(state), StatusJson::problem))
+                .with("Problems", list(new StatusProblems(state).find(false), StatusJson::problem))
                 .with("Nodes", list(state.nodes(), node ->
                         node(node, running.getOrDefault(node.str("ID"), 0L))))
                 .with("Services", list(state.services(), StatusJson::service));

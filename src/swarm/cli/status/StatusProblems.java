@@ -1,198 +1,205 @@
 package swarm.cli.status;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import swarm.cli.command.Text;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
-import swarm.core.replies.ServiceSummary;
 import swarm.json.Json;
 
-/// Finds what is wrong in a swarm and what to do about it: first the managers, without which
-/// nothing can be changed, then the other nodes, then the services. Mere advice comes last.
-///
-/// For people, nodes with the same problems are reported together. For programs, each problem of
-/// each node is reported separately.
+/// Finds what is wrong in a swarm: it collects the problems of the answering node, the managers
+/// and the nodes, drops those that [Causes] explains, and adds those of the services. Advice comes
+/// last. Without a leader the records are old, so only the answering node's problems count.
 final class StatusProblems {
     /// The number of workers to promote, so that a swarm survives the loss of its only manager.
     private static final int PROMOTED = 2;
-    /// The remedy for a node whose problems have none of their own.
-    private static final String CHECK = "Check its daemon, for example with `journalctl -u swarm`.";
     private static final int NAMES_MAX = 5;
 
     private final SwarmState state;
-    private final boolean separate;
-    private final ArrayList<Problem> problems = new ArrayList<>();
+    /// By id, in the order of the table.
+    private final Map<String, Json.Obj> nodes = new LinkedHashMap<>();
+    /// The ids by host name.
+    private final TreeMap<String, List<String>> named = new TreeMap<>();
 
-    private StatusProblems(SwarmState state, boolean separate) {
+    StatusProblems(SwarmState state) {
         this.state = state;
-        this.separate = separate;
+        state.nodes().forEach(node -> nodes.put(node.str("ID"), node));
+        nodes.keySet().forEach(id ->
+                named.computeIfAbsent(hostname(id), _ -> new ArrayList<>()).add(id));
     }
 
-    /// Returns the problems for people.
-    static List<Problem> of(SwarmState state) {
-        return find(state, false);
-    }
-
-    /// Returns the problems for programs: each has one kind, and at most one node as its subject.
-    static List<Problem> separately(SwarmState state) {
-        return find(state, true);
-    }
-
-    private static List<Problem> find(SwarmState state, boolean separate) {
-        StatusProblems found = new StatusProblems(state, separate);
-        found.checkManagers();
-        found.checkNodes();
-        TreeMap<String, String> names = new TreeMap<>();
-        state.nodes().forEach(node -> names.put(node.str("ID"), SwarmState.hostname(node)));
-        for (ServiceSummary service : state.services()) {
-            found.problems.addAll(new ServiceReport(service, names, state.now()).problems());
+    /// Returns the problems. For people, nodes with the same one are `grouped`.
+    List<Problem> find(boolean grouped) {
+        List<Finding> found = Causes.withoutConsequences(findings());
+        Map<List<?>, List<Finding>> alike = new LinkedHashMap<>();
+        found.stream().filter(one -> !one.isBetweenNodes()).forEach(one -> alike.computeIfAbsent(
+                grouped ? likeness(one) : List.of(one), _ -> new ArrayList<>()).add(one));
+        List<Problem> problems = new ArrayList<>(alike.values().stream().map(this::join).toList());
+        ofTunnels(found.stream().filter(Finding::isBetweenNodes).toList()).ifPresent(problems::add);
+        if (!state.isStale()) {
+            state.services().forEach(service -> problems.addAll(
+                    new ServiceReport(service, this::hostname, state.now()).problems()));
         }
-        found.problems.sort(Comparator.comparing(Problem::advice));
-        return found.problems;
+        problems.sort(Comparator.comparing(Problem::advice).thenComparing(Causes::rank));
+        return problems.stream().map(problem -> problem.withRemedy(
+                Text.withProgram(problem.remedy(), state.program()))).toList();
     }
 
-    /// Returns whether the node's daemon runs, and is refused for a certificate or its version.
-    private boolean isRejected(Json.Obj node) {
-        return state.problems().stream().anyMatch(problem ->
-                (problem.is(Kind.CERTIFICATE) || problem.is(Kind.OUTDATED))
-                && problem.subject().equals(SwarmState.hostname(node)));
+    private List<Finding> findings() {
+        String self = state.info().obj("Swarm").str("NodeID");
+        List<Finding> recorded = new ArrayList<>();
+        if (!state.isStale()) {
+            recorded.addAll(ofManagers(self));
+            nodes.forEach((id, node) -> ReportedProblems.ofNode(node).forEach(problem ->
+                    recorded.add(new Finding(problem, subject(problem, id), id))));
+        }
+        List<String> ownKinds = recorded.stream().filter(found -> found.reporter().equals(self))
+                .map(found -> found.problem().kind()).toList();
+        Stream<Finding> own = state.problems().stream()
+                .filter(problem -> !ownKinds.contains(problem.kind()))
+                .map(problem -> new Finding(problem, subject(problem, self), ""));
+        return Stream.concat(own, recorded.stream()).toList();
     }
 
-    /// Without a leader the daemon itself names the missing managers and the remedy.
-    private void checkManagers() {
-        List<Json.Obj> managers = state.nodes().stream()
-                .filter(node -> !node.obj("ManagerStatus").isEmpty()).toList();
-        List<Json.Obj> lost = managers.stream().filter(StatusProblems::isUnreachable).toList();
-        List<Json.Obj> ready = state.nodes().stream().filter(node -> !managers.contains(node)
-                && node.obj("Status").str("State").equals("ready")).limit(PROMOTED).toList();
+    /// Returns the id of the problem's subject. Of several nodes with its name, one that is up.
+    private String subject(Problem problem, String reporter) {
+        List<String> ids = named.getOrDefault(problem.subject(), List.of());
+        if (ids.isEmpty() || ids.contains(reporter)) {
+            return reporter;
+        }
+        return Collections.min(ids, Comparator.comparing(this::isDown));
+    }
+
+    private List<Finding> ofManagers(String self) {
+        List<String> managers = nodes.keySet().stream().filter(this::isManager).toList();
+        List<String> workers = nodes.keySet().stream().filter(id -> !isManager(id))
+                .filter(id -> stateOf(id).equals("ready")).limit(PROMOTED).toList();
+        if (managers.size() == 1 && workers.size() == PROMOTED) {
+            return List.of(new Finding(Kind.ONLY_MANAGER.of(names(managers) + " is the only "
+                    + "manager. The swarm stops if it fails.")
+                    .withRemedy("Run `swarm node promote " + arguments(workers) + "`."), self, ""));
+        }
+        List<String> lost = managers.stream().filter(id -> nodes.get(id).obj("ManagerStatus")
+                .str("Reachability").equals("unreachable")).toList();
         int spare = managers.size() - lost.size() - managers.size() / 2 - 1;
-        boolean led = managers.stream().anyMatch(node -> node.obj("ManagerStatus").bool("Leader"));
-        state.problems().stream().filter(problem -> !problem.is(Kind.EVEN_MANAGERS))
-                .forEach(this::addOnce);
-        if (!lost.isEmpty() && (led || !Kind.NO_LEADER.isIn(state.problems()))) {
-            addUnreachable(lost, lost.size() + " of " + managers.size() + " managers "
-                    + (lost.size() == 1 ? "is" : "are") + " unreachable: " + names(lost, ", ")
-                    + ". " + (spare > 0 ? "The swarm survives the loss of " + spare + " more."
-                    : "The swarm stops if another one fails."));
-        } else if (managers.size() == 1 && ready.size() == PROMOTED) {
-            problems.add(Kind.ONLY_MANAGER.of(names(managers, "") + " is the only manager. The "
-                    + "swarm stops if it fails.")
-                    .withRemedy("Run `swarm node promote " + String.join(" ",
-                            ready.stream().map(this::argument).toList()) + "`."));
+        String cause = lost.size() + " of " + managers.size() + " managers" + verb(lost)
+                + "unreachable: " + names(lost) + ". " + (spare > 0
+                ? "The swarm survives the loss of " + spare + " more."
+                : "The swarm stops if another one fails.");
+        return lost.stream().map(id ->
+                new Finding(Kind.MANAGER_UNREACHABLE.about(hostname(id), cause), id, "")).toList();
+    }
+
+    /// Returns what the findings of one group have in common.
+    private List<?> likeness(Finding found) {
+        return List.of(found.problem().kind(), found.problem().cause(), stateOf(found.reporter()),
+                mayBeReplaced(found.node()));
+    }
+
+    /// Returns one problem for findings that are alike.
+    private Problem join(List<Finding> alike) {
+        List<String> ids = alike.stream().map(Finding::node).toList();
+        Problem first = alike.getFirst().problem();
+        Problem problem = first.withRemedy(remedy(first, ids));
+        if (alike.getFirst().reporter().isEmpty()) {
+            return problem;
         }
-        // The warning about an even number adds nothing once a manager is lost.
-        state.problems().stream().filter(problem -> problem.is(Kind.EVEN_MANAGERS)
-                && lost.isEmpty()).forEach(this::addOnce);
+        String nodeState = stateOf(ids.getFirst());
+        String condition = nodeState.equals("ready") ? "" : verb(ids) + nodeState;
+        String rest = first.is(Kind.NODE_LEFT)
+                ? " left the swarm, but" + verb(ids) + "still listed."
+                : condition + ": " + first.cause();
+        return problem.withSubject(hostname(ids.getFirst())).withCause(names(ids) + rest);
     }
 
-    /// A manager that is rejected has another problem, with the remedy.
-    private void addUnreachable(List<Json.Obj> lost, String cause) {
-        List<Json.Obj> stoppedFirst =
-                lost.stream().sorted(Comparator.comparing(this::isRejected)).toList();
-        for (Json.Obj node : separate ? lost : stoppedFirst.subList(0, 1)) {
-            Problem problem = Kind.MANAGER_UNREACHABLE.about(SwarmState.hostname(node), cause);
-            problems.add(problem.withRemedy(isRejected(node) ? "" : remedy(problem, node)));
+    /// Returns the remedy. Commands that remove nodes get all of these, and mean no other node.
+    private String remedy(Problem problem, List<String> ids) {
+        if (problem.is(Kind.NODE_LEFT)) {
+            return Kind.NODE_LEFT.about(arguments(ids), "").remedy();
         }
-    }
-
-    /// Adds a problem of `/info`, unless its text will be shown for its node.
-    private void addOnce(Problem problem) {
-        if (state.nodes().stream()
-                .noneMatch(node -> node.obj("Status").str("Message").contains(problem.cause()))) {
-            problems.add(problem);
+        if (!problem.is(Kind.NODE_DOWN) && !problem.is(Kind.MANAGER_UNREACHABLE)) {
+            return problem.remedy();
         }
-    }
-
-    private static boolean isUnreachable(Json.Obj node) {
-        return node.obj("ManagerStatus").str("Reachability").equals("unreachable");
-    }
-
-    private String names(List<Json.Obj> nodes, String between) {
-        List<String> names = nodes.stream().limit(NAMES_MAX).map(this::name).toList();
-        return String.join(between, names) + (nodes.size() <= NAMES_MAX ? ""
-                : " and " + (nodes.size() - NAMES_MAX) + " more");
-    }
-
-    private void checkNodes() {
-        TreeMap<String, List<Json.Obj>> alike = new TreeMap<>();
-        for (Json.Obj node : state.nodes()) {
-            String condition = condition(node, ReportedProblems.ofNode(node));
-            if (!condition.equals("ready") && !isUnreachable(node) && !isRejected(node)) {
-                String group = condition + (mayBeReplaced(node) ? ", replaced" : "");
-                alike.computeIfAbsent(group, _ -> new ArrayList<>()).add(node);
-            }
+        boolean anyManager = ids.stream().anyMatch(this::isManager);
+        if (!mayBeReplaced(ids.getFirst())) {
+            Kind kind = anyManager ? Kind.MANAGER_UNREACHABLE : Kind.NODE_DOWN;
+            return kind.about(arguments(ids), "").remedy();
         }
-        for (List<Json.Obj> nodes : alike.values()) {
-            if (separate) {
-                nodes.forEach(this::addSeparately);
-            } else {
-                problems.add(ofNodes(nodes, ReportedProblems.ofNode(nodes.getFirst())));
-            }
-        }
-    }
-
-    private void addSeparately(Json.Obj node) {
-        List<Problem> reported = ReportedProblems.ofNode(node);
-        if (reported.isEmpty()) {
-            problems.add(ofNodes(List.of(node), reported));
-        }
-        reported.forEach(problem -> problems.add(ofNodes(List.of(node), List.of(problem))));
-    }
-
-    /// Returns the node's state, followed by the causes of these problems.
-    private static String condition(Json.Obj node, List<Problem> reported) {
-        String causes = Problem.causes(reported);
-        return node.obj("Status").str("State") + (causes.isEmpty() ? "" : ": " + causes);
-    }
-
-    /// Joins the problems that all these nodes report. The result has the first kind and node.
-    private Problem ofNodes(List<Json.Obj> nodes, List<Problem> reported) {
-        Json.Obj first = nodes.getFirst();
-        String condition = condition(first, reported);
-        String verb = nodes.size() == 1 ? " is " : " are ";
-        String cause = names(nodes, ", ") + (Kind.NODE_LEFT.isIn(reported)
-                ? " left the swarm, but" + verb + "still listed." : verb + condition);
-        List<String> remedies = reported.stream().map(problem -> remedy(problem, first))
-                .filter(remedy -> !remedy.isEmpty()).toList();
-        String kind = (reported.isEmpty() ? Kind.NODE_DOWN.of("") : reported.getFirst()).kind();
-        return new Problem(kind, SwarmState.hostname(first), cause,
-                remedies.isEmpty() ? CHECK : String.join(" ", remedies));
-    }
-
-    /// Returns the remedy for a node's problem, with commands that mean only this node.
-    private String remedy(Problem problem, Json.Obj node) {
-        String word = argument(node);
-        boolean isSilent = problem.is(Kind.NODE_DOWN) || problem.is(Kind.MANAGER_UNREACHABLE);
-        if (!isSilent || !mayBeReplaced(node)) {
-            return problem.remedy()
-                    .replace(" " + SwarmState.hostname(node) + "`", " " + word + "`");
-        }
-        String demotion = node.obj("ManagerStatus").isEmpty() ? ""
-                : "`swarm node demote " + word + "`, then ";
+        String demotion = anyManager ? "`swarm node demote " + arguments(ids) + "`, then " : "";
         return "Another node of that name is up. If it has replaced this one, run " + demotion
-                + "`swarm node rm " + word + "`. If they are two hosts, start this one.";
+                + "`swarm node rm " + arguments(ids) + "`.";
+    }
+
+    /// Returns one problem for all tunnels that fail. A closed port fails both directions, so the
+    /// problem is that of the node at which most of them end.
+    private Optional<Problem> ofTunnels(List<Finding> tunnels) {
+        Map<String, Integer> ends = new LinkedHashMap<>();
+        tunnels.stream().flatMap(Finding::ends).forEach(id -> ends.merge(id, 1, Integer::sum));
+        if (ends.isEmpty()) {
+            return Optional.empty();
+        }
+        String suspect = Collections.max(ends.keySet(), Comparator.comparing(ends::get));
+        Finding shown = tunnels.stream().filter(found -> found.ends().anyMatch(suspect::equals))
+                .max(Comparator.comparing(found -> found.node().equals(suspect))).orElseThrow();
+        List<String> reporters = tunnels.stream().filter(found -> found.node().equals(shown.node()))
+                .map(Finding::reporter).toList();
+        List<String> others = ends.keySet().stream().filter(id -> !id.equals(suspect)).toList();
+        String more = ends.get(suspect) == tunnels.size() ? ""
+                : ". Tunnels between " + names(others) + " fail too.";
+        return Optional.of(shown.problem().withSubject(hostname(suspect))
+                .withCause(names(reporters) + " " + shown.problem().cause() + more));
     }
 
     /// Returns whether the node is down, and another one with its name is not.
-    private boolean mayBeReplaced(Json.Obj node) {
-        return SwarmState.isDown(node) && !withNameOf(node).stream().allMatch(SwarmState::isDown);
+    private boolean mayBeReplaced(String id) {
+        return isDown(id) && !named.get(hostname(id)).stream().allMatch(this::isDown);
     }
 
-    /// Returns the node's name, with its id if another node has that name too.
-    private String name(Json.Obj node) {
-        String id = withNameOf(node).size() > 1 ? " (" + node.str("ID") + ")" : "";
-        return SwarmState.hostname(node) + id;
+    /// Returns the first names, each with its id if another node has that name too.
+    private String names(List<String> ids) {
+        List<String> names = ids.stream().limit(NAMES_MAX)
+                .map(id -> hostname(id) + (sharesName(id) ? " (" + id + ")" : "")).toList();
+        return String.join(", ", names)
+                + (ids.size() <= NAMES_MAX ? "" : " and " + (ids.size() - NAMES_MAX) + " more");
     }
 
-    /// Returns the node's name, or its id if another node has that name too.
-    private String argument(Json.Obj node) {
-        return withNameOf(node).size() > 1 ? node.str("ID") : SwarmState.hostname(node);
+    /// Returns the same nodes for a command.
+    private String arguments(List<String> ids) {
+        return ids.stream().limit(NAMES_MAX).map(id -> sharesName(id) ? id : hostname(id))
+                .collect(Collectors.joining(" "));
     }
 
-    private List<Json.Obj> withNameOf(Json.Obj node) {
-        String name = SwarmState.hostname(node);
-        return state.nodes().stream().filter(any -> SwarmState.hostname(any).equals(name)).toList();
+    private static String verb(List<String> ids) {
+        return ids.size() == 1 ? " is " : " are ";
+    }
+
+    private boolean sharesName(String id) {
+        return named.get(hostname(id)).size() > 1;
+    }
+
+    /// Returns the id itself if no name is known.
+    private String hostname(String id) {
+        String name = SwarmState.hostname(nodes.getOrDefault(id, Json.obj()));
+        return name.isEmpty() ? id : name;
+    }
+
+    private boolean isManager(String id) {
+        return !nodes.get(id).obj("ManagerStatus").isEmpty();
+    }
+
+    private boolean isDown(String id) {
+        return stateOf(id).equals("down");
+    }
+
+    private String stateOf(String id) {
+        return nodes.getOrDefault(id, Json.obj()).obj("Status").str("State");
     }
 }

@@ -17,8 +17,8 @@ import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 
 /// Formats the screen of `swarm status`: a summary, the problems, and tables of nodes and services.
-/// It is 80 columns wide and has at most the given number of lines. Problems take up to half of
-/// them. Lists that are too long end with the number of the omitted items.
+/// It is 80 columns wide. The tables are cut to what the problems leave of the given number of
+/// lines, and then end with the number of the omitted items.
 final class StatusScreen {
     /// Lines besides problems and rows: the summary, the tables' heads, blank lines, the prompt.
     private static final int FRAME_ROWS = 7;
@@ -39,22 +39,27 @@ final class StatusScreen {
             The daemons forward published ports. To have the kernels do it, see
             swarm-upgrade(7) and run `swarm update --port-forwarding kernel`.
             """;
+    private static final String STALE = """
+
+            The tables are old: they show what this manager knew when it last had a leader.
+            """;
 
     private StatusScreen() {
     }
 
     static String of(SwarmState state, int rows) throws CommandException {
-        List<Problem> problems = StatusProblems.of(state);
+        List<Problem> problems = new StatusProblems(state).find(true);
         String found = problems.isEmpty() ? "no problems" : count(problems.size(), "problem");
         if (!state.isManager()) {
-            return "This worker has " + found + "\n" + list(problems, rows);
+            return "This worker has " + found + "\n" + list(problems) + ofWorker(state);
         }
         long managers = state.nodes().stream()
                 .filter(node -> !node.obj("ManagerStatus").isEmpty()).count();
         String summary = count(state.nodes().size(), "node") + " (" + count(managers, "manager")
                 + "), " + count(state.services().size(), "service") + ", " + found + "\n";
-        String listed = (state.info().obj("Swarm").str("PortForwarding").equals("proxy") ? PROXY
-                : "") + list(problems, (rows - FRAME_ROWS) / 2);
+        String listed = (state.info().obj("Swarm").str("PortForwarding").equals("proxy")
+                ? Text.withProgram(PROXY, state.program()) : "")
+                + list(problems) + (state.isStale() ? STALE : "");
         int left = Math.max(TABLES_ROWS_MIN, rows - FRAME_ROWS - (int) listed.lines().count());
         int nodesMax = Math.max(left / 2, left - state.services().size());
         int servicesMax = Math.max(left - left / 2, left - state.nodes().size());
@@ -66,26 +71,28 @@ final class StatusScreen {
                         servicesMax));
     }
 
+    private static String ofWorker(SwarmState state) {
+        Json.Obj swarm = state.info().obj("Swarm");
+        List<String> managers = swarm.arr("RemoteManagers").stream()
+                .map(manager -> manager.asObj().str("Addr")).sorted().toList();
+        StringBuilder out = new StringBuilder("\n");
+        Help.row(out, "", 0, plain("It is " + state.info().str("Name") + ", at "
+                + swarm.str("NodeAddr") + ". Its managers show the whole swarm: "
+                + String.join(", ", managers)));
+        return out.toString();
+    }
+
     private static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /// Lists as many problems as fit into this number of lines, but at least one.
-    private static String list(List<Problem> problems, int linesMax) {
+    private static String list(List<Problem> problems) {
         StringBuilder out = new StringBuilder();
-        int listed = 0;
         for (Problem problem : problems) {
-            StringBuilder item = new StringBuilder("\n");
-            Help.row(item, "! ", 2, withWholeCommands(problem.cause()));
+            Help.row(out.append('\n'), "! ", 2, withWholeCommands(problem.cause()));
             if (!problem.remedy().isEmpty()) {
-                Help.row(item, "", 4, withWholeCommands(problem.remedy()));
+                Help.row(out, "", 4, withWholeCommands(problem.remedy()));
             }
-            if (listed > 0 && (out.toString() + item).lines().count() > linesMax) {
-                out.append('\n').append(more(problems.size() - listed));
-                break;
-            }
-            out.append(item);
-            listed++;
         }
         return out.toString().replace(UNBROKEN, ' ');
     }
@@ -93,10 +100,6 @@ final class StatusScreen {
     private static String withWholeCommands(String text) {
         return COMMAND.matcher(plain(text)).replaceAll(
                 command -> Matcher.quoteReplacement(command.group().replace(' ', UNBROKEN)));
-    }
-
-    private static String more(int omitted) {
-        return "… and " + omitted + " more\n";
     }
 
     private static String plain(String text) {
@@ -114,7 +117,7 @@ final class StatusScreen {
         boolean fits = total <= most;
         int shown = fits ? total : most - 1;
         return ListFormatter.of("", columns, rows.subList(0, shown))
-                + (fits ? "" : more(total - shown));
+                + (fits ? "" : "… and " + (total - shown) + " more\n");
     }
 
     private static String version(Json.Obj node) {

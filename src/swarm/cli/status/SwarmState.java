@@ -12,9 +12,9 @@ import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
-/// and of the managers. A worker has only those.
+/// and of the managers. A worker has only those. `program` is how the user has started this one.
 public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
-        List<ServiceSummary> services, Instant now) {
+        List<ServiceSummary> services, Instant now, String program) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 
@@ -27,6 +27,11 @@ public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> n
 
     boolean isManager() {
         return info.obj("Swarm").bool("ControlAvailable");
+    }
+
+    /// Whether nodes and services are the answering manager's last copy, for lack of a leader.
+    boolean isStale() {
+        return Problem.Kind.NO_LEADER.isIn(problems);
     }
 
     public static String hostname(Json.Obj node) {

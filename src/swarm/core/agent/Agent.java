@@ -4,7 +4,6 @@ import static swarm.runtime.Deadline.NEVER;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,8 +76,8 @@ public final class Agent {
     /// True from the request to announce a stop until the daemon may stop.
     private boolean announcing;
 
-    /// The cause of each problem that another part of the node has reported; empty if it is over.
-    private final EnumMap<Problem.Kind, String> reported = new EnumMap<>(Problem.Kind.class);
+    /// The last report of the node's other parts, by kind. Its cause is empty if it is over.
+    private final TreeMap<String, Problem> reported = new TreeMap<>();
 
     /// The deadline that the last step returned; at first the time of the start.
     private long promised;
@@ -155,11 +154,11 @@ public final class Agent {
     }
 
     private List<Problem> ofParts() {
-        List<Problem> all = new ArrayList<>();
-        reported.forEach((kind, cause) -> all.addAll(kind.ifAny(cause)));
+        List<Problem> all = new ArrayList<>(reported.values());
+        all.removeIf(problem -> problem.cause().isEmpty());
         all.addAll(watch.loss().isEmpty() ? unassigned.problems() : List.of());
         all.addAll(volumes.problems());
-        all.addAll(Problem.Kind.TUNNEL.ifAny(routes.tables().problem()));
+        all.addAll(routes.tables().problems(session.nodeDownMs()));
         return all;
     }
 
@@ -180,7 +179,7 @@ public final class Agent {
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
                 watch.certified(certificateChanged.tlsInfo());
-            case AgentInput.ProblemChanged changed -> reported.put(changed.kind(), changed.cause());
+            case AgentInput.ProblemChanged(Problem found) -> reported.put(found.kind(), found);
             case AgentInput.AnnounceStop _ -> {
                 announcing = true;
                 watch.announceStop(now);
@@ -435,6 +434,7 @@ public final class Agent {
         boolean silent = session.isCutOff(now);
         if (silent != alone) {
             alone = silent;
+            routes.tables().restartCounts();
             machines.wakeAll();
             out.add(new AgentOutput.Event(silent
                     ? new AgentEvent.ManagersLost(session.silentMs(now))

@@ -52,7 +52,7 @@ public sealed interface AgentInput {
 
     /// A part of the node has a problem of this kind, which replaces the last one. An empty cause
     /// says that it is over.
-    record ProblemChanged(Problem.Kind kind, String cause) implements AgentInput { }
+    record ProblemChanged(Problem problem) implements AgentInput { }
 
     /// The daemon is about to stop in order, and its containers are to go on. The agent announces
     /// that to the managers, and answers with [AgentEvent.ReadyToStop].

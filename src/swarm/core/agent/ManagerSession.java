@@ -148,7 +148,12 @@ final class ManagerSession {
     /// Returns the time from which the node counts as down if no answer comes before. NEVER if a
     /// manager refused the node.
     long aloneAt() {
-        return refusal.isPresent() ? NEVER : heardAt + NodeTimeouts.nodeDownMs(periodMs) + 1;
+        return refusal.isPresent() ? NEVER : heardAt + nodeDownMs() + 1;
+    }
+
+    /// Returns after how much silence the leader takes a node for down.
+    long nodeDownMs() {
+        return NodeTimeouts.nodeDownMs(periodMs);
     }
 
     long silentMs(long now) {

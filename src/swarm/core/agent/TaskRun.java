@@ -8,6 +8,7 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Problem;
+import swarm.core.model.ResourceRequirements;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -32,6 +33,8 @@ final class TaskRun {
     private Optional<String> startError = Optional.empty();
     /// True once the health check has failed. The container is then stopped.
     private boolean unhealthy;
+    /// The check's output at that time; empty if it had none. Later probes fail for the stop.
+    private String healthOutput = "";
     /// False while it is certain that the program was not started. Only then may the container
     /// be replaced unnoticed. A start and a recorded state set it, a refused start clears it, and
     /// an inspection decides it.
@@ -127,8 +130,9 @@ final class TaskRun {
     /// Records a failed health check. The start period excuses it only until the task is RUNNING.
     void checkHealth(TaskState state) {
         boolean running = state == TaskState.RUNNING;
-        if (container.alive() && (running || state == TaskState.STARTING)) {
-            unhealthy |= container.health(Container.Health.UNHEALTHY)
+        if (!unhealthy && container.alive() && (running || state == TaskState.STARTING)) {
+            healthOutput = container.shown().orElseThrow().healthOutput();
+            unhealthy = container.health(Container.Health.UNHEALTHY)
                     || running && container.health(Container.Health.UNHEALTHY_IN_START_PERIOD);
         }
     }
@@ -248,8 +252,21 @@ final class TaskRun {
         if (boot.interruption().isPresent() || nodeHasLeft) {
             return end.withProblem(Problem.Kind.INTERRUPTED.of(end.err()));
         }
-        return !container.oomKilled() ? end : end.withProblem(
-                Problem.Kind.OUT_OF_MEMORY.about("", end.err(), task.serviceName()));
+        if (container.oomKilled()) {
+            return end.withProblem(outOfMemory(task, end.err()));
+        }
+        String output = healthOutput.isEmpty() ? "" : "; its check printed: " + healthOutput;
+        return !unhealthy ? end
+                : end.explainedBy(Problem.Kind.UNHEALTHY.of("unhealthy container" + output));
+    }
+
+    private static Problem outOfMemory(Task task, String err) {
+        Problem problem = Problem.Kind.OUT_OF_MEMORY.of(err);
+        long limitMiB = task.spec().resources().flatMap(ResourceRequirements::limits)
+                .map(limit -> limit.memoryBytes() >> 20).orElse(0L);
+        return limitMiB == 0 ? problem : problem.withRemedy("To double its limit, run "
+                + "`swarm service update --limit-memory " + 2 * limitMiB + "M " + task.serviceName()
+                + "`.");
     }
 
     /// Returns the status with the state `next` if that is `due`; otherwise empty.

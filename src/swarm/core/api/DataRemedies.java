@@ -18,8 +18,11 @@ record DataRemedies(Task task, SlotRecord slot, View view) {
     /// Returns the problem of a task that waits for its home.
     Problem awaited(Problem problem) {
         Optional<Node> home = view.node(slot.node());
-        if (slot.home().isEmpty() || home.filter(node -> !node.down()).isPresent()) {
+        if (slot.home().isEmpty()) {
             return problem;
+        }
+        if (home.isPresent() && !home.get().down()) {
+            return problem.withRemedy(toUse(home.get()).orElse(problem.remedy()) + toLeave());
         }
         Optional<Node> other = view.nodeTable().named(slot.hostname()).stream()
                 .filter(node -> !node.down())
@@ -29,8 +32,25 @@ record DataRemedies(Task task, SlotRecord slot, View view) {
                     .orElse("");
             return problem.withRemedy(offer(other.get()) + otherwise);
         }
-        return home.isPresent() ? problem : problem.withRemedy("Run " + move("NODE")
-                + "; the task then has that node's data, or none.");
+        boolean mayStart = home.filter(node -> !node.left()).isPresent();
+        return problem.withRemedy((mayStart ? "Make " + slot.hostname() + " available."
+                : "To use the data, join that host again.") + toLeave());
+    }
+
+    /// Returns the step that lets a home which is up take the task, if its settings prevent that.
+    private Optional<String> toUse(Node home) {
+        if (home.spec().availability() != Node.Availability.ACTIVE) {
+            return Optional.of("Run `swarm node update --availability active "
+                    + view.nameOrId(home) + "`.");
+        }
+        return task.spec().allows(home) ? Optional.empty()
+                : Optional.of("Make " + slot.hostname() + " meet the constraints, or change them.");
+    }
+
+    /// Returns the offer to move, after a space; empty if no other node is eligible.
+    private String toLeave() {
+        return view.otherNodeFor(task.spec(), slot.node())
+                .map(node -> " To move now, without the data, run " + move(node) + ".").orElse("");
     }
 
     private String offer(Node other) {

@@ -16,8 +16,8 @@ import swarm.core.store.View;
 /// Answers requests on a copy of a swarm's state, as its leader would. A client finds out with it
 /// which of many writes would be refused, before it sends the first, and without rules of its own.
 public final class DryRun {
-    private static final QuorumStatus NO_MANAGERS =
-            new QuorumStatus(new NodeId(""), Optional.empty(), new TreeMap<>(), "", Instant.EPOCH);
+    private static final QuorumStatus NO_MANAGERS = new QuorumStatus(new NodeId(""),
+            Optional.empty(), new TreeMap<>(), Optional.empty(), Instant.EPOCH);
 
     private final Moment moment;
     /// The state after the writes so far.

@@ -2,6 +2,7 @@ package swarm.core.api;
 
 import java.util.List;
 import java.util.Locale;
+import swarm.core.model.Problem;
 
 /// Docker's messages that are used in more than one place.
 public final class Messages {
@@ -47,38 +48,39 @@ public final class Messages {
             + "a majority of its managers; to go on with fewer, use `node demote` and `node rm`";
 
     /// The answer to every request of a manager whose committed log conflicts with the leader's.
-    public static final String DIVERGED = "this manager has stopped: it has committed changes that "
-            + "the leader lacks, because the disks of other managers were set back. To give these "
-            + "changes up, run `swarm leave --force` here, then join again. To go on with them, "
-            + "run `swarm init --force-new-cluster` here.";
+    public static final Problem DIVERGED = Problem.Kind.SPLIT.of("this manager has stopped: it "
+            + "has committed changes that the leader lacks, because the disks of other managers "
+            + "were set back.").withRemedy("To give these changes up, run `swarm leave --force` "
+            + "here, then join again. To go on with them, run `swarm init --force-new-cluster` "
+            + "here.");
 
     private Messages() { }
 
     /// What to do if the quorum is lost for good.
-    private static final String ALONE = "if they are lost for good, run `init --force-new-cluster` "
-            + "here: the swarm goes on with this manager alone";
+    private static final String ALONE = "if they are lost for good, run "
+            + "`swarm init --force-new-cluster` here: the swarm goes on with this manager alone";
 
     /// There is no quorum. `missing` names the managers that are down;
     /// `managers` is the number of all.
-    public static String noQuorum(List<String> missing, int managers) {
+    public static Problem noQuorum(List<String> missing, int managers) {
         int needed = managers / 2 + 1;
         int here = managers - missing.size();
-        return NO_LEADER + " Missing: " + String.join("; ", missing) + ". " + needed + " of "
-                + managers + " managers are needed, " + here + (here == 1 ? " is" : " are")
-                + " online. Restart the daemon on at least " + (needed - here)
-                + " of the missing managers; " + ALONE + ".";
+        return Problem.Kind.NO_LEADER.of(NO_LEADER + " Missing: " + String.join("; ", missing)
+                + ". " + needed + " of " + managers + " managers are needed, " + here
+                + (here == 1 ? " is" : " are") + " online.").withRemedy("Restart the daemon on at "
+                + "least " + (needed - here) + " of the missing managers; " + ALONE + ".");
     }
 
     /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
     /// cause.
-    public static String superseded(String why) {
-        return why + ", without this manager. Run `node promote` for it on a manager, or "
-                + "`leave --force` here.";
+    public static Problem superseded(String why) {
+        return Problem.Kind.SPLIT.of(why + ", without this manager.")
+                .withRemedy("Promote it on a manager, or run `swarm leave --force` here.");
     }
 
     /// Warns that an even number of managers tolerates no more losses than one manager less.
     /// Empty for an odd number.
-    static List<String> evenManagers(int managers) {
+    static List<Problem> evenManagers(int managers) {
         if (managers == 0 || managers % 2 == 1) {
             return List.of();
         }
@@ -88,8 +90,8 @@ public final class Messages {
             case 1 -> "1 failure";
             default -> lost + " failures";
         };
-        return List.of(managers + " managers tolerate " + failures + ", the same as "
-                + (managers - 1) + ". Use an odd number.");
+        return List.of(Problem.Kind.EVEN_MANAGERS.of(managers + " managers tolerate " + failures
+                + ", the same as " + (managers - 1) + "."));
     }
 
     /// For `leave` without force on one of `managers` managers, if `reachable` answer.

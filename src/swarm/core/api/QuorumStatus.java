@@ -15,12 +15,12 @@ import swarm.core.model.Problem;
 /// `wrongClocks` has the nodes whose clocks differ from the others, with the seconds ahead.
 /// `flapping` has the nodes that were down repeatedly.
 public record QuorumStatus(NodeId self, Optional<NodeId> leader,
-        SortedMap<NodeId, Boolean> reachable, String problem, Instant asOf,
+        SortedMap<NodeId, Boolean> reachable, Optional<Problem> problem, Instant asOf,
         SortedMap<NodeId, String> versions, SortedMap<NodeId, Long> wrongClocks,
         SortedMap<NodeId, Problem> flapping) {
     /// A status without the parts that only a leader knows.
     public QuorumStatus(NodeId self, Optional<NodeId> leader, SortedMap<NodeId, Boolean> reachable,
-            String problem, Instant asOf) {
+            Optional<Problem> problem, Instant asOf) {
         this(self, leader, reachable, problem, asOf, new TreeMap<>(), new TreeMap<>(),
                 new TreeMap<>());
     }

@@ -67,8 +67,11 @@ final class ServiceProblems {
         String slot = SlotRecord.name(first);
         String more = staying.size() > 1 ? " (and " + (staying.size() - 1) + " more)" : "";
         String host = view.nodeOf(first).orElseThrow().description().hostname();
-        String restart = Storage.of(first, service) == Storage.LOCAL
-                ? "it again elsewhere, without its data, run `swarm service move " + slot + " NODE`"
+        Optional<String> other =
+                view.otherNodeFor(service.spec().taskTemplate(), first.nodeId().orElseThrow());
+        String restart = Storage.of(first, service) == Storage.LOCAL && other.isPresent()
+                ? "it again elsewhere, without its data, run `swarm service move " + slot + " "
+                        + other.get() + "`"
                 : "all tasks again, run `swarm service update --force " + first.serviceName() + "`";
         return Optional.of(Problem.Kind.MISPLACED.about(host, slot + more + " stays on " + host
                 + " against its constraints, because it has data and the restart condition none.")

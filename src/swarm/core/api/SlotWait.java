@@ -91,7 +91,7 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         };
     }
 
-    /// Returns the task whose error has led to the wait: this one, or the one that it replaces.
+    /// Returns the task whose end has led to the wait: this one, or the one that it replaces.
     Optional<Task> failure() {
         if (!task.status().err().isEmpty() || TaskApi.engineError(slot.view(), task).isPresent()) {
             return Optional.of(task);
@@ -100,8 +100,11 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         if (index == 0 || task.shouldStop() || !task.state().before(TaskState.RUNNING)) {
             return Optional.empty();
         }
-        return Optional.of(slot.tasks().get(index - 1))
-                .filter(old -> old.state().failure() && !old.status().err().isEmpty());
+        Task old = slot.tasks().get(index - 1);
+        boolean hasFailed = old.state().failure() && !old.status().err().isEmpty();
+        boolean isRepeated = old.state() == TaskState.COMPLETE && !slot.service().isJob()
+                && old.spec().equals(task.spec());
+        return hasFailed || isRepeated ? Optional.of(old) : Optional.empty();
     }
 
     /// Returns the problem of a candidate that waits because a lost task may write to its data.

@@ -29,13 +29,7 @@ public final class SystemInfo {
     /// A manager's id and address. The id is empty if only the address is known.
     public record Remote(@WriteEmpty @JsonName("NodeID") String node, @WriteEmpty String addr) { }
 
-    /// `/info` of a node that is not in a swarm.
-    public static Json.Obj inactive(Json.Obj engineInfo) {
-        return engineInfo.with(SWARM, member("", "", "inactive", false)
-                .with("Error", "").with("RemoteManagers", Json.NULL));
-    }
-
-    /// `/info` of a node that does not start now, such as a locked manager.
+    /// `/info` of a node that takes no part in a swarm now: it is in none, or locked, for example.
     public static Json.Obj suspended(Json.Obj engineInfo, String addr, String state,
             String reason) {
         return engineInfo.with(SWARM, member("", addr, state, false)
@@ -61,18 +55,18 @@ public final class SystemInfo {
         }
         return withProblems(warned(described(engineInfo, view.node(quorum.self())), swarm,
                 Messages.evenManagers(managers.size())),
-                Problem.Kind.NO_LEADER.ifAny(quorum.problem()));
+                quorum.problem().stream().toList());
     }
 
-    /// Returns `/info` with these problems before those that it has. `Error` has all their causes.
+    /// Returns `/info` with these problems before those that it has. `Error` has all their texts.
     public static Json.Obj withProblems(Json.Obj info, List<Problem> problems) {
         if (problems.isEmpty()) {
             return info;
         }
         Json.Obj swarm = info.obj(SWARM);
         String others = swarm.str("Error");
-        String causes = Problem.causes(problems) + (others.isEmpty() ? "" : "; " + others);
-        return info.with(SWARM, ProblemsJson.added(swarm, problems).with("Error", causes));
+        String texts = Problem.texts(problems) + (others.isEmpty() ? "" : " Also: " + others);
+        return info.with(SWARM, ProblemsJson.added(swarm, problems).with("Error", texts));
     }
 
     /// Returns `/info` of a manager with a problem for each missing node that has one of the
@@ -90,23 +84,22 @@ public final class SystemInfo {
             if (missing && addresses.contains(node.status().addr())) {
                 problems.add(Problem.Kind.CERTIFICATE.about(name, name + " is missing: its "
                         + "address connects, but a certificate is rejected. A clock is wrong, or "
-                        + "the certificate is out of date; `swarm status` there says more."));
+                        + "the certificate is out of date."));
             }
         }
         return info.with(SWARM, ProblemsJson.added(info.obj(SWARM), problems));
     }
 
     /// Adds the warnings about the number of managers in both places where Docker has them.
-    private static Json.Obj warned(Json.Obj info, Json.Obj swarm, List<String> warnings) {
+    private static Json.Obj warned(Json.Obj info, Json.Obj swarm, List<Problem> warnings) {
         if (warnings.isEmpty()) {
             return info.with(SWARM, swarm);
         }
-        Json.Arr ours = Json.arr(warnings);
+        Json.Arr ours = Json.arr(warnings.stream().map(Problem::text).toList());
         List<Json> all = new ArrayList<>(info.arr("Warnings"));
         all.addAll(ours.items());
         return info.with("Warnings", new Json.Arr(all))
-                .with(SWARM, ProblemsJson.added(swarm.with("Warnings", ours),
-                        warnings.stream().map(Problem.Kind.EVEN_MANAGERS::of).toList()));
+                .with(SWARM, ProblemsJson.added(swarm.with("Warnings", ours), warnings));
     }
 
     /// `/info` of a worker, which has only the addresses of the swarm's managers.

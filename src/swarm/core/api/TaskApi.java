@@ -16,6 +16,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -91,10 +92,16 @@ final class TaskApi {
         return Route.read((view, _) -> ApiResponse.json(200, json(view, Lookup.task(view, id))));
     }
 
-    /// Returns the most urgent problem of a task. Only the last of these is stored in the task.
     static Optional<Problem> problem(View view, Task task) {
+        return shownStatus(view, task).problem();
+    }
+
+    /// Returns the status with the task's most urgent problem. Only the last of these is stored.
+    static TaskStatus shownStatus(View view, Task task) {
+        TaskStatus status = task.status();
         return engineError(view, task).or(() -> dataInUse(view, task))
-                .or(() -> oldData(view, task)).or(() -> storedProblem(view, task));
+                .or(() -> oldData(view, task)).map(status::withProblem)
+                .or(() -> storedProblem(view, task).map(status::explainedBy)).orElse(status);
     }
 
     /// Returns the error of the engine that is to start the task.
@@ -124,13 +131,12 @@ final class TaskApi {
 
     /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
     private static Json json(View view, Task task) {
-        Optional<Problem> problem = problem(view, task);
-        Task told = problem.map(task.status()::withProblem).map(task::withStatus).orElse(task)
+        Task told = task.withStatus(shownStatus(view, task))
                 .withDesired(ShownTask.desiredState(view, task));
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;
         Json.Obj json = RecordCodec.toJson(shown, JsonView.API).asObj();
-        Json.Obj status = ProblemsJson.added(json.obj("Status"), problem.stream().toList());
+        Json.Obj status = ProblemsJson.added(json.obj("Status"), told.problem().stream().toList());
         Optional<SlotWait> wait = SlotWait.of(view, task);
         if (wait.isPresent()) {
             status = status.with("Wait", wait.get().json());

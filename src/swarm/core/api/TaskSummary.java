@@ -25,6 +25,8 @@ import swarm.core.model.UpdateStatus;
 import swarm.core.planner.Action.Wait;
 import swarm.core.replies.ServiceSummary;
 import swarm.core.replies.TaskError;
+import swarm.core.scheduler.UnmetDemands;
+import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
@@ -33,7 +35,13 @@ final class TaskSummary {
     private static final BinaryOperator<Task> LATER =
             BinaryOperator.maxBy(Comparator.comparing(task -> task.status().timestamp()));
 
-    private TaskSummary() { }
+    private final View view;
+    private final UnmetDemands demands;
+
+    private TaskSummary(View view) {
+        this.view = view;
+        this.demands = new UnmetDemands(view);
+    }
 
     /// Walks the tasks once, which is several times as fast as looking up those of each service.
     /// The items are in the order of their names, which leaves the client little to sort.
@@ -42,23 +50,22 @@ final class TaskSummary {
         for (Task task : view.tasks()) {
             byService.computeIfAbsent(task.serviceId().text(), _ -> new ArrayList<>()).add(task);
         }
+        TaskSummary summary = new TaskSummary(view);
         return ApiResponse.records(() -> view.serviceTable().withNamePrefix("").map(service ->
-                of(service, byService.getOrDefault(service.key(), List.of()), view)));
+                summary.of(service, byService.getOrDefault(service.key(), List.of()))));
     }
 
-    private static ServiceSummary of(Service service, List<Task> tasks, View view) {
+    private ServiceSummary of(Service service, List<Task> tasks) {
         Optional<UpdateStatus> update = service.updateStatus().map(status -> new UpdateStatus(
                 status.state(), Optional.empty(), Optional.empty(), status.message()));
         ServiceSummary.Counts counts = ServiceApi.status(view, service, tasks)
                 .withProblems(ServiceProblems.of(service, tasks, view));
-        List<TaskError> errors =
-                withErrors(tasks, view).stream().map(task -> error(task, view)).toList();
+        List<TaskError> errors = withErrors(service, tasks).stream().map(this::error).toList();
         return new ServiceSummary(service.key(), spec(service.spec()), update, service.jobStatus(),
-                counts, byNode(tasks, view), doneSlots(service, tasks, view), errors,
-                waits(tasks, view));
+                counts, byNode(tasks), doneSlots(service, tasks), errors, waits(tasks));
     }
 
-    private static List<ServiceSummary.Waiting> waits(List<Task> tasks, View view) {
+    private List<ServiceSummary.Waiting> waits(List<Task> tasks) {
         List<Task> idle = tasks.stream().filter(task -> !SlotWait.serves(view, task)).toList();
         if (idle.isEmpty()) {
             return List.of();
@@ -68,26 +75,26 @@ final class TaskSummary {
                 .forEach(served::add);
         TreeMap<Wait, List<SlotWait>> alike = new TreeMap<>();
         for (Task task : idle) {
-            if (!served.contains(Slot.of(task)) && !waitsForData(task, view)) {
+            if (!served.contains(Slot.of(task)) && !waitsForData(task)) {
                 SlotWait.of(view, task).ifPresent(wait ->
                         alike.computeIfAbsent(wait.reason(), _ -> new ArrayList<>()).add(wait));
             }
         }
-        return alike.values().stream().map(waits -> summed(waits, view)).toList();
+        return alike.values().stream().map(this::summed).toList();
     }
 
-    private static boolean waitsForData(Task task, View view) {
+    private boolean waitsForData(Task task) {
         List<Problem> problems = TaskApi.problem(view, task).stream().toList();
         return task.wanted() && (Problem.Kind.DATA_AWAITED.isIn(problems)
                 || Problem.Kind.DATA_IN_USE.isIn(problems));
     }
 
-    private static ServiceSummary.Waiting summed(List<SlotWait> alike, View view) {
+    private ServiceSummary.Waiting summed(List<SlotWait> alike) {
         SlotWait one = alike.stream().filter(wait -> wait.failure().isPresent()).findFirst()
                 .orElse(alike.getFirst());
         return new ServiceSummary.Waiting(one.name(), one.message(), alike.size(),
                 shownSlot(one.task()), nodeId(one.task()),
-                one.failure().map(task -> error(task, view)));
+                one.failure().map(this::error));
     }
 
     private static ServiceSummary.Spec spec(ServiceSpec spec) {
@@ -97,7 +104,7 @@ final class TaskSummary {
         return new ServiceSummary.Spec(spec.name(), Optional.of(spec.modeOrReplicated()), template);
     }
 
-    private static SortedMap<String, Long> byNode(List<Task> tasks, View view) {
+    private SortedMap<String, Long> byNode(List<Task> tasks) {
         TreeMap<String, Long> counts = new TreeMap<>();
         for (Task task : tasks) {
             if (task.state() == TaskState.RUNNING) {
@@ -109,7 +116,7 @@ final class TaskSummary {
     }
 
     /// Only numbered slots count, because a global service does not desire a task that is done.
-    private static long doneSlots(Service service, List<Task> tasks, View view) {
+    private long doneSlots(Service service, List<Task> tasks) {
         return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
                 .distinct().map(slot -> SlotState.of(service, slot, view))
                 .filter(slot -> slot.roles().restarts().phase() == SlotRoles.Phase.COMPLETED)
@@ -121,7 +128,7 @@ final class TaskSummary {
                 && task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
     }
 
-    private static List<Task> withErrors(List<Task> tasks, View view) {
+    private List<Task> withErrors(Service service, List<Task> tasks) {
         List<Task> found = new ArrayList<>();
         List<Task> failed = new ArrayList<>();
         for (Task task : tasks) {
@@ -135,14 +142,34 @@ final class TaskSummary {
             }
         }
         failed.stream().filter(Task::wanted).reduce(LATER).ifPresent(found::add);
-        failed.stream().filter(Task::shouldStop).reduce(LATER).ifPresent(found::add);
+        failed.stream().filter(task -> task.shouldStop() && task.nodeId().isPresent())
+                .reduce(LATER).flatMap(task -> unlessCorrected(task, service))
+                .ifPresent(found::add);
         found.sort(Comparator.comparing(Task::id));
         return found;
     }
 
-    private static TaskError error(Task task, View view) {
-        TaskStatus status =
-                TaskApi.problem(view, task).map(task.status()::withProblem).orElse(task.status());
+    /// Returns a failed task, unless an update has completed that replaces its spec. The failure
+    /// that has led to a rollback stays as advice, because nothing else shows that rollback.
+    private Optional<Task> unlessCorrected(Task failed, Service service) {
+        if (!NewTask.isOutdated(failed, service, view)) {
+            return Optional.of(failed);
+        }
+        TaskStatus status = failed.status();
+        String cause = status.problem().map(Problem::cause).orElse(status.err());
+        return service.updateStatus().flatMap(update -> switch (update.state()) {
+            case COMPLETED -> Optional.empty();
+            case ROLLBACK_COMPLETED -> Optional.of(
+                    failed.withStatus(status.explainedBy(Problem.Kind.ROLLED_BACK.of(cause))));
+            case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of(failed);
+        });
+    }
+
+    private TaskError error(Task task) {
+        TaskStatus status = TaskApi.shownStatus(view, task);
+        if (task.state() == TaskState.PENDING && status.problem().isEmpty()) {
+            status = demands.of(task).map(status::explainedBy).orElse(status);
+        }
         return new TaskError(shownSlot(task), nodeId(task), ShownTask.desiredState(view, task),
                 TaskError.Status.of(status));
     }

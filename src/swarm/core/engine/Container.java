@@ -10,18 +10,19 @@ import swarm.core.model.PortConfig;
 /// A container as reported by its engine. `exitCode` is only valid once the container has stopped.
 /// `health` is absent without a health check. `error` says why it could not be started.
 /// `addresses` are present if it has an address of its own and ports for other nodes. `volumes`
-/// are the names and host paths of the data that it can write to.
+/// are the names and host paths of the data that it can write to. `healthOutput` is the end of
+/// what its last failed health check has printed, on one line.
 public record Container(String id, String name, SortedMap<String, String> labels, State state,
         long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
         Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports,
-        Optional<PortAddresses> addresses, List<String> volumes) {
+        Optional<PortAddresses> addresses, List<String> volumes, String healthOutput) {
 
     /// A container without addresses and volumes.
     public Container(String id, String name, SortedMap<String, String> labels, State state,
             long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
             Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports) {
         this(id, name, labels, state, pid, exitCode, oomKilled, error, startedAt, finishedAt,
-                health, ports, Optional.empty(), List.of());
+                health, ports, Optional.empty(), List.of(), "");
     }
 
     /// Docker's labels with the id of the task, and with the name of its container.

@@ -169,7 +169,7 @@ final class ClientRequests {
 
     /// Answers the requests whose time is over. `leading` tells whether this manager leads.
     void expire(boolean leading, View committed, long now) {
-        String problem = quorum.quorumLost(now) ? quorum.noLeader(committed, now) : "";
+        String problem = quorum.quorumLost(now) ? quorum.noLeader(committed, now).text() : "";
         writes.waiting.takeExpired(PendingWrites.DecidedWrite::due, now).forEach(late ->
                 answer(late.writer().write().token(), WriteAnswers.outcomeUnknown(problem)));
         writes.parked.takeExpired(pending -> pending.due(leading), now).forEach(late ->
@@ -182,7 +182,7 @@ final class ClientRequests {
 
     private ManagerOutput noLeader(long token, View committed, long now) {
         return new ManagerOutput.NoLeader(token,
-                ApiResponse.error(503, quorum.noLeader(committed, now)));
+                ApiResponse.error(503, quorum.noLeader(committed, now).text()));
     }
 
     private void answer(long token, ApiResponse answer) {

@@ -15,6 +15,7 @@ import swarm.core.dispatcher.Dispatcher;
 import swarm.core.dispatcher.FlapDamping;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Raft;
 import swarm.core.raft.RaftEvent;
@@ -216,9 +217,9 @@ final class QuorumMonitor {
 
     /// Returns why there is no leader: Docker's message or, if the quorum is lost, the missing
     /// managers and the remedy.
-    String noLeader(View committed, long now) {
+    Problem noLeader(View committed, long now) {
         if (!quorumLost(now)) {
-            return Messages.NO_LEADER;
+            return Problem.Kind.NO_LEADER.of(Messages.NO_LEADER);
         }
         List<MemberId> missing = missing(now);
         List<String> named = new ArrayList<>();
@@ -267,7 +268,8 @@ final class QuorumMonitor {
             node.manager().map(raftMember -> new MemberId(raftMember.raftId())).filter(this::asked)
                     .ifPresent(member -> reachable.put(node.id(), reached(member, moment.nowMs())));
         }
-        String problem = raft.leader().isPresent() ? "" : noLeader(committed, moment.nowMs());
+        Optional<Problem> problem = raft.leader().isPresent() ? Optional.empty()
+                : Optional.of(noLeader(committed, moment.nowMs()));
         return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
                 raft.isLeader() ? moment.wallClock() : asOf(view), new TreeMap<>(),
                 raft.isLeader() ? clocks.wrong(view) : new TreeMap<>(),

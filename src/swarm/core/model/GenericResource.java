@@ -40,7 +40,7 @@ public record GenericResource(Optional<Named> namedResourceSpec,
     }
 
     /// Returns how many pieces of the same kind as `wanted` there are.
-    static long number(List<GenericResource> all, GenericResource wanted) {
+    public static long number(List<GenericResource> all, GenericResource wanted) {
         return all.stream().filter(each -> each.kind().equals(wanted.kind()))
                 .mapToLong(GenericResource::number).sum();
     }

@@ -69,19 +69,21 @@ public final class NodeProblems {
                 .withRemedy("Check its network and its load." + remedy);
     }
 
-    /// Returns why a disk is too slow, with the remedy; empty if it is not. `syncMs` is the usual
+    /// Returns the problem of a slow disk, without a cause for others. `syncMs` is the usual
     /// length of a sync, and `waitingMs` that of one in progress. The text has neither, because
     /// each change of it is a write for the managers.
-    public static String slowDisk(long syncMs, long waitingMs, NodeTimeouts timeouts) {
+    public static Problem slowDisk(long syncMs, long waitingMs, NodeTimeouts timeouts) {
         if (waitingMs >= NodeTimeouts.LONGEST.unitMs()) {
-            return "the disk of the state directory hangs; run `dmesg` there";
+            return Problem.Kind.SLOW_DISK.of("the disk of the state directory hangs")
+                    .withRemedy("Run `dmesg` there.");
         }
         if (syncMs < timeouts.slowSyncMs()) {
-            return "";
+            return Problem.Kind.SLOW_DISK.of("");
         }
-        return "the disk of the state directory is slow, with syncs of " + timeouts.slowSyncMs()
-                + " ms or more; " + longerHeartbeat(timeouts, syncMs)
-                        .orElse("run `iostat -x 5` there, or use a faster disk");
+        String remedy = longerHeartbeat(timeouts, syncMs).orElse("run `iostat -x 5` there");
+        return Problem.Kind.SLOW_DISK.of("the disk of the state directory is slow, with syncs of "
+                + timeouts.slowSyncMs() + " ms or more")
+                .withRemedy("Use a faster disk, or " + remedy + ".");
     }
 
     /// Returns the command that sets longer timeouts, which suit such syncs; empty if none does.

@@ -7,27 +7,32 @@ import java.util.stream.Stream;
 
 /// Something that is wrong with a node, a task or the swarm. Decisions look at the `kind`; `cause`
 /// and `remedy` are for people, and may be reworded. `subject` is the host name of the node that
-/// needs attention; it is empty for the node that reports, and for the swarm. The remedy is empty
-/// if the cause contains it or none is known. The idea is that of Tailscale's `health.Tracker`.
+/// needs attention; it is empty for the node that reports, and for the swarm. The cause says what
+/// was observed. The remedy has whole sentences, with commands in backticks that run as they are.
+/// The idea is that of Tailscale's `health.Tracker`.
 ///
 /// The kind is a word and not a constant, and the remedy is sent with it. So a node can store, pass
 /// on and show a problem whose kind only a later release knows.
 public record Problem(String kind, String subject, String cause, String remedy) {
-    /// The table of all kinds, each with its remedy, in which `%1$s` is the subject. The problems
-    /// that the parts of a node report are shown in this order. The names are stored and sent.
+    /// The table of all kinds, each with its remedy, in which `%1$s` is the subject. The names
+    /// are stored and sent.
     public enum Kind {
         /// The host no longer has the address that its node advertises.
         ADDRESS_LOST,
         /// The swarm goes on in another epoch, or the node has met two epochs.
         SPLIT,
         /// The node's state directory was copied from another host.
-        COPY,
+        COPY("On a clone, run `swarm leave --force` and join again. To replace the original, "
+                + "start the daemon once with --advertise-addr."),
         /// The managers refuse the node.
-        REFUSED,
+        REFUSED("If that lasts, run `swarm leave --force` here, and join as a new node."),
         NO_LEADER,
         /// The node's own manager does not answer.
-        MANAGER_SILENT,
-        EVEN_MANAGERS,
+        MANAGER_SILENT("If that lasts, look for errors of the disk with `dmesg`."),
+        /// The node's own manager has no room for its log.
+        DISK_FULL("Make room on that disk, but delete nothing in the state directory. The daemon "
+                + "continues by itself."),
+        EVEN_MANAGERS("Use an odd number."),
         /// No leader answers the worker.
         NO_MANAGER("Run `swarm status` on a manager, and check that this node reaches it."),
         /// A certificate is not valid by the clock of this node or of the subject.
@@ -35,19 +40,20 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         ROOT_EXPIRY("Run `swarm ca --rotate` before then; afterwards nodes cannot connect."),
 
         /// The subject runs a release that is too old for this one.
-        OUTDATED,
+        OUTDATED("Upgrade the swarm to 0.8.0 first, or all hosts together while their containers "
+                + "keep running (see `man swarm-upgrade`)."),
         /// The node's clock differs from those of the others.
         CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
                 + "`timedatectl set-ntp true`."),
         /// The subject advertises the address of another node's host.
         ADDRESS_TAKEN("Run `swarm leave` on %1$s, and join again without that address in "
                 + "--advertise-addr or --data-path-addr."),
-        NODE_LEFT("Run `swarm node rm %1$s`."),
-        NODE_DOWN("Start the daemon there. If the node is lost for good, run "
-                + "`swarm node rm %1$s`."),
+        NODE_LEFT("Unless it is to join again, run `swarm node rm %1$s`."),
+        NODE_DOWN("Start the daemon there; if it runs, its own status says more. If the node is "
+                + "lost for good, run `swarm node rm %1$s`."),
         DAEMON_STOPPED("Start the daemon there."),
         /// The node's heartbeats fail repeatedly.
-        UNSTABLE,
+        UNSTABLE("Check its network and its load."),
         /// The node is back after repeated losses.
         FLAPPING,
         SLOW_DISK,
@@ -62,9 +68,10 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         FORMER_TASKS("Remove them there with `docker rm --force`, or reboot; new tasks with the "
                 + "same data wait while they run."),
         /// The node cannot become a manager.
-        ROLE,
+        ROLE("It keeps trying until it is demoted."),
         /// Published ports cannot be opened.
-        PORTS,
+        PORTS("If another program has the port, `ss -lntup` there names it; stop it, or publish "
+                + "another port."),
         /// The kernel cannot be configured for the networks.
         NETWORKS,
         RELAY,
@@ -74,17 +81,16 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         VOLUMES("Check `docker volume ls` there; until then tasks may miss its volumes."),
         /// Tasks have lost the daemon's socket.
         SOCKET("Run `swarm service update --force` for their services."),
-        /// The tunnel does not reach other nodes.
+        /// The tunnel does not reach the subject, or the reporting node cannot use it.
         TUNNEL,
         /// The certificate for remote clients, or their CA, is not valid now.
         API_PORT("Renew it, and restart the daemon there."),
 
         /// The kernel has killed a process of the task. The cause is Docker's error, which does not
-        /// say so. `%2$s` is its service.
-        OUT_OF_MEMORY("Raise its limit with `swarm service update --limit-memory SIZE %2$s`, or "
-                + "free memory on its node."),
-        /// The task is still RUNNING, but gets no clients, and its container is being stopped.
-        UNHEALTHY,
+        /// say so.
+        OUT_OF_MEMORY("Free memory on its node."),
+        /// The health check has failed. While the task is still RUNNING, it gets no clients.
+        UNHEALTHY("Correct the program or its health check, which runs inside the container."),
         /// The engine has created the task's container with a warning.
         ENGINE_WARNING("See the warnings of `docker info` there."),
         /// The task mounts a volume, but not where its image keeps data.
@@ -101,9 +107,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         NOT_STARTED,
         /// The task's program was stopped before it was healthy. It shows no error.
         STOPPED_EARLY,
-        /// The task waits for the node with its data. `%2$s` is its slot.
-        DATA_AWAITED("Make %1$s available. To move now, without the data, run "
-                + "`swarm service move %2$s NODE`."),
+        /// The task waits for the node with its data.
+        DATA_AWAITED("Make %1$s available."),
         /// The task waits for a lost node whose task may still write to shared data.
         DATA_IN_USE("Make %1$s available. If it is switched off, run "
                 + "`swarm node update --availability drain %1$s`."),
@@ -125,13 +130,14 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "deploy it again."),
         /// The service has a secret or config that was rotated since.
         OLD_CONTENT,
+        /// The failed task belongs to an update that was rolled back.
+        ROLLED_BACK,
 
         /// The kinds that `swarm status` finds by itself.
-        MANAGER_UNREACHABLE("Start the daemon there. If it is lost for good, run "
-                + "`swarm node demote %1$s`."),
+        MANAGER_UNREACHABLE("Start the daemon there; if it runs, its own status says more. If it "
+                + "is lost for good, run `swarm node demote %1$s`, then `swarm node rm %1$s`."),
         ONLY_MANAGER,
-        UPDATE_PAUSED("Run `swarm service rollback %2$s`, or `swarm service update` with what "
-                + "mends it."),
+        UPDATE_PAUSED("Run `swarm service rollback %2$s`, or deploy a corrected version."),
         TASKS_FAIL,
 
         /// Reported or stored without a kind.
@@ -177,9 +183,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
     public static Problem outdated(String node) {
-        return Kind.OUTDATED.about(node, node + " runs a version before 0.8.0, which is too old; "
-                + "upgrade the swarm to 0.8.0 first, or all hosts together while their containers "
-                + "keep running (see `man swarm-upgrade`)");
+        return Kind.OUTDATED.about(node, node + " runs a version before 0.8.0, which is too old");
     }
 
     public boolean is(Kind other) {
@@ -195,7 +199,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public boolean advice() {
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
-                Kind.VOLUME_TARGET, Kind.FILES_SHARED).anyMatch(this::is);
+                Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.
@@ -203,9 +207,24 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return new Problem(kind, subject, cause, remedy);
     }
 
+    /// Returns a copy with another cause.
+    public Problem withCause(String cause) {
+        return new Problem(kind, subject, cause, remedy);
+    }
+
     /// Returns a copy with another remedy.
     public Problem withRemedy(String remedy) {
         return new Problem(kind, subject, cause, remedy);
+    }
+
+    /// Returns cause and remedy as one message, for an error or a warning.
+    public String text() {
+        return remedy.isEmpty() ? cause : cause + (cause.endsWith(".") ? " " : ". ") + remedy;
+    }
+
+    /// Returns the problems as one message.
+    public static String texts(List<Problem> problems) {
+        return problems.stream().map(Problem::text).collect(Collectors.joining(" Also: "));
     }
 
     /// Returns the causes in one line, for Docker's fields that hold one message.

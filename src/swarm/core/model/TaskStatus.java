@@ -13,7 +13,7 @@ import swarm.json.WriteEmpty;
 /// `timestamp` is when the task entered the state, by the observer's clock. `run` counts the
 /// containers that an agent has started for this task after the first one while no manager was
 /// reachable. The pair (run, state) only increases. `appliedAt` is the leader's time when it stored
-/// the status. `problem` is `err` with its kind, if it has one.
+/// the status. `problem` gives `err` a kind, and may say more than Docker's words.
 ///
 /// `attempts` is 0 unless the restart policy has a limit. The leader sets it to the slot's used
 /// attempts when the task may start, and the agent adds those that it uses. It never decreases.
@@ -98,8 +98,13 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
 
     /// Returns a copy whose error is this problem.
     public TaskStatus withProblem(Problem problem) {
-        return new TaskStatus(timestamp, state, message, problem.cause(), containerStatus,
-                portStatus, run, appliedAt, Optional.of(problem), attempts, warnings);
+        return withErr(problem.cause()).explainedBy(problem);
+    }
+
+    /// Returns a copy with this problem, and the same error.
+    public TaskStatus explainedBy(Problem problem) {
+        return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, run,
+                appliedAt, Optional.of(problem), attempts, warnings);
     }
 
     /// Returns a copy that says why the engine could not start the container, in Docker's words.
@@ -157,7 +162,7 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
         return run == other.run && state == other.state && (waitsForOther || becameUnhealthy);
     }
 
-    /// Whether the container still runs, and is being stopped because its health check has failed.
+    /// Whether the container is stopped, or was, because its health check has failed.
     public boolean isUnhealthy() {
         return problem.filter(known -> known.is(Problem.Kind.UNHEALTHY)).isPresent();
     }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
+import swarm.core.model.Problem;
 
 /// Which other nodes the tunnel for published ports reaches. The kernel does not try the next task
 /// as a proxy does, so the agent probes the nodes, and routes clients only to those that answer.
@@ -19,7 +19,8 @@ final class Paths {
     /// and after which users are told.
     private static final int SILENT = 2;
     private static final int REPORTED = 6;
-    private static final int NAMES_MAX = 3;
+    /// The most nodes that one node reports. Each report is a write for the managers.
+    private static final int PROBLEMS_MAX = 3;
 
     /// The nodes to probe, and those of them that get traffic.
     private List<Peer> watched = List.of();
@@ -29,8 +30,8 @@ final class Paths {
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
     /// The nodes that were up and have fallen silent.
     private final TreeSet<NodeId> lost = new TreeSet<>();
-    /// Whether a node had missed [#REPORTED] probes after the last one.
-    private boolean anyFailed;
+    /// The nodes that had missed [#REPORTED] probes or more after the last one.
+    private List<Peer> failed = List.of();
     /// The nodes of the probe in progress; empty if there is none.
     private List<Peer> asked = List.of();
     /// The nodes that missed the last probe although the tunnel reaches them.
@@ -75,6 +76,7 @@ final class Paths {
         boolean dropped = answered.retainAll(nodes);
         lost.retainAll(nodes);
         misses.keySet().retainAll(nodes);
+        restartCounts(peer -> !peer.ready());
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
         return dropped;
     }
@@ -102,13 +104,21 @@ final class Paths {
         TreeSet<NodeId> heard = new TreeSet<>(answers);
         boolean changed = answered.addAll(heard);
         asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
-                : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
+                : Optional.ofNullable(count).orElse(0) + 1));
         lost.removeAll(heard);
         answered.stream().filter(node -> misses.getOrDefault(node, 0) >= SILENT).forEach(lost::add);
         changed |= answered.removeAll(lost);
-        anyFailed = misses.containsValue(REPORTED);
+        restartCounts(peer -> !peer.ready());
         asked = List.of();
         return changed;
+    }
+
+    /// Stops counting the missed probes of these nodes against their tunnels.
+    void restartCounts(Predicate<Peer> excused) {
+        watched.stream().filter(excused).forEach(peer ->
+                misses.computeIfPresent(peer.node(), (_, count) -> Math.min(count, SILENT)));
+        failed = watched.stream().filter(peer -> misses.getOrDefault(peer.node(), 0) >= REPORTED)
+                .toList();
     }
 
     void setFiltered(List<NodeId> nodes) {
@@ -120,34 +130,32 @@ final class Paths {
         return watched.isEmpty() || !asked.isEmpty() ? Long.MAX_VALUE : dueAt;
     }
 
-    /// Returns which nodes do not answer although their daemons run, and the remedy.
-    String problem(Peer self, long port) {
-        List<Peer> failed = !anyFailed ? List.of() : watched.stream()
-                .filter(peer -> peer.ready() && misses.getOrDefault(peer.node(), 0) >= REPORTED)
-                .toList();
-        if (failed.isEmpty()) {
-            return "";
-        }
-        String names = failed.stream().limit(NAMES_MAX).map(Peer::name)
-                .collect(Collectors.joining(", "));
-        int unnamed = failed.size() - NAMES_MAX;
-        String more = unnamed > 0 ? " and " + unnamed + " more" : "";
-        return "cannot reach the containers on " + names + more
-                + cause(self, failed.getFirst(), port);
+    /// Returns a problem for each node that misses probes although its host is up: it answers ARP,
+    /// or has stayed ready for longer than a dead host would.
+    List<Problem> problems(Peer self, long port, long nodeDownMs) {
+        long outlasting = REPORTED + nodeDownMs / OFTEN_MS;
+        return failed.stream().filter(peer ->
+                filtered.contains(peer.node()) || misses.get(peer.node()) >= outlasting)
+                .limit(PROBLEMS_MAX).map(peer -> problem(self, peer, port)).toList();
     }
 
-    /// Returns the end of the message: why a peer is not reached, and the remedy.
-    private String cause(Peer self, Peer peer, long port) {
+    private Problem problem(Peer self, Peer peer, long port) {
         if (filtered.contains(peer.node())) {
-            return ": the tunnel is open, but a firewall or a routing rule drops its packets; "
-                    + "accept those from the interface swarm0, see swarm-net(7)"
-                    + (used.test(peer.node())
-                            ? " (or its tasks have ended, and it reaches no leader)" : "");
+            return unreached(peer, ": the tunnel is open, but probes through it get no answer",
+                    "Check that firewalls and routing rules accept the packets of the interface "
+                            + "swarm0; see swarm-net(7).");
         }
         if (self.relayed() || peer.relayed()) {
-            return " through the relay; both nodes must reach one manager's port";
+            return unreached(peer, " through the relay",
+                    "Check that both nodes reach the port of one manager.");
         }
-        return ": no answer from " + peer.address() + " on " + port + "/udp; open this port "
-                + "between the nodes, see swarm-net(7)";
+        return unreached(peer, ": no answer from " + peer.address() + " on " + port + "/udp",
+                "The daemons run, so check that " + port + "/udp is open in both directions, "
+                        + "also in the provider's firewall.");
+    }
+
+    private static Problem unreached(Peer peer, String observed, String remedy) {
+        String cause = "cannot reach the containers on " + peer.name() + observed;
+        return Problem.Kind.TUNNEL.about(peer.name(), cause).withRemedy(remedy);
     }
 }

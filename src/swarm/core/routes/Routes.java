@@ -17,6 +17,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -276,24 +277,32 @@ public final class Routes {
         return Math.min(paths.deadline(), tunnelUntil == 0 ? NEVER : tunnelUntil);
     }
 
-    /// Returns why other nodes' containers cannot be reached; empty if they can.
-    public String problem() {
-        Peer self = known.peers().get(node);
-        if (!isNumbered()) {
-            return "";
-        }
-        if (self.relayed() && !isOwner() && ports.nodes().contains(node)) {
-            return "other nodes cannot reach this node's tasks, because it is behind a NAT; the "
-                    + "relay needs root and a Docker engine";
-        }
-        return unroutable().orElseGet(() -> paths.problem(self, known.port()));
+    /// Discards the evidence against tunnels. Without a leader, dead hosts have counted as ready.
+    public void restartCounts() {
+        paths.restartCounts(_ -> true);
     }
 
-    private Optional<String> unroutable() {
+    /// Returns why containers cannot be reached. A silent node is down after `nodeDownMs`.
+    public List<Problem> problems(long nodeDownMs) {
+        Peer self = known.peers().get(node);
+        if (!isNumbered()) {
+            return List.of();
+        }
+        if (self.relayed() && !isOwner() && ports.nodes().contains(node)) {
+            return List.of(Problem.Kind.TUNNEL.of("other nodes cannot reach this node's tasks, "
+                    + "because it is behind a NAT")
+                    .withRemedy("For the relay, run its daemon as root, with a Docker engine."));
+        }
+        return unroutable().map(List::of)
+                .orElseGet(() -> paths.problems(self, known.port(), nodeDownMs));
+    }
+
+    private Optional<Problem> unroutable() {
         return unroutable.stream()
                 .filter(peer -> isForwarding() && ports.nodes().contains(peer.node())).findFirst()
-                .map(peer -> "cannot forward IPv4 clients to the tasks on " + peer.name() + " at "
-                        + peer.address() + "; run `swarm update --port-forwarding proxy`");
+                .map(peer -> Problem.Kind.TUNNEL.of("cannot forward IPv4 clients to the tasks on "
+                        + peer.name() + " at " + peer.address())
+                        .withRemedy("Run `swarm update --port-forwarding proxy`."));
     }
 
     private boolean isOwner() {

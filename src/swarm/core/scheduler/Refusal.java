@@ -27,8 +27,8 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
 
     /// Returns the task's status with this reason.
     TaskStatus statusOf(Task task) {
-        return pin.isPresent() ? task.status().withProblem(pin.get().problem())
-                : task.status().withErr(err);
+        TaskStatus status = task.status().withErr(err);
+        return pin.map(Pin::problem).map(status::explainedBy).orElse(status);
     }
 
     static Refusal noAddress(Task task, View view) {

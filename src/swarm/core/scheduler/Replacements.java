@@ -143,21 +143,12 @@ final class Replacements {
         SlotRecord record = next.slot().record();
         String data = SlotRecord.describe(record.hostname(), record.sources());
         Problem problem = Problem.Kind.DATA_AWAITED.about(record.hostname(),
-                "waiting for data on " + data + ": " + obstacle + "; " + outlook(next),
-                SlotRecord.name(next.task()));
+                "waiting for data on " + data + ": " + obstacle + "; " + outlook(next));
         if (fitsWithoutTurn(next, record.home())) {
             return problem.withRemedy("Run `swarm service rollback " + next.task().serviceName()
                     + "`, or make the update fit.");
         }
-        boolean isExcluded = next.slot().view().node(record.node())
-                .filter(home -> home.schedulableAsHome() && !next.task().spec().allows(home))
-                .isPresent();
-        if (!isExcluded) {
-            return problem;
-        }
-        return problem.withRemedy("Make " + record.hostname() + " meet the constraints, or change "
-                + "them. To move now, without the data, run `swarm service move "
-                + SlotRecord.name(next.task()) + " NODE`.");
+        return problem;
     }
 
     private static String outlook(Replacement next) {

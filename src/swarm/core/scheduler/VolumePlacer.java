@@ -101,13 +101,15 @@ final class VolumePlacer {
         return refuse(node.id(), wait.forNode(node, obstacle), wait.choice());
     }
 
+    /// The error has the remedy too, because Docker's clients show nothing else.
     private static Optional<Refusal> refuse(NodeId node, Problem problem, VolumeChoice choice) {
         List<Need> needs =
                 new ArrayList<>(List.of(Need.NODES, Need.SETTINGS, Need.room(choice.task())));
         needs.addAll(Need.volumes(choice.task()));
         choice.nodes().forEach(each -> needs.add(Need.node(each.id())));
         choice.taken().forEach(each -> needs.add(Need.node(each)));
-        return Optional.of(Refusal.awaits(node, problem, needs));
+        return Optional.of(
+                new Refusal(problem.text(), needs, Optional.of(new Refusal.Pin(node, problem))));
     }
 
     private static Predicate<NodeInfo> among(List<Node> some) {

@@ -14,8 +14,7 @@ import swarm.core.store.View;
 import swarm.core.volumes.Copy;
 import swarm.core.volumes.VolumeChoice;
 
-/// Describes why a pinned task waits for its volumes. A wait that needs the operator has its
-/// commands in the cause, which is all that Docker's clients show.
+/// Describes why a pinned task waits for its volumes.
 record VolumeWait(VolumeChoice choice, View view) {
     /// The most hosts that a message names for one volume.
     private static final int HOSTS_MAX = 5;
@@ -26,12 +25,11 @@ record VolumeWait(VolumeChoice choice, View view) {
         String data = SlotRecord.describe(host(node),
                 VolumeUse.of(task).stream().map(VolumeUse::name).toList());
         Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), "waiting for data on " + data
-                + ": " + obstacle + "; the slot is pinned", SlotRecord.name(task));
-        if (canBeMoved()) {
-            return problem;
-        }
-        return problem.withRemedy("Make " + host(node) + " available. To run anywhere, without "
-                + "the data, run " + unpin() + ".");
+                + ": " + obstacle + "; the slot is pinned");
+        String away = view.otherNodeFor(task.spec(), node.id()).filter(_ -> canBeMoved())
+                .map(this::move).orElse(unpin());
+        return problem.withRemedy("Make " + host(node) + " available. To run elsewhere, without "
+                + "the data, run " + away + ".");
     }
 
     /// Several nodes have the task's volumes, or no free node has them all.
@@ -40,25 +38,25 @@ record VolumeWait(VolumeChoice choice, View view) {
                 .collect(Collectors.joining(", and "));
         List<Node> fitting = choice.nodes();
         if (fitting.size() == 1) {
-            return question(places + ", where another container writes; stop that one, or share "
-                    + "the node with ", fitting);
+            return question(places + ", where another container writes",
+                    "Stop that one, or share the node with ", fitting);
         }
-        return question(places + "; choose with ", fitting.isEmpty() ? choice.offers().stream()
+        return question(places, "Choose with ", fitting.isEmpty() ? choice.offers().stream()
                 .flatMap(List::stream).map(Copy::node).toList() : fitting);
     }
 
     /// Each node that could take the task has a writer of the same program.
     Problem forFreeNode(Node taken) {
-        return question("the same program writes to its volume on each node that has room; add a "
-                + "node, or share a volume with ", List.of(taken));
+        return question("the same program writes to its volume on each node that has room",
+                "Add a node, or share a volume with ", List.of(taken));
     }
 
-    private Problem question(String cause, List<Node> nodes) {
+    private Problem question(String cause, String advice, List<Node> nodes) {
         String commands = nodes.stream().sorted(Comparator.comparing(VolumeWait::host))
                 .map(this::command).distinct().limit(HOSTS_MAX).collect(Collectors.joining(" or "));
         return Problem.Kind.DATA_AWAITED.about(host(nodes.getFirst()), "waiting for a choice: "
-                + cause + commands + "; if the data does not matter, run " + unpin())
-                .withRemedy("");
+                + cause).withRemedy(advice + commands + ". If the data does not matter, run "
+                + unpin() + ".");
     }
 
     private String unpin() {
@@ -69,11 +67,15 @@ record VolumeWait(VolumeChoice choice, View view) {
     private String command(Node node) {
         String word = view.nameOrId(node);
         if (canBeMoved()) {
-            return "`swarm service move " + SlotRecord.name(choice.task()) + " " + word + "`";
+            return move(word);
         }
         String key = word.equals(host(node)) ? "node.hostname" : "node.id";
         return "`swarm service update --constraint-add " + key + "==" + word + " "
                 + choice.task().serviceName() + "`";
+    }
+
+    private String move(String node) {
+        return "`swarm service move " + SlotRecord.name(choice.task()) + " " + node + "`";
     }
 
     private boolean canBeMoved() {

@@ -120,7 +120,7 @@ public final class Dialer {
                     handshakeMs << Math.min(timeouts, DOUBLINGS_MAX), timeouts());
             checkManager(link);
             if (link.release() < Since.OLDEST_PEER) {
-                throw new RefusedException(Problem.outdated("the node at " + addr).cause());
+                throw new RefusedException(Problem.outdated("the node at " + addr).text());
             }
             return exchange.on(link);
         } catch (IOException e) {

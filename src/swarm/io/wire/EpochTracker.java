@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.ca.NodeSubject;
 import swarm.core.model.Epoch;
+import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
 import swarm.core.roles.EpochStatus;
 import swarm.core.roles.EpochStatus.ManagerState;
@@ -80,16 +81,17 @@ public final class EpochTracker {
 
     /// The warning for this node's users, if a rival goes on. One without a leader that has not
     /// decided yet may be about to end.
-    public synchronized Optional<String> conflict() {
+    public synchronized Optional<Problem> conflict() {
         return rivals.entrySet().stream().filter(rival -> rival.getValue().manager()
                 .map(its -> its.leader() != Greeting.Leader.NONE
                         || its.refused().contains(saved.epoch().lineage())).orElse(true))
-                .findFirst().map(rival -> "this swarm has split: this node is in epoch "
-                        + saved.epoch().number() + ", the manager at " + rival.getKey()
-                        + " in epoch " + rival.getValue().epoch().number() + " ("
+                .findFirst().map(rival -> Problem.Kind.SPLIT.of("this swarm has split: this node "
+                        + "is in epoch " + saved.epoch().number() + ", the manager at "
+                        + rival.getKey() + " in epoch " + rival.getValue().epoch().number() + " ("
                         + cause(saved.epoch(), rival.getValue().epoch()) + "). The two sides "
-                        + "refuse each other. To end either one and give up its changes, run "
-                        + "`swarm leave --force` on its nodes, then join them to the other.");
+                        + "refuse each other.").withRemedy("To end either one and give up its "
+                        + "changes, run `swarm leave --force` on its nodes, then join them to the "
+                        + "other."));
     }
 
     /// Follows the epoch of the node's own log, unless the node follows a newer epoch.

@@ -139,7 +139,7 @@ public final class LinkServer implements AutoCloseable {
     /// shows the reason and concludes nothing else.
     private void checkRelease(Link link, Greeting greeting) throws IOException {
         if (link.release() < Since.OLDEST_PEER) {
-            String reason = Problem.outdated("the node at " + link.remoteAddress()).cause();
+            String reason = Problem.outdated("the node at " + link.remoteAddress()).text();
             link.peer().ifPresent(callbacks.accessCheck()::onOutdated);
             link.send(new Greeting(greeting.epoch(), reason).frame(link.release()));
             throw new RefusedException(reason);

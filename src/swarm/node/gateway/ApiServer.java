@@ -190,7 +190,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         if (member.isEmpty()) {
             return lifecycle.suspended().map(node -> SystemInfo.suspended(engine,
                     node.self().addr(), node.state(), node.reason()))
-                    .orElseGet(() -> SystemInfo.inactive(engine));
+                    .orElseGet(() -> SystemInfo.suspended(engine, "",
+                            lifecycle.isChanging() ? "pending" : "inactive", ""));
         }
         NodeState state = member.get().state();
         if (member.get().manager().isEmpty()) {
@@ -204,8 +205,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                         SystemInfo.manager(engine, look.view(), look.quorum(), state.addr()),
                         look.view(), look.quorum(), part.rejectedAddresses(), part.outdatedNodes())
                 : SystemInfo.withProblems(SystemInfo.manager(engine, part.view(),
-                        new QuorumStatus(state.node(), Optional.empty(), new TreeMap<>(), "",
-                                Time.wall()), state.addr()),
+                        new QuorumStatus(state.node(), Optional.empty(), new TreeMap<>(),
+                                Optional.empty(), Time.wall()), state.addr()),
                         Problem.Kind.MANAGER_SILENT.ifAny(LocalManager.MUTE));
     }
 
@@ -218,7 +219,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
         List<Problem> problems = new ArrayList<>(Problem.Kind.OTHER.ifAny(warning));
         problems.addAll(problems());
         Headers headers = common().with("Content-Type", answer.contentType());
-        String problem = Problem.causes(problems);
+        String problem = Problem.texts(problems);
         headers = answer.stale().isEmpty() ? headers
                 : headers.with(ApiResponse.STALE_HEADER, answer.stale());
         Headers all = problem.isEmpty() || answer.status() >= 400 ? headers

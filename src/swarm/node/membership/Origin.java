@@ -71,8 +71,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
                 || made.addresses.equals(hostAddresses());
         boolean inItsPlace = sameAddress && original.equals(host.hostname());
         return inItsPlace ? "" : "the state directory is a copy of that of " + original + " at "
-                + state.addr() + "; on a clone, run `swarm leave --force` and join again; to "
-                + "replace the original, start the daemon once with --advertise-addr";
+                + state.addr();
     }
 
     private static Optional<Origin> saved(NodeContext host) throws IOException {

@@ -69,26 +69,27 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
 
     /// Returns the problem of the only manager, if it has lost the address.
     public Optional<Problem> ofOnlyManager() {
-        return problem("run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
+        return problem("Run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
                 + "services");
     }
 
     /// The same for one of several managers, or for one whose daemon does not start.
     public Optional<Problem> ofManager() {
-        return problem("stop the daemon, and start it once with "
+        return problem("Stop the daemon, and start it once with "
                 + "`swarm daemon --advertise-addr %s`");
     }
 
     /// The same for a worker that reaches no manager.
     public Optional<Problem> ofWorker() {
-        return problem("if the managers have moved too, run `swarm join --token TOKEN MANAGER`");
+        return problem("If the managers have moved too, run `swarm join-token worker` on one of "
+                + "them, and its command here");
     }
 
-    /// The command is in the cause, because warnings show only that.
     private Optional<Problem> problem(String remedy) {
         return !isLost() ? Optional.empty() : Optional.of(Problem.Kind.ADDRESS_LOST.of(
-                "this host has lost the address " + advertised.host() + ", which it advertises; "
-                + remedy.formatted(suggestion()) + " (see NEW ADDRESSES in `man swarm-guide`)"));
+                "this host has lost the address " + advertised.host() + ", which it advertises")
+                .withRemedy(remedy.formatted(suggestion())
+                        + " (see NEW ADDRESSES in `man swarm-guide`)."));
     }
 
     /// Returns the address that `init` would choose, or a placeholder, with an unusual port.

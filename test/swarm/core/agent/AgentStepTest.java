@@ -68,7 +68,7 @@ class AgentStepTest extends SteppedAgent {
     void unavailablePortsAreReported() {
         grant("s");
         List<String> reported = sent(step(
-                new AgentInput.ProblemChanged(Problem.Kind.PORTS, "no port 80"))).stream()
+                new AgentInput.ProblemChanged(Problem.Kind.PORTS.of("no port 80")))).stream()
                 .map(sent ->
                         sent instanceof AgentMessage.UpdateDescription now
                         ? now.description().causes() : "")
@@ -78,15 +78,15 @@ class AgentStepTest extends SteppedAgent {
 
     @Test
     void noProblemHidesAnother() {
-        step(new AgentInput.ProblemChanged(Problem.Kind.RELAY, "no relay"));
-        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS, "no port 80"));
+        step(new AgentInput.ProblemChanged(Problem.Kind.RELAY.of("no relay")));
+        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS.of("no port 80")));
         now += 20_000;
         answer(step(new AgentInput.Tick()), EngineCall.Describe.class,
                 new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE, "no engine"));
         assertEquals(List.of(Problem.Kind.ENGINE.of("no engine"),
                 Problem.Kind.PORTS.of("no port 80"), Problem.Kind.RELAY.of("no relay")),
                 agent.problems(now));
-        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS, ""));
+        step(new AgentInput.ProblemChanged(Problem.Kind.PORTS.of("")));
         assertEquals("no engine; no relay", Problem.causes(agent.problems(now)));
     }
 

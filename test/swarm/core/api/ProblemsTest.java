@@ -2,6 +2,7 @@ package swarm.core.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +46,10 @@ final class ProblemsTest {
     @Test void problemOfTheNodeDoesNotHideThatOfTheManagers() {
         QuorumStatus led = swarm.quorum();
         Json.Obj info = SystemInfo.manager(Json.obj(), swarm.view(), new QuorumStatus(led.self(),
-                Optional.empty(), led.reachable(), "no leader", led.asOf()), "");
+                Optional.empty(), led.reachable(),
+                Optional.of(Problem.Kind.NO_LEADER.of("no leader")), led.asOf()), "");
         Json.Obj shown = SystemInfo.withProblems(info, TROUBLED.problems()).obj("Swarm");
-        assertEquals("no port; too hot; no leader", shown.str("Error"));
+        assertTrue(shown.str("Error").matches("no port.* too hot. Cool it. Also: no leader"));
         assertEquals(List.of("ports  no port", "later  too hot", "no_leader  no leader"),
                 listed(shown));
     }

@@ -15,6 +15,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.ImageReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
@@ -216,7 +217,7 @@ final class RequestTest {
         assertFalse(info.text().contains("SWMTKN") || info.text().contains("PRIVATE"));
         assertEquals("{\"NodeID\":\"\",\"NodeAddr\":\"\",\"LocalNodeState\":\"inactive\","
                 + "\"ControlAvailable\":false,\"Error\":\"\",\"RemoteManagers\":null}",
-                SystemInfo.inactive(engine).obj("Swarm").text());
+                SystemInfo.suspended(engine, "", "inactive", "").obj("Swarm").text());
         assertEquals("{\"NodeID\":\"\",\"NodeAddr\":\"a\",\"LocalNodeState\":\"locked\","
                 + "\"ControlAvailable\":false,\"Error\":\"Swarm is encrypted and needs to be "
                 + "unlocked before it can be used. Please use \\\"docker swarm unlock\\\" to "
@@ -237,7 +238,8 @@ final class RequestTest {
         QuorumStatus quorum = swarm.quorum();
         Json.Obj engine = Json.parse("{\"Warnings\":[\"no swap\"]}").asObj();
         Json.Obj info = SystemInfo.manager(engine, swarm.view(), new QuorumStatus(quorum.self(),
-                Optional.empty(), quorum.reachable(), "no leader", quorum.asOf()), "10.78.0.11");
+                Optional.empty(), quorum.reachable(),
+                Optional.of(Problem.Kind.NO_LEADER.of("no leader")), quorum.asOf()), "10.78.0.11");
         assertEquals("no leader", info.obj("Swarm").str("Error"));
         assertEquals("active", info.obj("Swarm").str("LocalNodeState"));
         assertEquals(4, info.obj("Swarm").num("Nodes"));
@@ -256,7 +258,7 @@ final class RequestTest {
         assertEquals(List.of(), Messages.evenManagers(1));
         assertEquals(List.of(), Messages.evenManagers(3));
         assertEquals(List.of("4 managers tolerate 1 failure, the same as 3. Use an odd number."),
-                Messages.evenManagers(4));
+                Messages.evenManagers(4).stream().map(Problem::text).toList());
     }
 
     @Test void staleReadsAreMarked() {

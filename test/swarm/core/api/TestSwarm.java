@@ -91,7 +91,7 @@ final class TestSwarm {
         TreeMap<NodeId, Boolean> reachable = new TreeMap<>();
         NodeId self = new NodeId("v0ye4qvxquyrb0qj97oy8rjgq");
         reachable.put(self, true);
-        return new QuorumStatus(self, Optional.of(self), reachable, "", WALL);
+        return new QuorumStatus(self, Optional.of(self), reachable, Optional.empty(), WALL);
     }
 
     Service service(String name) {

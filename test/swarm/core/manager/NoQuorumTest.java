@@ -61,7 +61,8 @@ final class NoQuorumTest {
                 message.contains("(" + manager.node + ", ") , message));
         assertTrue(
                 message.endsWith("2 of 3 managers are needed, 1 is online. Restart the daemon on "
-                + "at least 1 of the missing managers; if they are lost for good, run `init "
+                + "at least 1 of the missing managers; if they are lost for good, run "
+                + "`swarm init "
                 + "--force-new-cluster` here: the swarm goes on with this manager alone."),
                 message);
     }
@@ -199,12 +200,12 @@ final class NoQuorumTest {
 
     @Test void staleViewIsShownWithoutALeader() {
         TestManager left = managers.leader();
-        assertEquals("", staleRead(left).problem());
+        assertEquals(Optional.empty(), staleRead(left).problem());
         String lost = second();
         stopAllBut(left);
         managers.run(30_000);
         QuorumStatus quorum = staleRead(left);
-        assertNames(quorum.problem(), left, managers.managers);
+        assertNames(quorum.problem().orElseThrow().text(), left, managers.managers);
         assertEquals(Optional.empty(), quorum.leader());
         managers.managers.forEach(manager ->
                 assertEquals(manager.equals(left), quorum.reachable().get(manager.node)));
@@ -212,7 +213,7 @@ final class NoQuorumTest {
         managers.disconnected.clear();
         managers.leader();
         managers.run(1_000);
-        assertEquals("", staleRead(left).problem());
+        assertEquals(Optional.empty(), staleRead(left).problem());
     }
 
     /// As after a power cut: the manager has not learned yet how much of its log is committed.

@@ -39,7 +39,7 @@ public final class LeaderFixtures {
     /// Answers a request of a client. The body has single quotes.
     public static ApiResponse ask(LeaderFixture leader, String method, String target, String body) {
         QuorumStatus quorum = new QuorumStatus(new NodeId(""), Optional.empty(), new TreeMap<>(),
-                "", leader.wallClock());
+                Optional.empty(), leader.wallClock());
         return new MemoryApi(leader.view, quorum, leader.moment(), leader::write)
                 .ask(MemoryApi.route(method, target, "", body.replace('\'', '"')));
     }

@@ -271,19 +271,6 @@ final class ReleaseStoriesTest extends AppStories {
         assertEquals(List.of(), images());
     }
 
-    @Test void aPinnedReplicaWhoseNodeLacksALabelSaysSo() {
-        leader.configure(5, true);
-        leader.label(n1, "disk", "fast");
-        create(1, "{'Type':'volume','Source':'rows','Target':'/d'}", "", PAUSES);
-        change("\"ContainerSpec\"",
-                "'Placement':{'Constraints':['node.labels.disk==fast']},'ContainerSpec'");
-        run(10);
-        leader.label(n1, "disk", "slow");
-        run(10);
-        String remedy = newest().status().problem().orElseThrow().remedy();
-        assertTrue(remedy.startsWith("Make n1 meet the constraints"), remedy);
-    }
-
     @Test void onlyAChangeOfTheSpecRefusesAWrite() {
         start(2, "", PAUSES);
         long beforeRelease = version();

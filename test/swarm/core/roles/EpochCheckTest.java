@@ -109,8 +109,8 @@ class EpochCheckTest {
         isManager(Greeting.Leader.NONE, "acknowledged", "repeated");
         assertEquals(ONE, meet("third"));
         assertFalse(own.onRound(manager.orElseThrow()), "it may elect a leader again");
-        assertTrue(own.conflict().orElseThrow().contains("the manager at third in epoch 2"));
-        assertTrue(forced.conflict().orElseThrow().contains("`swarm leave --force`"));
+        assertTrue(own.conflict().orElseThrow().cause().contains("manager at third in epoch 2"));
+        assertTrue(forced.conflict().orElseThrow().remedy().contains("`swarm leave --force`"));
     }
 
     @Test void writeInTheLogOfAnotherManagerCounts() throws IOException {

@@ -20,6 +20,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -90,16 +91,25 @@ class RoutesTest {
         return proxied.stream().map(Backend::address).toList();
     }
 
+    private String problems() {
+        return Problem.causes(routes.problems(14_000));
+    }
+
     @Test void nodeIsLeftOutAndReportedUntilItHasAnswered() {
         send(true, TestObjects.peer(3, false));
         pass(7, N2);
         assertEquals(List.of("n2"), inKernel());
         assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());
-        assertEquals("cannot reach the containers on node3: no answer from 10.77.0.3 on 4789/udp; "
-                + "open this port between the nodes, see swarm-net(7)", routes.problem());
+        assertEquals("", problems(), "a host that is off would still count as ready");
+        pass(14, N2);
+        assertEquals("cannot reach the containers on node3: no answer from 10.77.0.3 on 4789/udp",
+                problems());
+        routes.restartCounts();
+        assertEquals("", problems());
+        pass(21, N2);
         pass(2, N2, N3);
         assertEquals(List.of("n2", "n3"), inKernel());
-        assertEquals("", routes.problem());
+        assertEquals("", problems());
     }
 
     @Test void nodeThatIsSilentTwiceIsLeftOutUntilItAnswers() {
@@ -125,8 +135,7 @@ class RoutesTest {
                 true, 0));
         pass(2, N2);
         assertEquals(List.of("n2"), inKernel());
-        assertEquals("cannot forward IPv4 clients to the tasks on node3 at fd00::3; run `swarm "
-                + "update --port-forwarding proxy`", routes.problem());
+        assertEquals("cannot forward IPv4 clients to the tasks on node3 at fd00::3", problems());
     }
 
     private static List<Boolean> kernelOnly(NodeRoutes node) {

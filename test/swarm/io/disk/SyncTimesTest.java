@@ -19,14 +19,14 @@ class SyncTimesTest {
     }
 
     private String problem(NodeTimeouts timeouts) {
-        return NodeProblems.slowDisk(syncs.medianMs(now), syncs.waitingMs(now), timeouts);
+        return NodeProblems.slowDisk(syncs.medianMs(now), syncs.waitingMs(now), timeouts).text();
     }
 
     @Test void repeatedSlowSyncsAreReportedUntilTheRemedyIsFollowed() {
         sync(900);
         assertEquals("", problem(NodeTimeouts.SHORTEST));
         sync(900);
-        assertTrue(problem(NodeTimeouts.SHORTEST).endsWith("--dispatcher-heartbeat 4s`"));
+        assertTrue(problem(NodeTimeouts.SHORTEST).endsWith("--dispatcher-heartbeat 4s`."));
         assertEquals("", problem(NodeTimeouts.STANDARD));
         now += 300_001;
         assertEquals("", problem(NodeTimeouts.SHORTEST));
@@ -35,7 +35,7 @@ class SyncTimesTest {
     @Test void diskThatNoSettingSuitsGetsAnotherRemedy() {
         sync(5_000);
         sync(5_000);
-        assertTrue(problem(NodeTimeouts.STANDARD).endsWith("use a faster disk"));
+        assertTrue(problem(NodeTimeouts.STANDARD).contains("Use a faster disk"));
         syncs.begin(now);
         now += 10_000;
         assertTrue(problem(NodeTimeouts.STANDARD).contains("hangs"));

@@ -13,6 +13,8 @@ final class ContainerHealth {
     /// The engine's defaults.
     private static final long RETRIES = 3;
     private static final long INTERVAL_NS = 30_000_000_000L;
+    /// The output goes into the managers' log with each failed task.
+    private static final int OUTPUT_CHARS_MAX = 200;
 
     private ContainerHealth() { }
 
@@ -26,6 +28,20 @@ final class ContainerHealth {
                 Optional.of(byProbes(state, container.obj("Config").obj("Healthcheck")));
             default -> Optional.empty();
         };
+    }
+
+    /// Returns the end of the last failed probe's output, without control characters. Programs such
+    /// as curl print their progress first, and the error last.
+    static String output(Json.Obj state) {
+        return state.obj("Health").arr("Log").reversed().stream().map(Json::asObj)
+                .filter(probe -> probe.num("ExitCode") != 0).findFirst()
+                .map(probe -> end(probe.str("Output").replaceAll("[\\p{C}\\p{Z}]+", " ").strip()))
+                .orElse("");
+    }
+
+    private static String end(String text) {
+        int excess = text.codePointCount(0, text.length()) - OUTPUT_CHARS_MAX;
+        return excess <= 0 ? text : "…" + text.substring(text.offsetByCodePoints(0, excess));
     }
 
     /// The engine's log has only the last five probes, so the times of earlier ones are estimated.

@@ -146,7 +146,7 @@ final class ContainerJson {
                 ContainerHealth.of(said),
                 ports(said.obj("NetworkSettings").obj("Ports"),
                         said.obj("HostConfig").obj("PortBindings")), addresses(said),
-                volumes(said));
+                volumes(said), ContainerHealth.output(state));
     }
 
     /// Converts the actor of a `die` event. Its attributes include the container's labels.
@@ -183,7 +183,7 @@ final class ContainerJson {
                 labels(said.obj("Labels")), state(said.str("State")), 0, 0, false, "",
                 Optional.empty(), Optional.empty(), said.str("Status").contains("(unhealthy)")
                 ? Optional.of(Container.Health.UNHEALTHY) : Optional.empty(), List.of(),
-                Optional.empty(), volumes(said));
+                Optional.empty(), volumes(said), "");
     }
 
     private static String name(String withSlash) {
