@@ -1,0 +1,232 @@
+package e2e.status;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.status.Incident.Step;
+import e2e.status.Incident.Symptom;
+import java.io.IOException;
+import java.util.List;
+
+/// The table of incidents. A repair runs the command that the screen offers, where there is one.
+final class Incidents {
+    private static final String ON_4 = "--constraint node.hostname==node4 ";
+    /// A long delay keeps the screen still after the first failure.
+    private static final String ONCE = ON_4 + "--restart-delay 1h ";
+    private static final String SLEEP = " busybox:lab sleep 1d";
+    private static final String VOLUME = "--mount src=rows,dst=/rows ";
+    private static final Step NOTHING = _ -> { };
+
+    /// These leave the hosts as they were, so that they can share a site.
+    static final List<Incident> OF_SERVICES = List.of(
+            new Incident("exit-0", create(ONCE + "busybox:lab true"),
+                    status("tasks_fail", "must stay in the foreground"), offered("service update")),
+            new Incident("crash", create(ONCE + "busybox:lab false"),
+                    status("tasks_fail", "exit (1); app.1 waits for its restart delay"),
+                    offered("service logs").then(swarm("service update -d --args sleep~1d app"))),
+            new Incident("health-check", create(ONCE + "--health-cmd curl~-f~localhost "
+                    + "--health-interval 1s --health-retries 1" + SLEEP),
+                    status("tasks_fail", "curl: not found; app.1 waits for its restart delay"),
+                    swarm("service update -d --health-cmd true app")),
+            new Incident("constraint", create("--constraint node.role==manager "
+                    + "--constraint node.lables.disk~==~ssd" + SLEEP),
+                    status("tasks_fail", "the constraint node.lables.disk"),
+                    offered("service update")),
+            new Incident("memory", create("--reserve-memory 500T" + SLEEP),
+                    status("tasks_fail", "GiB of memory"), offered("service update")),
+            new Incident("seven-services", Incidents::createSeven,
+                    status("tasks_fail ".repeat(7), "--reserve-cpu 0 app7"), IncidentSite::clear),
+            new Incident("paused-update", create(ONCE + SLEEP).then(Incidents::awaitApp)
+                    .then(swarm("service update -d --args false --update-monitor 1m app")),
+                    status(1, "update_paused", "tasks_fail", "restart delay"),
+                    offered("service rollback")),
+            new Incident("worker", NOTHING, status(4, "", "", "no problems"), NOTHING));
+
+    /// These share a site too, but take longer.
+    static final List<Incident> OF_SETTINGS = List.of(
+            new Incident("bind-source", create(ON_4 + "--restart-condition none "
+                    + "--mount type=bind,src=/absent,dst=/data" + SLEEP),
+                    status("tasks_fail", "/absent; app.1"),
+                    offered("service ps").then(swarm("service update -d --mount-rm /data app"))),
+            new Incident("missing-image", create(ON_4 + "--restart-condition none absent:1"),
+                    status("tasks_fail", "No such image"),
+                    swarm("service update -d --image busybox:lab --args sleep~1d app")),
+            new Incident("tunnel-port",
+                    shell(3, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP"),
+                    status("tunnel", "node1, node2, node4 cannot reach the containers on node3"),
+                    shell(3, "iptables -t raw -D PREROUTING -p udp --dport 4789 -j DROP")),
+            new Incident("firewall-rule",
+                    shell(2, "iptables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP"),
+                    status("networks", "does not close"), site -> site.runOffered(2, "iptables")),
+            new Incident("forwarding", shell(2, "sysctl net.ipv4.ip_forward=0"),
+                    status("networks", "ip_forward"), site -> site.runOffered(2, "sysctl")),
+            new Incident("second-daemon", NOTHING, error(4, "daemon", "in use by another daemon"),
+                    NOTHING),
+            new Incident("already-joined", NOTHING, error(4, "init", "already part of a swarm"),
+                    NOTHING),
+            new Incident("drained-home", database("pinned").then(drain()),
+                    status(1, "data_awaited", "tasks_fail", "is drained"), offered("node update")));
+
+    /// Each of these needs a site of its own.
+    static final List<Incident> OF_HOSTS = List.of(
+            new Incident("lost-quorum", off(2).then(off(3)), Incidents::stillWithoutLeader,
+                    offered("--force-new-cluster").then(swarm("node rm --force node2 node3"))),
+            new Incident("lost-manager", off(3),
+                    status(1, "manager_unreachable", "", "node3 Down"),
+                    offered("node demote").then(offered("node rm"))),
+            new Incident("lost-home", database("pinned").then(off(4)),
+                    status(1, "node_down data_awaited", "tasks_fail", "the node is down"),
+                    offered("service move").then(offered("node rm"))),
+            new Incident("data-left", database("local").then(swarm("node update --availability "
+                    + "pause node2")).then(swarm("node update --availability pause node3"))
+                    .then(drain()).then(Incidents::awaitMove)
+                    .then(swarm("node update --availability active node4")),
+                    status(1, "data_left", "tasks_fail", "old data"), offered("service move")),
+            new Incident("isolated-worker", site -> site.cluster.net().isolate(3),
+                    status(4, "no_manager", "", "10.77.0.3:2377"),
+                    site -> site.cluster.net().heal(3)),
+            new Incident("left", site -> site.swarm(4, "leave").ok(),
+                    status("node_left", "still listed"), offered("node rm")),
+            new Incident("new-address", swarm("node demote node2 node3").then(site -> {
+                site.lab(1).kill();
+                site.cluster.net().renumber(0, "10.77.0.11");
+                site.lab(1).start(site.cluster.net().on(0), "--hostname", "node1",
+                        "--listen-addr", "0.0.0.0");
+            }), status(1, "address_lost", "only_manager engine", "node4 Down"),
+                    offered("--force-new-cluster").then(Incidents::joinAtNewAddress)),
+            new Incident("damaged-tasks", damage(4, "agent.json"),
+                    error(4, "daemon", "saved tasks are damaged"),
+                    shell(4, "rm $SWARM_DATA_DIR/agent.json").then(site -> site.cluster.start(3))),
+            new Incident("damaged-log", damage(3, "raft/log-*"), error(3, "daemon", "is damaged"),
+                    swarm("node demote node3").then(swarm("node rm --force node3"))),
+            new Incident("stopped-engine", site -> site.cluster.engine(3).crash(),
+                    status(4, "engine", "", ""), site -> site.cluster.engine(3).restart()),
+            new Incident("restored", Incidents::restore,
+                    status(1, "only_manager", "node_down tasks_fail", "web 4/4"),
+                    offered("node promote")),
+            new Incident("locked", swarm("update --autolock").then(site -> {
+                site.lab(2).stop();
+                site.cluster.start(1);
+            }), error(2, "status", "locked"), site -> site.shell(2, "echo "
+                    + site.swarm(1, "unlock-key -q").ok().text()
+                    + " | java -jar swarm.jar unlock")),
+            new Incident("failed-joins", site -> site.swarm(4, "leave").ok(),
+                    Incidents::joinWrongly,
+                    site -> site.cluster.join(3, site.cluster.token("worker")).ok()));
+
+    private Incidents() { }
+
+    private static Step swarm(String command) {
+        return site -> site.swarm(1, command).ok();
+    }
+
+    private static Step shell(int node, String script) {
+        return site -> site.shell(node, script);
+    }
+
+    private static Step offered(String words) {
+        return site -> site.runOffered(1, words);
+    }
+
+    private static Step create(String rest) {
+        return swarm("service create -d --no-resolve-image --init --update-monitor 1s "
+                + "--rollback-monitor 1s --name app " + rest);
+    }
+
+    private static void createSeven(IncidentSite site) throws IOException {
+        for (int number = 1; number <= 7; number++) {
+            create("--reserve-cpu 5000 --name app" + number + SLEEP).run(site);
+        }
+    }
+
+    /// Starts a task with this kind of data on node4.
+    private static Step database(String kind) {
+        return create(ON_4 + VOLUME + "--label swarm.data=" + kind + SLEEP)
+                .then(Incidents::awaitApp)
+                .then(swarm("service update --constraint-rm node.hostname==node4 app"));
+    }
+
+    private static void awaitApp(IncidentSite site) throws IOException {
+        Lab.await("the task runs", () -> site.cluster.runningTasks(0).size() == 5);
+    }
+
+    private static void awaitMove(IncidentSite site) throws IOException {
+        Lab.await("the task has moved", () -> site.swarm(1,
+                "service ps --format {{.Node}}:{{.CurrentState}} app").out().contains("node1:Run"));
+    }
+
+    private static Step drain() {
+        return swarm("node update --availability drain node4");
+    }
+
+    private static Step off(int node) {
+        return site -> {
+            site.cluster.net().unplug(node - 1);
+            site.lab(node).kill();
+        };
+    }
+
+    private static Symptom status(String kinds, String text) {
+        return status(1, kinds, "", text);
+    }
+
+    private static Symptom status(int node, String kinds, String passing, String text) {
+        return site -> site.awaitStatus(node, words(kinds), words(passing), text);
+    }
+
+    private static List<String> words(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(" "));
+    }
+
+    private static Symptom error(int node, String command, String text) {
+        return site -> site.awaitError(node, command, text);
+    }
+
+    /// Waits for the worker to give up too. By then many probes of tunnels have failed.
+    private static String stillWithoutLeader(IncidentSite site) throws IOException {
+        status(4, "no_manager", "", "").await(site);
+        return status("no_leader", "The tables are old").await(site);
+    }
+
+    private static Step damage(int node, String files) {
+        Step kill = site -> site.lab(node).kill();
+        return kill.then(shell(node, "for file in $SWARM_DATA_DIR/" + files + "; do "
+                + "echo damage | dd of=$file conv=notrunc; done"));
+    }
+
+    private static void joinAtNewAddress(IncidentSite site) throws IOException {
+        String join = "join --token " + site.cluster.token("worker") + " 10.77.0.11";
+        for (int node : List.of(2, 3, 4)) {
+            status(node, "no_manager", "", "").await(site);
+            site.swarm(node, join).ok();
+        }
+    }
+
+    /// The only manager loses its state directory, and is restored on the same host.
+    private static void restore(IncidentSite site) throws IOException {
+        site.swarm(1, "node demote node2 node3").ok();
+        site.shell(1, "echo passphrase | java -jar swarm.jar backup $TMPDIR/backup");
+        site.lab(1).kill();
+        TempDirectory.remove(site.lab(1).state());
+        site.cluster.start(0);
+        site.shell(1, "echo passphrase | java -jar swarm.jar restore --advertise-addr 10.77.0.1 "
+                + "$TMPDIR/backup");
+    }
+
+    private static String joinWrongly(IncidentSite site) throws IOException {
+        String join = "join --token " + site.cluster.token("worker");
+        String screens = site.awaitError(4, join + " 10.77.0.1:2378", "nothing listens at")
+                + site.awaitError(4, "join --token SWMTKN-1-cut 10.77.0.1", "invalid join token");
+        site.swarm(1, "join-token --rotate worker").ok();
+        return screens + site.awaitError(4, join + " 10.77.0.1", "valid join token is necessary");
+    }
+
+    /// Plays incidents on one site, and reports all that fail.
+    static void play(List<Incident> incidents) throws IOException {
+        try (IncidentSite site = new IncidentSite()) {
+            assertAll(incidents.stream().map(incident -> () -> assertAll(incident.name(),
+                    () -> site.play(incident), site::clear)));
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package e2e.status;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/// `swarm status` names the cause of a failing service, and its command ends the problem.
+class IncidentsSlow {
+    @Test void incidentsOfServicesAreExplainedAndEnd() throws IOException {
+        Incidents.play(Incidents.OF_SERVICES);
+    }
+}
