@@ -152,13 +152,23 @@ class GuideSoak {
     }
 
     @Order(2)
+    @Test void tasksFollowTheLabelsOfNodes() throws IOException {
+        follow("PLACE TASKS BY LABELS");
+    }
+
+    @Order(3)
+    @Test void unhealthyVersionIsRolledBack() throws IOException {
+        follow("UPDATE WITH A HEALTH CHECK");
+    }
+
+    @Order(4)
     @Test void patchedHostHasItsDataAndItsShareAgain() throws IOException {
         follow("PATCH THE HOSTS IN TURN");
         awaitSite();
         assertFalse(node(2).sh("docker ps -qf name=shop_web").isEmpty());
     }
 
-    @Order(3)
+    @Order(5)
     @Test void volumeMovesAndTheOldOneIsFoundAgain() throws IOException {
         follow("MOVE A VOLUME");
         inDatabase(3, "sh -c 'echo two > /data/rows'").ok();
@@ -166,12 +176,12 @@ class GuideSoak {
         assertEquals("two", node(3).sh("cat /var/lib/docker/volumes/shop_data/_data/rows"));
     }
 
-    @Order(4)
+    @Order(6)
     @Test void configChangesAndIsRolledBack() throws IOException {
         follow("CHANGE A STACK'S CONFIG");
     }
 
-    @Order(5)
+    @Order(7)
     @Test void trialOfABackupDisturbsNothing() throws IOException {
         String running = "cat /var/lib/swarm/lock; swarm service ps -q shop_db";
         String before = node(1).sh(running);
@@ -183,21 +193,21 @@ class GuideSoak {
         awaitSite();
     }
 
-    @Order(6)
+    @Order(8)
     @Test void traefikRoutesByHostName() throws IOException {
         follow("TRAEFIK IN FRONT");
         assertEquals("404 page not found", node(2).sh("curl -s " + node(2).address()));
     }
 
     /// Docker's published ports are not tried, because they need a kernel with IPVS.
-    @Order(7)
+    @Order(9)
     @Test void siteGoesBackToDockerWithItsData() throws IOException {
         assertEquals("hello", page(2, OUTSIDE));
         follow("GO BACK TO DOCKER");
         awaitRow();
     }
 
-    @Order(8)
+    @Order(10)
     @Test void siteMovesInAndItsPortIsClosedToStrangers() throws IOException {
         follow("MOVE IN FROM DOCKER");
         node(1).sh("docker swarm update --dispatcher-heartbeat 5s");
@@ -209,7 +219,7 @@ class GuideSoak {
                 + node(2).address()).text().equals("hello"));
     }
 
-    @Order(9)
+    @Order(11)
     @Test void newManagerTakesThePlaceOfADeadOne() throws IOException {
         net.sh(node(3).number(), "ip link set eth0 down");
         node(3).stop();
@@ -220,7 +230,7 @@ class GuideSoak {
         Lab.await("the new host serves the page", () -> page(4, INSIDE).equals("hello"));
     }
 
-    @Order(10)
+    @Order(12)
     @Test void everyRecipeWithoutATestOfItsOwnWasTried() {
         assertEquals(List.of(NewAddressesSoak.TITLE), List.copyOf(UNTRIED.keySet()));
     }
