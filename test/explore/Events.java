@@ -124,7 +124,7 @@ final class Events {
                 });
         add(Kind.TIME, "the task has run for 30 s",
                 w -> w.own.hasHome() && w.current.is(Stage.RUNNING) && w.reports(w.current.node()),
-                w -> w.current = w.current.at(Stage.PROVED));
+                w -> w.current = w.current.at(Stage.STABLE));
         Predicate<World> awaitsHome = w -> w.home() != null && !w.homeWaitOver
                 && (w.own.data() == Data.LOCAL || w.other.data() == Data.LOCAL);
         Predicate<World> homeIsVacant = w -> !w.home().equals(w.current.node());

@@ -294,8 +294,8 @@ final class Promises {
             return;
         }
         if (!(isRollingBack() && home.equals(ledger.rowsBeforeUpdate))) {
-            boolean proved = current.is(Stage.PROVED) || setup.job() && hasSucceeded(current);
-            check(proved && home.equals(current.node()), "the data is left for an unproved volume");
+            boolean stable = current.is(Stage.STABLE) || setup.job() && hasSucceeded(current);
+            check(stable && home.equals(current.node()), "the data is left for an untested volume");
             boolean couldReturn = world.state(ledger.rows) == NodeState.UP && mayBeInterrupted();
             check(findsRowsOrMayLeave(home, own) || !couldReturn && !ledger.moved,
                     "the data is left although its node is back");

@@ -155,7 +155,7 @@ final class World {
         Optional<NodeId> fixed = setup.global() ? Optional.of(NODES.getFirst()) : Optional.empty();
         boolean isLate = dropped.is(Stage.COMPLETE) && dropped.isNew() == stored.changesVersion();
         Optional<TaskId> lateResult = isLate ? Optional.of(DROPPED) : Optional.empty();
-        return new Facts(new Facts.Service(wanted, setup.job(), fixed, setup.startFirst(), held),
+        return new Facts(new Facts.Demands(wanted, setup.job(), fixed, setup.startFirst(), held),
                 own, stored.changesVersion() ? other : own, Optional.empty(), current.facts(),
                 candidate.facts(), former.stage().mayRun() ? Facts.Task.ABSENT : former.facts(),
                 lateResult, stopping, nodes, homeWaitOver);

@@ -8,9 +8,9 @@ import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.slots.NewTask;
-import swarm.core.slots.ReleaseStep;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotState;
+import swarm.core.slots.VersionStep;
 import swarm.core.store.View;
 
 /// Translates a task's role in its slot into the terms of Docker's clients.
@@ -67,7 +67,7 @@ final class ShownTask {
             return true;
         }
         SlotState slot =
-                new ReleaseStep(SlotState.of(service.get(), Slot.of(task), view)).anticipated();
+                new VersionStep(SlotState.of(service.get(), Slot.of(task), view)).anticipated();
         boolean isCurrent = slot.roles().current().equals(Optional.of(task.id()));
         return !(isCurrent && slot.isOutdated());
     }

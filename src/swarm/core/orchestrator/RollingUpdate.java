@@ -17,8 +17,8 @@ import swarm.core.model.UpdateConfig;
 import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.UpdateStatus.State;
-import swarm.core.slots.ReleaseStep;
 import swarm.core.slots.SlotState;
+import swarm.core.slots.VersionStep;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -95,7 +95,7 @@ final class RollingUpdate {
     }
 
     private SlotState read(Slot id, View view) {
-        SlotState slot = new ReleaseStep(SlotState.of(service, id, view)).anticipated();
+        SlotState slot = new VersionStep(SlotState.of(service, id, view)).anticipated();
         UpdateState state = UpdateState.of(slot);
         set(id, state);
         if (slot.failure().isPresent() && state.takesPart()) {

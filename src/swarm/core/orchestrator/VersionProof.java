@@ -6,7 +6,7 @@ import swarm.core.model.TaskState;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotTimers;
 
-/// Stores in a slot that its version has served: a task has run for the service's monitoring time,
+/// Stores in a slot that its version is proved: a task has run for the service's monitoring time,
 /// or has exited with 0.
 ///
 /// A slot with only its first task has no record, so a timer remembers that this task is young. A

@@ -43,10 +43,10 @@ public sealed interface Action {
         /// Restores the home that the slot had before its last update.
         RESTORE_HOME,
         /// Deletes a home in which nothing was written.
-        RELEASE_HOME;
+        DELETE_HOME;
 
-        /// Returns whether the step is one of [Planner#releaseStep], which change no task.
-        public boolean concernsRelease() {
+        /// Returns whether the step is one of [Planner#versionStep], which change no task.
+        public boolean concernsVersion() {
             return this == BEGIN_AGAIN || this == RENUMBER || this == WITHDRAW_TURN;
         }
     }

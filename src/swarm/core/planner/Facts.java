@@ -7,24 +7,38 @@ import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
 import swarm.core.model.Version;
 
-/// The leader's knowledge about a slot, besides the [SlotPlan]. Elapsed time is given as a fact.
+/// The leader's knowledge about a slot, besides the [SlotPlan]. Elapsed time is given as a fact: a
+/// node that stays DOWN becomes GONE, and a task that stays RUNNING becomes STABLE.
 ///
-/// - `own`, `next`: the policies of the slot's version and of its next version.
-/// - `release`: the service's version, if the slot has another. Empty for a job.
-/// - `former`: in a slot without a current task, the last one of its version, once that has ended.
-/// - `lateResult`: a dropped candidate of the next version that exited with 0 before its stop.
-/// - `stopping`: also has the tasks that a removed service has left in a slot of the same name.
-/// - `nodes`: those that the slot and its tasks name, and any that the scheduler asks about.
-/// - `homeWaitOver`: the home has been down for the slot's data wait, or has had no task of the
-///   slot and could not start one of the slot's own version. It ends when the home is back, or
-///   runs a task of the slot.
-public record Facts(Service service, Policy own, Policy next, Optional<Release> release,
+/// @param service the demands that hold for every version
+/// @param own the policy of the slot's own version, which the current task has
+/// @param next the policy of the turn's version, which a candidate must have; `own` without a turn
+/// @param latest the service's version, if the slot has another; empty for a job
+/// @param current the task that does the work, or ABSENT
+/// @param candidate the task that is to take its place, or ABSENT
+/// @param former in a slot without a current task, the last one of its version once that has ended;
+///         otherwise ABSENT
+/// @param lateResult a dropped candidate of the next version that exited with 0 before its stop
+/// @param stopping the tasks that have lost their role and may still run, also those that a removed
+///         service has left in a slot of the same name
+/// @param nodes the nodes that the slot and its tasks name, and any that the scheduler asks about
+/// @param homeWaitOver whether a slot with local data has waited long enough for its home, and may
+///         start elsewhere. The home was down for the slot's data wait, or had no task of the slot
+///         and could not start one of its own version, as when it is full. False again when the
+///         home is back, or runs a task of the slot.
+public record Facts(Demands service, Policy own, Policy next, Optional<LatestVersion> latest,
         Task current, Task candidate, Task former, Optional<TaskId> lateResult, List<Task> stopping,
         Map<NodeId, NodeState> nodes, boolean homeWaitOver) {
 
-    /// The service's present demands. A global slot has a `fixedNode`. It `holdsRestarts` of a
-    /// version that is being rolled back, or has just failed in an update that may roll back.
-    public record Service(boolean wantsSlot, boolean isJob, Optional<NodeId> fixedNode,
+    /// The service's present demands.
+    ///
+    /// @param wantsSlot false if the service no longer has this slot, as after scaling down
+    /// @param isJob whether the service is a replicated or a global job
+    /// @param fixedNode the node of a global slot; empty for a replicated one
+    /// @param startsFirst whether a new task starts before the old one stops
+    /// @param holdsRestarts whether the slot's version is being rolled back, or has just failed in
+    ///         an update that may roll back
+    public record Demands(boolean wantsSlot, boolean isJob, Optional<NodeId> fixedNode,
             boolean startsFirst, boolean holdsRestarts) {
 
         boolean isGlobal() {
@@ -32,19 +46,26 @@ public record Facts(Service service, Policy own, Policy next, Optional<Release> 
         }
     }
 
-    /// A version that the slot has yet to take. It `keepsTask` if it would create a task like the
-    /// slot's last one. The slot's turn is `paused` with its update. It has `yielded` if the update
-    /// went on to other slots while this one was down and had no node.
-    public record Release(Version version, Policy policy, boolean isRollback, boolean keepsTask,
-            Standing ownStanding, boolean paused, boolean yielded) { }
+    /// The service's version, which the slot has yet to take, with or without a turn.
+    ///
+    /// @param isRollback whether a rollback has made it the service's version
+    /// @param keepsTask whether it would create a task like the slot's last one, as when it only
+    ///         adds a constraint that the task's node meets
+    /// @param ownStanding the standing of the version that the slot would leave
+    /// @param paused whether the slot has a turn of an update that is paused
+    /// @param yielded whether the update has continued with other slots, while this one was down
+    ///         and had no node
+    public record LatestVersion(Version version, Policy policy, boolean isRollback,
+            boolean keepsTask, Standing ownStanding, boolean paused, boolean yielded) { }
 
     /// What the slot knows of its own version.
     public enum Standing {
         /// No task of it was started.
         UNTRIED,
-        /// No task of it has run for the monitoring time, or has exited with 0.
+        /// A task of it was started, but the version is not yet PROVED.
         UNPROVED,
-        SERVED,
+        /// A task of it has run for the monitoring time, or has exited with 0.
+        PROVED,
         /// It needs a secret, config or network that was removed.
         UNUSABLE
     }
@@ -81,8 +102,8 @@ public record Facts(Service service, Policy own, Policy next, Optional<Release> 
         /// The task's permission to start is stored. Its program may run from now on.
         STARTING,
         RUNNING,
-        /// The task has run for 30 seconds.
-        PROVED,
+        /// The task has run for 30 seconds away from the slot's home.
+        STABLE,
         /// The task is still stopping, a minute after its grace period.
         OVERDUE,
         /// The node could not prepare or start the task. Its program has never run.
@@ -98,7 +119,7 @@ public record Facts(Service service, Policy own, Policy next, Optional<Release> 
         }
 
         public boolean isRunning() {
-            return this == RUNNING || this == PROVED;
+            return this == RUNNING || this == STABLE;
         }
 
         public boolean mayRun() {

@@ -7,43 +7,60 @@ import swarm.core.model.SlotRoles;
 import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 import swarm.core.planner.Action.Wait;
+import swarm.core.planner.Facts.LatestVersion;
 import swarm.core.planner.Facts.NodeState;
-import swarm.core.planner.Facts.Release;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Facts.Task;
 
 /// Decides the next action for one slot. It has no store, no history and no clock.
 ///
-/// The `current` task does the work, in the slot's `own` version. If there is a [Reason] for
-/// another task, the slot gets one `candidate`, which is placed, prepared, started and promoted. A
-/// candidate that no longer fits is dropped. An update, a rollback or a rebalance gives the slot a
-/// turn. The turn's version, `next`, becomes the slot's own only with the promotion, so a turn that
-/// is returned leaves the old version. Without a turn, `next` is `own`. A slot needs no turn for a
-/// release that replaces no task, or if its own version has never worked.
+/// A slot has at most two tasks with a role: the `current` one does the work, and the `candidate`
+/// is to take its place. These are its states, each with the usual steps that leave it:
 ///
-/// After STOP another task follows at once, and after RESTART with a delay. RETRY replaces a failed
-/// candidate, also with a delay. COMPLETE, GIVE_UP, ABANDON and SUPERSEDE finish the slot: only
-/// another version runs in it again. The first START with local data stores the slot's home. A home
-/// that an update excludes is kept as `beforeUpdate`, until the next update.
+/// ```text
+/// state      tasks      step         next state  when
+/// Empty      none       CREATE       Filling     the service wants the slot
+/// Filling    candidate  START        Serving     it has a node, and no delay or old task holds it
+///                       DROP         Empty       its node or its version no longer fits
+/// Serving    current    CREATE       Replacing   there is a Reason for another task
+///                       RESTART      Empty       the task has ended; a restart delay begins
+///                       STOP         Empty       its node has rebooted, or may not keep it
+///                       COMPLETE     Finished    it has done the work
+///                       GIVE_UP      Finished    it has failed, and no attempt is left
+///                       ABANDON      Finished    as STOP, but it must not run twice
+/// Replacing  both       STOP         Filling     the candidate is prepared: stop-first
+///                       START        Replacing   the candidate is prepared: start-first
+///                       PROMOTE      Serving     the candidate runs
+///                       DROP         Serving     it is no longer needed, or no longer fits
+///                       RETURN_TURN  Serving     it has failed in a turn
+///                       RETRY        Replacing   it has failed without a turn
+/// Finished   none       CREATE       Filling     a turn brings another version
+/// ```
 ///
-/// Time arrives as facts: a node that stays DOWN becomes GONE, a DRAINING one becomes DRAINED, and
-/// a task that has been RUNNING for 30 seconds is PROVED. `homeWaitOver` holds from the end of the
-/// wait for a lost home until that is back. A service `holdsRestarts` of a version that may be
-/// rolled back.
+/// The state is not stored: it follows from the [SlotPlan]. [Step] also has the rare steps, and
+/// those that change only the slot's version or its [Home].
 ///
-/// A candidate is REJECTED if its node cannot prepare or start it, REFUSED if only its turn keeps
-/// it from finding a node, and BLOCKED if it needs an old task's room. A policy `runsOnce` if its
-/// restart condition is `none`; that of a job is never `any`.
+/// An update, a rollback or a rebalance gives the slot a [Turn]. The candidate then has the turn's
+/// version, `next`. That becomes the slot's `own` version only when the candidate becomes current,
+/// so a turn that is returned leaves the old version.
+///
+/// Start with the recordings in `test/golden/planner`. Then read [#reason], [#advanceCandidate]
+/// and [#handOver], which decide the ordinary cases.
 ///
 /// Departs: Docker stops the old task before the new one has a node or its image. It also stops
 /// the tasks of a lost or drained node at once (moby issue 34139).
 public final class Planner {
     /// Why the slot needs another task.
+    ///
+    /// - EMPTY: it has no current task.
+    /// - LOST, DRAIN: the current task's node is down, or drained.
+    /// - MISPLACED: a constraint excludes that node, or the slot's data is on another.
+    /// - TURN: it has a [Turn].
     private enum Reason { NONE, EMPTY, LOST, DRAIN, MISPLACED, TURN }
 
     private final SlotPlan slot;
     private final Facts facts;
-    private final Facts.Service service;
+    private final Facts.Demands service;
     private final Policy own;
     private final Policy next;
     private final Task current;
@@ -63,12 +80,12 @@ public final class Planner {
 
     /// Returns the action of the first rule that fits. After a step the caller asks again.
     public Action decide() {
-        Optional<Step> forRelease = releaseStep();
-        if (forRelease.isPresent()) {
-            return forRelease.get();
+        Optional<Step> forVersion = versionStep();
+        if (forVersion.isPresent()) {
+            return forVersion.get();
         }
         if (firstStartHasFailed()) {
-            return Step.RELEASE_HOME;
+            return Step.DELETE_HOME;
         }
         if (currentHasSettled()) {
             return Step.ADOPT_HOME;
@@ -104,52 +121,53 @@ public final class Planner {
         return reason() == Reason.NONE ? rest() : advanceCandidate();
     }
 
-    // The release
+    // The version
 
-    /// Returns the step that the service's version demands of the slot before any other.
-    public Optional<Step> releaseStep() {
-        if (facts.release().isEmpty()) {
+    /// Returns the step that the service's version demands of the slot before any other. A slot
+    /// needs no turn for a version that keeps its task, or if its own version has never worked.
+    public Optional<Step> versionStep() {
+        if (facts.latest().isEmpty()) {
             return Optional.empty();
         }
-        Release release = facts.release().get();
+        LatestVersion latest = facts.latest().get();
         boolean stoppedForTurn = slot.phase() == SlotRoles.Phase.SUPERSEDED;
-        if (release.keepsTask() && !stoppedForTurn && !rollbackLeadsAway(release)) {
+        if (latest.keepsTask() && !stoppedForTurn && !rollbackLeadsAway(latest)) {
             return Optional.of(Step.RENUMBER);
         }
-        if (!ownVersionIsWorthKeeping(release)) {
+        if (!ownVersionIsWorthKeeping(latest)) {
             return Optional.of(Step.BEGIN_AGAIN);
         }
-        return turnIsWithdrawn(release) ? Optional.of(Step.WITHDRAW_TURN) : Optional.empty();
+        return turnIsWithdrawn(latest) ? Optional.of(Step.WITHDRAW_TURN) : Optional.empty();
     }
 
-    private boolean rollbackLeadsAway(Release release) {
+    private boolean rollbackLeadsAway(LatestVersion latest) {
         Optional<NodeId> origin = slot.home().flatMap(Home::beforeUpdate);
         Task last = current.exists() ? current : former;
-        return release.isRollback() && origin.isPresent() && !origin.equals(last.placement())
-                && !isBarred(origin.get(), release.policy());
+        return latest.isRollback() && origin.isPresent() && !origin.equals(last.placement())
+                && !isBarred(origin.get(), latest.policy());
     }
 
     /// A version that has had no time to prove itself stays until one of its tasks fails.
-    private boolean ownVersionIsWorthKeeping(Release release) {
+    private boolean ownVersionIsWorthKeeping(LatestVersion latest) {
         boolean needsTask = !current.exists() && !slot.isFinished();
-        return switch (release.ownStanding()) {
+        return switch (latest.ownStanding()) {
             case UNTRIED -> false;
             case UNPROVED -> !needsTask || slot.hasTurn() || !former.stage().endedByItself();
-            case SERVED -> true;
+            case PROVED -> true;
             case UNUSABLE -> !needsTask;
         };
     }
 
     /// A paused update stops no further task, however late a new one is prepared. Nor does a turn
     /// that has yielded, because other slots have theirs by now.
-    private boolean turnIsWithdrawn(Release release) {
+    private boolean turnIsWithdrawn(LatestVersion latest) {
         if (!candidate.stage().isBeforeStart()) {
             return false;
         }
-        if (release.paused()) {
-            return current.exists() || release.yielded();
+        if (latest.paused()) {
+            return current.exists() || latest.yielded();
         }
-        return release.yielded() && current.stage().isRunning() && !stateOf(current).isLost();
+        return latest.yielded() && current.stage().isRunning() && !stateOf(current).isLost();
     }
 
     // The current task
@@ -302,7 +320,7 @@ public final class Planner {
         return switch (candidate.stage()) {
             case ABSENT, PENDING, BLOCKED, PREPARING, PREPARED -> false;
             case REFUSED -> reason() != Reason.TURN;
-            case STARTING, RUNNING, PROVED, OVERDUE, INTERRUPTED ->
+            case STARTING, RUNNING, STABLE, OVERDUE, INTERRUPTED ->
                     next.runsOnce() && !candidateFits();
             case REJECTED, COMPLETE, FAILED -> true;
         };
@@ -312,13 +330,14 @@ public final class Planner {
         return isMovable() && !own.hasHome() && !slot.isFinished() && mayRunOn(target);
     }
 
+    /// Takes the candidate towards its start. The scheduler places it, and its node prepares it.
     private Action advanceCandidate() {
         return switch (candidate.stage()) {
             case ABSENT -> fixedNodeIsClosed() ? Wait.FOR_NODE : Step.CREATE;
             case PENDING, REFUSED -> isBoundToHome(next) ? Wait.FOR_HOME : Wait.FOR_NODE;
             case PREPARING -> mayStartUnprepared() ? handOver() : Wait.FOR_PREPARATION;
             case BLOCKED, PREPARED -> handOver();
-            case STARTING, RUNNING, PROVED, OVERDUE -> Wait.FOR_START;
+            case STARTING, RUNNING, STABLE, OVERDUE -> Wait.FOR_START;
             case REJECTED, COMPLETE, FAILED, INTERRUPTED -> replaceFailedCandidate();
         };
     }
@@ -347,8 +366,8 @@ public final class Planner {
 
     /// Such a task must not keep the slot in a version that has only failed.
     private boolean currentIsLostUnproved() {
-        return stateOf(current).isLost() && facts.release()
-                .filter(release -> release.ownStanding() == Facts.Standing.UNPROVED).isPresent();
+        return stateOf(current).isLost() && facts.latest()
+                .filter(latest -> latest.ownStanding() == Facts.Standing.UNPROVED).isPresent();
     }
 
     private boolean isDelayed() {
@@ -447,7 +466,7 @@ public final class Planner {
     }
 
     /// Returns whether the current task's node becomes the home. A slot has a task and no home if a
-    /// label has just declared its data. Only for a job is an exit with 0 a proof: a service may
+    /// label has just declared its data. An exit with 0 counts only for a job: a service may
     /// also exit like that because its data is missing.
     private boolean currentHasSettled() {
         if (!current.exists() || current.is(Stage.REJECTED) || !own.hasHome()) {
@@ -456,8 +475,8 @@ public final class Planner {
         if (slot.home().isEmpty()) {
             return true;
         }
-        boolean proved = current.is(Stage.PROVED) || service.isJob() && current.is(Stage.COMPLETE);
-        return proved && currentIsAway() && !currentMustGoHome() && !isRollingBack();
+        boolean stable = current.is(Stage.STABLE) || service.isJob() && current.is(Stage.COMPLETE);
+        return stable && currentIsAway() && !currentMustGoHome() && !isRollingBack();
     }
 
     private boolean firstStartHasFailed() {

@@ -27,12 +27,12 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
             case ABANDON -> stop(slot).withPhase(Phase.ABANDONED);
             case SUPERSEDE -> stop(slot).withPhase(Phase.SUPERSEDED);
             case RESET -> endTurn(stop(drop(slot))).withPhase(Phase.OPEN).withAttempts(0);
-            case BEGIN_AGAIN -> takeRelease(slot).withPhase(Phase.OPEN).withAttempts(0);
-            case RENUMBER -> takeRelease(slot);
+            case BEGIN_AGAIN -> takeLatest(slot).withPhase(Phase.OPEN).withAttempts(0);
+            case RENUMBER -> takeLatest(slot);
             case WITHDRAW_TURN -> slot.onTurn(new Turn.None());
             case ADOPT_HOME -> settle(slot, facts.current().node());
             case RESTORE_HOME -> settle(slot, home(slot).beforeUpdate().orElseThrow());
-            case RELEASE_HOME -> slot.withHome(Optional.empty());
+            case DELETE_HOME -> slot.withHome(Optional.empty());
         };
     }
 
@@ -73,9 +73,9 @@ public record Transition(Facts facts, Supplier<TaskId> newId) {
         return takeVersion(slot, slot.nextVersion(), facts.next()).withAttempts(0);
     }
 
-    private SlotPlan takeRelease(SlotPlan slot) {
-        Facts.Release release = facts.release().orElseThrow();
-        return takeVersion(slot, release.version(), release.policy());
+    private SlotPlan takeLatest(SlotPlan slot) {
+        Facts.LatestVersion latest = facts.latest().orElseThrow();
+        return takeVersion(slot, latest.version(), latest.policy());
     }
 
     /// Each version makes the move of the version before it final.

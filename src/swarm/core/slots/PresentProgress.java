@@ -9,8 +9,11 @@ import swarm.core.model.UpdateProgress;
 import swarm.core.model.UpdateProgress.Stage;
 import swarm.core.model.UpdateStatus;
 
-/// Reads a slot's progress as that of its service's present update, so that a new update need not
-/// write to every slot before it begins. Only the planner changes a slot's version.
+/// Corrects a slot's stored progress, which may be left from an earlier update of its service.
+///
+/// For example, a slot has failed in the update to v2, and the user now updates to v3. The stored
+/// failure must not count for v3, so it is dropped whenever the slot is read. A new update thus
+/// need not write to every slot before it begins. Only the planner changes a slot's version.
 final class PresentProgress {
     private PresentProgress() { }
 
@@ -22,7 +25,8 @@ final class PresentProgress {
         return needsMonitoring(slot) ? slot.withStage(Stage.MONITOR) : slot;
     }
 
-    /// Only a turn that may have stopped or started a task passes on to the next update.
+    /// Drops the progress of an earlier update or rebalance. A slot keeps its turn if that may have
+    /// stopped or started a task: one that has stopped v1 for v2 continues with v3 at once.
     private static SlotState withoutEarlierProgress(SlotState slot) {
         Service service = slot.service();
         Optional<SlotRecord.Transfer> transfer = slot.record().transfer();

@@ -32,9 +32,9 @@ import swarm.core.planner.Turn;
 /// Collects the input of the [Planner] from a slot, its nodes and its timers.
 public final class SlotFacts {
     private static final long NANOS_PER_MS = 1_000_000;
-    /// How long a task must run to prove itself: longer than most programs need to find that their
+    /// How long a task must run to be STABLE: longer than most programs need to find that their
     /// data is missing. A slower one needs a health check, which delays the state RUNNING.
-    private static final long PROOF_MS = 30_000;
+    private static final long STABLE_MS = 30_000;
     /// How long a task without data waits for an old one beyond that one's grace period.
     private static final long STOP_MS = 60_000;
     /// The longest time for which a failure in an update holds a restart back.
@@ -96,10 +96,10 @@ public final class SlotFacts {
     Facts facts(boolean wanted) {
         List<Task> stopping = stopping();
         TreeMap<NodeId, Facts.NodeState> states = nodes.of(stopping);
-        Facts.Service demands = new Facts.Service(wanted, service.isJob(), slot.slot().node(),
+        Facts.Demands demands = new Facts.Demands(wanted, service.isJob(), slot.slot().node(),
                 startsFirst(), holdsRestarts());
         return new Facts(demands, policy(own, data(own), states.keySet()),
-                policy(next, nextData(), states.keySet()), release(states.keySet()),
+                policy(next, nextData(), states.keySet()), latest(states.keySet()),
                 slot.current().map(this::inRole).orElse(Facts.Task.ABSENT),
                 slot.candidate().map(this::inRole).orElse(Facts.Task.ABSENT), former(),
                 slot.lateResult(next.specVersion()).map(Task::id),
@@ -107,7 +107,7 @@ public final class SlotFacts {
                 slot.roles().home().waited() != SlotRoles.HomeWait.NOT_OVER);
     }
 
-    private Optional<Facts.Release> release(Collection<NodeId> named) {
+    private Optional<Facts.LatestVersion> latest(Collection<NodeId> named) {
         if (!slot.isOutdated() || service.isJob()) {
             return Optional.empty();
         }
@@ -116,7 +116,7 @@ public final class SlotFacts {
                 slot.last().filter(last -> !NewTask.isOutdated(last, service, slot.view()))
                         .isPresent();
         boolean paused = service.updatePaused() && slot.roles().isAt(UpdateProgress.Stage.TURN);
-        return Optional.of(new Facts.Release(service.specVersion(),
+        return Optional.of(new Facts.LatestVersion(service.specVersion(),
                 policy(sample, data(sample), named), service.isRolledBack(), keepsTask, standing(),
                 paused, slot.hasYielded()));
     }
@@ -128,7 +128,7 @@ public final class SlotFacts {
         if (NewTask.removedNeed(own.spec(), service, slot.view()).isPresent()) {
             return Facts.Standing.UNUSABLE;
         }
-        return slot.roles().own().unproved() ? Facts.Standing.UNPROVED : Facts.Standing.SERVED;
+        return slot.roles().own().unproved() ? Facts.Standing.UNPROVED : Facts.Standing.PROVED;
     }
 
     private Turn turn() {
@@ -197,7 +197,7 @@ public final class SlotFacts {
             case ASSIGNED, ACCEPTED, PREPARING -> mayStart ? Stage.STARTING : Stage.PREPARING;
             case READY -> mayStart ? Stage.STARTING : readyStage(task);
             case STARTING -> Stage.STARTING;
-            case RUNNING -> hasProved(task) ? Stage.PROVED : Stage.RUNNING;
+            case RUNNING -> isStable(task) ? Stage.STABLE : Stage.RUNNING;
             case COMPLETE -> Stage.COMPLETE;
             case FAILED, REJECTED -> neverRan ? Stage.REJECTED : Stage.FAILED;
             case SHUTDOWN, REMOVE, ORPHANED -> Stage.INTERRUPTED;
@@ -209,9 +209,9 @@ public final class SlotFacts {
         return reports(task) ? Stage.PREPARED : Stage.PREPARING;
     }
 
-    private boolean hasProved(Task task) {
+    private boolean isStable(Task task) {
         return slot.isAway(task) && reports(task)
-                && timers.passed("proves " + task.id() + " " + task.status().run(), PROOF_MS);
+                && timers.passed("stable " + task.id() + " " + task.status().run(), STABLE_MS);
     }
 
     /// Returns the tasks without a role that may still run. With data, that includes those which

@@ -59,7 +59,7 @@ record SlotHome(SlotState slot) {
     }
 
     /// Returns the slot with what follows from a task that has run at home: the home is this
-    /// service's, is for this task's volumes, and is no longer released.
+    /// service's, is for this task's volumes, and is no longer deleted if a start fails.
     SlotState confirmed() {
         Optional<Task> current = slot.current()
                 .filter(task -> task.hasRun() && task.nodeId().equals(slot.home(task)));

@@ -78,8 +78,8 @@ public final class SlotReconciler {
         slot = new SlotHome(slot).write(before.home(), after.home(), step);
         if (step == Step.RETURN_TURN) {
             slot = slot.withFailure(candidate.or(slot::last).orElseThrow().id());
-        } else if (step.concernsRelease()) {
-            slot = new ReleaseStep(slot).after(step);
+        } else if (step.concernsVersion()) {
+            slot = new VersionStep(slot).after(step);
         } else if (step == Step.RESET) {
             slot = slot.withTransfer(Optional.empty());
             // A slot without tasks forgets its wait, so one with history must do so too.

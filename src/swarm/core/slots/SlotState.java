@@ -57,7 +57,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     }
 
     /// Most slots of a large deployment have only their first task. They need no record. Only the
-    /// leader's timers then know that a task which runs has yet to prove itself.
+    /// leader's timers then know that the version of a running task is still unproved.
     private boolean rolesAreEvident(SlotRecord next) {
         if (tasks.isEmpty()) {
             return true;

@@ -8,15 +8,15 @@ import swarm.core.model.UpdateProgress;
 import swarm.core.model.Version;
 import swarm.core.planner.Action.Step;
 
-/// Gives a slot the spec and the progress that follow from the planner's step for a release.
-public record ReleaseStep(SlotState slot) {
+/// Gives a slot the spec and the progress that follow from `Planner.versionStep`.
+public record VersionStep(SlotState slot) {
     /// Returns the slot as it is after the step that is due, if any. So a reader sees the same
     /// slot whether or not the step is stored yet.
     public SlotState anticipated() {
         if (!slot.isOutdated()) {
             return slot;
         }
-        return SlotFacts.untimed(slot).planner().releaseStep()
+        return SlotFacts.untimed(slot).planner().versionStep()
                 .map(step -> PresentProgress.of(after(step))).orElse(slot);
     }
 
