@@ -13,6 +13,7 @@ final class Story {
     private static final int STEPS_MAX = 100;
 
     private final List<Event> events;
+    private final List<String> transcript = new ArrayList<>();
     private World world;
     /// The number of the slot's version, from 1.
     private int version = 1;
@@ -50,13 +51,11 @@ final class Story {
 
     /// Finishes all work, and compares the wanted programs that run, and the slot's wait.
     Story expect(String programs, Action.Wait wait) {
-        for (int step = 0; work(); step++) {
-            assertTrue(step < STEPS_MAX, "the work never ends");
-        }
+        finishWork();
         List<String> alive = new ArrayList<>();
         for (Container task : List.of(world.current, world.candidate)) {
             if (task.isAlive()) {
-                alive.add("v" + (task.isNew() ? version + 1 : version) + " on " + task.node());
+                alive.add(versionOf(task) + " on " + task.node());
             }
         }
         assertEquals(programs + ": " + wait, String.join(", ", alive) + ": " + world.action());
@@ -65,6 +64,20 @@ final class Story {
 
     void expectStarts(int expected) {
         assertEquals(expected, starts);
+    }
+
+    Story finishWork() {
+        for (int step = 0; work(); step++) {
+            assertTrue(step < STEPS_MAX, "the work never ends");
+        }
+        return this;
+    }
+
+    /// Returns a line for each event since the last call, with the slot after that event.
+    List<String> takeTranscript() {
+        List<String> lines = List.copyOf(transcript);
+        transcript.clear();
+        return lines;
     }
 
     private boolean work() {
@@ -85,6 +98,34 @@ final class Story {
         if (event == Events.PLAN && next.own != world.own) {
             version++;
         }
+        Object cause = event == Events.PLAN ? world.action() : event.name();
         world = next;
+        boolean waits = world.action() instanceof Action.Wait wait && wait != Action.Wait.NONE;
+        transcript.add("  %-33s %-10s %-18s %-19s %s".formatted(cause, state(),
+                describe(world.current), describe(world.candidate), waits ? world.action() : "")
+                .stripTrailing());
+    }
+
+    /// Returns the slot's state, as the planner's comment names it.
+    private String state() {
+        if (world.current.exists()) {
+            return world.candidate.exists() ? "Replacing" : "Serving";
+        }
+        if (world.candidate.exists()) {
+            return "Filling";
+        }
+        return world.slot.phase().isFinished() ? "Finished" : "Empty";
+    }
+
+    private String describe(Container task) {
+        if (!task.exists()) {
+            return "-";
+        }
+        return versionOf(task) + " " + task.stage()
+                + (task.node() == null ? "" : " " + task.node());
+    }
+
+    private String versionOf(Container task) {
+        return "v" + (task.isNew() ? version + 1 : version);
     }
 }
