@@ -12,35 +12,35 @@ import java.util.List;
 public final class Headers {
     public static final Headers NONE = new Headers(List.of());
 
-    private final List<String> pairs;
+    private final List<Field> fields;
 
-    /// Takes ownership of the list: name, value, name, value.
-    Headers(List<String> pairs) {
-        for (int i = 0; i < pairs.size(); i += 2) {
-            if (!isToken(pairs.get(i)) || !isValue(pairs.get(i + 1))) {
-                throw new IllegalArgumentException("not a header: " + pairs.get(i));
+    public record Field(String name, String value) {
+        public Field {
+            if (!isToken(name) || !isValue(value)) {
+                throw new IllegalArgumentException("not a header: " + name);
             }
         }
-        this.pairs = pairs;
+    }
+
+    Headers(List<Field> fields) {
+        this.fields = List.copyOf(fields);
     }
 
     public static Headers of(String name, String value) {
-        return new Headers(List.of(name, value));
+        return NONE.with(name, value);
     }
 
     public Headers with(String name, String value) {
-        List<String> more = new ArrayList<>(pairs);
-        more.add(name);
-        more.add(value);
+        List<Field> more = new ArrayList<>(fields);
+        more.add(new Field(name, value));
         return new Headers(more);
     }
 
     public Headers without(String name) {
-        List<String> less = new ArrayList<>();
-        for (int i = 0; i < size(); i++) {
-            if (!nameAt(i).equalsIgnoreCase(name)) {
-                less.add(nameAt(i));
-                less.add(valueAt(i));
+        List<Field> less = new ArrayList<>();
+        for (Field field : fields) {
+            if (!field.name.equalsIgnoreCase(name)) {
+                less.add(field);
             }
         }
         return new Headers(less);
@@ -58,9 +58,9 @@ public final class Headers {
 
     public List<String> all(String name) {
         List<String> values = new ArrayList<>();
-        for (int i = 0; i < size(); i++) {
-            if (nameAt(i).equalsIgnoreCase(name)) {
-                values.add(valueAt(i));
+        for (Field field : fields) {
+            if (field.name.equalsIgnoreCase(name)) {
+                values.add(field.value);
             }
         }
         return values;
@@ -78,16 +78,8 @@ public final class Headers {
         return false;
     }
 
-    public int size() {
-        return pairs.size() / 2;
-    }
-
-    public String nameAt(int index) {
-        return pairs.get(2 * index);
-    }
-
-    public String valueAt(int index) {
-        return pairs.get(2 * index + 1);
+    public List<Field> fields() {
+        return fields;
     }
 
     static boolean isToken(String text) {

@@ -157,14 +157,14 @@ public final class HttpReader extends InputStream {
 
     /// Reads header lines up to the empty line. Also reads the trailers of a chunked body.
     Headers headers(int bytesMax) throws IOException {
-        List<String> pairs = new ArrayList<>();
+        List<Headers.Field> fields = new ArrayList<>();
         int left = bytesMax;
         while (true) {
             String line = line(left, 431, "header");
             if (line.isEmpty()) {
-                return new Headers(pairs);
+                return new Headers(fields);
             }
-            if (pairs.size() == 2 * HEADERS_MAX) {
+            if (fields.size() == HEADERS_MAX) {
                 throw new HttpException(431, "more than " + HEADERS_MAX + " headers");
             }
             left = Math.max(0, left - line.length() - 2);
@@ -174,8 +174,7 @@ public final class HttpReader extends InputStream {
             if (!Headers.isToken(name) || !Headers.isValue(value)) {
                 throw bad("header line is not `Name: value`");
             }
-            pairs.add(name);
-            pairs.add(value.strip());
+            fields.add(new Headers.Field(name, value.strip()));
         }
     }
 

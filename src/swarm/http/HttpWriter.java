@@ -61,8 +61,8 @@ final class HttpWriter extends OutputStream {
     private static void send(OutputStream out, String first, Headers headers, byte[] body)
             throws IOException {
         StringBuilder text = new StringBuilder(256).append(first).append("\r\n");
-        for (int i = 0; i < headers.size(); i++) {
-            text.append(headers.nameAt(i)).append(": ").append(headers.valueAt(i)).append("\r\n");
+        for (Headers.Field field : headers.fields()) {
+            text.append(field.name()).append(": ").append(field.value()).append("\r\n");
         }
         byte[] head = latin(text.append("\r\n").toString());
         byte[] all = Arrays.copyOf(head, head.length + body.length);

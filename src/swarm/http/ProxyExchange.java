@@ -161,8 +161,8 @@ final class ProxyExchange {
     private static Headers framed(Headers headers, HttpBody body) {
         boolean upgrade = headers.lists("Connection", "Upgrade");
         Headers kept = headers;
-        for (int i = 0; i < headers.size(); i++) {
-            String name = headers.nameAt(i);
+        for (Headers.Field field : headers.fields()) {
+            String name = field.name();
             boolean upgrades = upgrade && name.equalsIgnoreCase("Upgrade");
             boolean named = headers.lists("Connection", name)
                     || HOP_BY_HOP.contains("," + name.toLowerCase(Locale.ROOT) + ",");

@@ -118,8 +118,8 @@ final class ScriptedEnvironment implements Environment {
         if (!method.equals("GET")) {
             sent.add(ask);
             bodies.add(body);
-            for (int at = 0; at < given.size(); at++) {
-                headers.addAll(List.of(given.nameAt(at), given.valueAt(at)));
+            for (Headers.Field field : given.fields()) {
+                headers.addAll(List.of(field.name(), field.value()));
             }
         }
         return answer(ask);

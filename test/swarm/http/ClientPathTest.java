@@ -25,7 +25,7 @@ final class ClientPathTest {
         List<String> linked = new ArrayList<>();
         for (Class<?> type
                 : List.of(HttpConnection.class, SocketStream.class,
-                        Endpoint.class, Headers.class, HttpBody.class,
+                        Endpoint.class, Headers.class, Headers.Field.class, HttpBody.class,
                         ClientResponse.class, HttpClient.class, HttpException.class,
                         HttpReader.class,
                         HttpWriter.class, Request.class, Response.class, Timeouts.class)) {

@@ -182,7 +182,7 @@ final class HttpReaderTest {
         assertEquals(value, request(get("A: " + value + "\r\n")).headers().value("a"));
         refused(431, get("A: " + value + "v\r\n"));
         String many = "A: 1\r\n".repeat(HttpReader.HEADERS_MAX - 1);
-        assertEquals(HttpReader.HEADERS_MAX, request(get(many)).headers().size());
+        assertEquals(HttpReader.HEADERS_MAX, request(get(many)).headers().fields().size());
         refused(431, get(many + "A: 1\r\n"));
         refused(431, get("B: 1\r\nA: " + value + "\r\n"));
         refused(431, "GET / HTTP/1.1\r\n" + "A".repeat(HttpReader.HEAD_MAX * 2));
@@ -290,7 +290,7 @@ final class HttpReaderTest {
         assertTrue(headers.lists("Connection", "X"));
         assertFalse(headers.lists("Connection", "keep"));
         assertFalse(headers.lists("Connection", "close"));
-        assertEquals(0, headers.without("CONNECTION").size());
+        assertEquals(0, headers.without("CONNECTION").fields().size());
     }
 
     /// Reading a mutated head gives an IOException, or a message whose parts can be written again.

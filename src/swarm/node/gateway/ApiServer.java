@@ -84,8 +84,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     private static ApiRequest head(Request asked) throws HttpException {
         TreeMap<String, String> headers = new TreeMap<>();
         Headers sent = asked.headers();
-        for (int i = 0; i < sent.size(); i++) {
-            headers.putIfAbsent(sent.nameAt(i).toLowerCase(Locale.ROOT), sent.valueAt(i));
+        for (Headers.Field field : sent.fields()) {
+            headers.putIfAbsent(field.name().toLowerCase(Locale.ROOT), field.value());
         }
         try {
             return ApiRequest.of(asked.method(), asked.target(), headers);
