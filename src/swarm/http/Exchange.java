@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import swarm.json.Json;
+import swarm.runtime.IoAction;
 
 /// One request on a server's connection, and its response. The handler responds once, in one of
 /// three ways: with a whole response, with a stream, or by taking over the connection. The handler
@@ -125,13 +126,9 @@ public final class Exchange {
         return begun && !connection.abandoned();
     }
 
-    /// A task that reads from the connection, on a virtual thread of its own. The next request is
-    /// read only after the task has ended.
-    interface BackgroundTask {
-        void run() throws IOException;
-    }
-
-    void inBackground(BackgroundTask task) {
+    /// Runs a task that reads from the connection, on a virtual thread of its own. The next request
+    /// is read only after the task has ended.
+    void inBackground(IoAction task) {
         String name = Thread.currentThread().getName() + "-in";
         inBackground = Optional.of(Thread.ofVirtual().name(name).start(() -> {
             try {

@@ -10,6 +10,7 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
+import swarm.runtime.Time;
 
 /// A connection as two byte streams, with a deadline. Each direction can end separately.
 ///
@@ -22,7 +23,7 @@ final class HttpConnection implements Closeable {
     /// The received bytes, including those that were buffered while heads were read.
     final HttpReader in = new HttpReader(new Input());
     final OutputStream out = new Output();
-    /// In ms of Watchdog.now; MAX_VALUE for none. Guarded by this.
+    /// In ms of Time.now; MAX_VALUE for none. Guarded by this.
     private long deadline = Long.MAX_VALUE;
     /// True if a missed deadline ends only reading, so that a response can still be sent.
     private boolean readOnly;
@@ -85,7 +86,7 @@ final class HttpConnection implements Closeable {
 
     /// Sets the deadline to `timeoutMs` from now; 0 removes it.
     void setDeadline(long timeoutMs, boolean onlyReading) {
-        long at = timeoutMs == 0 ? Long.MAX_VALUE : Watchdog.now() + timeoutMs;
+        long at = timeoutMs == 0 ? Long.MAX_VALUE : Time.now() + timeoutMs;
         synchronized (this) {
             deadline = at;
             readOnly = onlyReading;

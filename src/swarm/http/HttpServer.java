@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import swarm.runtime.Time;
 
 /// Accepts connections on a socket that is already bound, up to a maximum number, and serves each
 /// on a virtual thread. Survives exceptions in handlers and running out of file descriptors.
@@ -59,7 +60,7 @@ public final class HttpServer {
         for (ServerConnection connection : connections) {
             connection.closeIfIdle();
         }
-        awaitConnections(Watchdog.now() + graceMs);
+        awaitConnections(Time.now() + graceMs);
         for (ServerConnection connection : connections) {
             connection.close();
         }
@@ -67,7 +68,7 @@ public final class HttpServer {
 
     private synchronized void awaitConnections(long until) throws InterruptedException {
         for (long left = 1; left > 0 && !connections.isEmpty(); ) {
-            left = until - Watchdog.now();
+            left = until - Time.now();
             wait(Math.max(1, left));
         }
     }

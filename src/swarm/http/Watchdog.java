@@ -3,6 +3,7 @@ package swarm.http;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import swarm.runtime.Time;
 
 /// One thread that ends connections whose deadline has passed. SocketChannel has no time-outs, and
 /// a unix socket has no adaptor that adds them. But shutting down or closing the channel from
@@ -10,18 +11,12 @@ import java.util.concurrent.locks.LockSupport;
 /// and sleeps until the earliest one.
 final class Watchdog implements Runnable {
     private static final Watchdog DOG = new Watchdog();
-    private static final long START = System.nanoTime();
 
     private final Set<HttpConnection> watched = ConcurrentHashMap.newKeySet();
     /// Time of the next check, in ms; MAX_VALUE during a check. An earlier deadline wakes the
     /// thread.
     private volatile long wakesAt = Long.MAX_VALUE;
     private final Thread thread = Thread.ofPlatform().daemon().name("http-watchdog").start(this);
-
-    /// Returns a monotonic time in ms.
-    static long now() {
-        return (System.nanoTime() - START) / 1_000_000;
-    }
 
     static void watch(HttpConnection connection, long deadline) {
         DOG.watched.add(connection);
@@ -40,13 +35,13 @@ final class Watchdog implements Runnable {
             wakesAt = Long.MAX_VALUE;
             long next = Long.MAX_VALUE;
             for (HttpConnection connection : watched) {
-                next = Math.min(next, connection.expire(now()));
+                next = Math.min(next, connection.expire(Time.now()));
             }
             wakesAt = next;
             if (next == Long.MAX_VALUE) {
                 LockSupport.park(this);
             } else {
-                LockSupport.parkNanos(this, Math.max(1, next - now()) * 1_000_000);
+                LockSupport.parkNanos(this, Math.max(1, next - Time.now()) * 1_000_000);
             }
         }
     }
