@@ -115,13 +115,7 @@ public final class Proxy implements AutoCloseable {
 
     /// Returns the status once the thread has tried to bind all ports that were set.
     synchronized Status awaitStatus() {
-        try {
-            while (!tried.equals(wanted.keySet())) {
-                wait();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Time.await(this, Long.MAX_VALUE, () -> tried.equals(wanted.keySet()));
         return status;
     }
 
