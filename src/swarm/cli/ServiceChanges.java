@@ -58,8 +58,9 @@ final class ServiceChanges {
     /// Applies the capability flags. Adding a dropped capability undoes the drop, and the reverse.
     /// If a call does both, adding wins. `RESET` first empties the list of its flag.
     private static Json.Obj capabilities(Json.Obj spec, Args args) {
-        TreeSet<String> added = texts(spec, "CapabilityAdd");
-        TreeSet<String> dropped = texts(spec, "CapabilityDrop");
+        Json.Obj container = spec.obj("TaskTemplate").obj("ContainerSpec");
+        TreeSet<String> added = new TreeSet<>(container.texts("CapabilityAdd"));
+        TreeSet<String> dropped = new TreeSet<>(container.texts("CapabilityDrop"));
         TreeSet<String> adds = new TreeSet<>(args.texts("cap-add"));
         TreeSet<String> drops = new TreeSet<>(args.texts("cap-drop"));
         if (adds.remove(RESET)) {
@@ -80,12 +81,6 @@ final class ServiceChanges {
         }
         return SpecPatch.put(SpecPatch.put(spec, CONTAINER + "CapabilityAdd", list(added)),
                 CONTAINER + "CapabilityDrop", list(dropped));
-    }
-
-    private static TreeSet<String> texts(Json.Obj spec, String list) {
-        TreeSet<String> texts = new TreeSet<>();
-        SpecPatch.at(spec, CONTAINER + list).asArr().forEach(item -> texts.add(item.asStr()));
-        return texts;
     }
 
     private static Json list(TreeSet<String> names) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// A JSON value. Values are immutable. An object keeps the order of its members. If a name occurs
 /// twice the last one counts, as in Go.
@@ -130,6 +131,18 @@ public sealed interface Json {
 
         public String str(String name) {
             return member(name).asStr();
+        }
+
+        /// Returns the items of an array of strings.
+        public List<String> texts(String name) {
+            return arr(name).stream().map(Json::asStr).toList();
+        }
+
+        /// Returns the members of an object of strings, such as labels.
+        public SortedMap<String, String> textsByKey(String name) {
+            TreeMap<String, String> texts = new TreeMap<>();
+            obj(name).members.forEach((key, value) -> texts.put(key, value.asStr()));
+            return texts;
         }
 
         public long num(String name) {

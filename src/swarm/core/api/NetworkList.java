@@ -1,7 +1,6 @@
 package swarm.core.api;
 
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.core.model.Network;
 import swarm.core.store.View;
@@ -54,7 +53,8 @@ public record NetworkList(Filters filters) implements Query {
     Stream<Json.Obj> selected(Stream<Json.Obj> networks) {
         return networks.filter(network -> filters.part("id", network.str("Id"))
                 && filters.part("name", network.str("Name"))
-                && (filters.of("label").isEmpty() || filters.labelled("label", labels(network)))
+                && (filters.of("label").isEmpty()
+                        || filters.labelled("label", network.textsByKey("Labels")))
                 && filters.has("driver", network.str("Driver"))
                 && filters.has("scope", network.str("Scope")) && filters.has("type", "custom"));
     }
@@ -64,11 +64,5 @@ public record NetworkList(Filters filters) implements Query {
         Json.Obj bridges = Json.obj().with("label", Json.arr(List.of(Network.LABEL)));
         return filters.of("dangling").isEmpty() ? bridges
                 : bridges.with("dangling", Json.arr(filters.of("dangling")));
-    }
-
-    static TreeMap<String, String> labels(Json.Obj network) {
-        TreeMap<String, String> labels = new TreeMap<>();
-        network.obj("Labels").members().forEach((name, value) -> labels.put(name, value.asStr()));
-        return labels;
     }
 }

@@ -74,7 +74,7 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
     /// configuration, on which no container ever is.
     public List<Json.Obj> ofEngine(ApiResponse unused, Instant now) {
         return EngineNetworks.own(unused).filter(network -> !network.bool("ConfigOnly"))
-                .filter(network -> selects(NetworkList.labels(network),
+                .filter(network -> selects(network.textsByKey("Labels"),
                         OffsetDateTime.parse(network.str("Created")).toInstant(), now)).toList();
     }
 
@@ -86,7 +86,6 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
 
     /// Returns the names in such an answer; none if it is an error.
     public static List<String> removed(ApiResponse answer) {
-        return Json.parseOrNull(answer.body()).asObj().arr("NetworksDeleted").stream()
-                .map(Json::asStr).toList();
+        return Json.parseOrNull(answer.body()).asObj().texts("NetworksDeleted");
     }
 }

@@ -91,7 +91,7 @@ public final class UpstreamServers {
         try {
             return !servers.isEmpty() ? servers
                     : Json.parse(read(seen).getBytes(StandardCharsets.ISO_8859_1)).asObj()
-                            .arr("dns").stream().map(Json::asStr).toList();
+                            .texts("dns");
         } catch (JsonException noFile) {
             return List.of();
         }

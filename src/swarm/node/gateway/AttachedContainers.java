@@ -211,7 +211,7 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
     /// Returns a container's name, its aliases on a network, and its host name.
     private static List<String> names(String name, Json.Obj config, Json.Obj endpoint) {
         List<String> names = new ArrayList<>(List.of(name));
-        endpoint.arr("Aliases").forEach(alias -> names.add(alias.asStr()));
+        names.addAll(endpoint.texts("Aliases"));
         names.add(config.str("Hostname"));
         return names.stream().filter(its -> !its.isEmpty()).toList();
     }

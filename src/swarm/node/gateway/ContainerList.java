@@ -68,7 +68,7 @@ record ContainerList(EngineGateway engine) {
 
     private static List<String> values(Json.Obj filters, String filter) {
         List<String> values = new ArrayList<>(filters.obj(filter).members().keySet());
-        filters.arr(filter).forEach(value -> values.add(value.asStr()));
+        values.addAll(filters.texts(filter));
         return values;
     }
 }

@@ -32,15 +32,15 @@ record ContainerResolver(Json.Obj host, Json.Obj labels) {
     }
 
     private boolean asks(String server) {
-        return texts(host.arr("Dns")).contains(server);
+        return host.texts("Dns").contains(server);
     }
 
     /// Returns the servers that the user has chosen; none for those of the host.
     List<String> own() {
         String gateway = recorded().str("Gateway");
         List<String> others =
-                texts(host.arr("Dns")).stream().filter(server -> !server.equals(gateway)).toList();
-        return others.isEmpty() && asks(gateway) ? texts(recorded().arr("Dns")) : others;
+                host.texts("Dns").stream().filter(server -> !server.equals(gateway)).toList();
+        return others.isEmpty() && asks(gateway) ? recorded().texts("Dns") : others;
     }
 
     private Json.Obj recorded() {
@@ -59,9 +59,9 @@ record ContainerResolver(Json.Obj host, Json.Obj labels) {
         // A container of version 0.6.0 has a gateway, and no label that says so.
         own.removeAll(networks.stream().map(Network::gateway).toList());
         ResolverSettings settings = new ResolverSettings(networks,
-                new ContainerSpec.DnsConfig(own, List.of(), texts(host.arr("DnsOptions"))));
+                new ContainerSpec.DnsConfig(own, List.of(), host.texts("DnsOptions")));
         List<String> servers = settings.config().nameservers();
-        List<String> env = new ArrayList<>(texts(body.arr("Env")));
+        List<String> env = new ArrayList<>(body.texts("Env"));
         env.addAll(settings.environment(env));
         Json.Obj replacement = Json.obj().with("Gateway", servers.getFirst())
                 .with("Dns", Json.arr(own)).with("NetworkMode", host.str("NetworkMode"));
@@ -85,9 +85,5 @@ record ContainerResolver(Json.Obj host, Json.Obj labels) {
                     .with("Labels", labels.without(LABEL).without(Container.ATTACHMENT));
         }
         return body.with("Labels", labels.with(Container.ATTACHMENT, id));
-    }
-
-    private static List<String> texts(List<Json> values) {
-        return values.stream().map(Json::asStr).toList();
     }
 }

@@ -140,7 +140,7 @@ final class ContainerJson {
     static Container inspected(Json.Obj said) {
         Json.Obj state = said.obj("State");
         return new Container(said.str("Id"), name(said.str("Name")),
-                labels(said.obj("Config").obj("Labels")), state(state.str("Status")),
+                said.obj("Config").textsByKey("Labels"), state(state.str("Status")),
                 state.num("Pid"), state.num("ExitCode"), state.bool("OOMKilled"),
                 state.str("Error"), time(state.str("StartedAt")), time(state.str("FinishedAt")),
                 ContainerHealth.of(said),
@@ -152,7 +152,7 @@ final class ContainerJson {
     /// Converts the actor of a `die` event. Its attributes include the container's labels.
     static Container died(Json.Obj actor) {
         Json.Obj said = actor.obj("Attributes");
-        return new Container(actor.str("ID"), said.str("name"), labels(said),
+        return new Container(actor.str("ID"), said.str("name"), actor.textsByKey("Attributes"),
                 Container.State.EXITED, 0, HttpReader.number(said.str("exitCode"), 10), false, "",
                 Optional.empty(), Optional.empty(), Optional.empty(), List.of());
     }
@@ -180,7 +180,7 @@ final class ContainerJson {
     static Container listed(Json.Obj said) {
         List<Json> names = said.arr("Names");
         return new Container(said.str("Id"), names.isEmpty() ? "" : name(names.getFirst().asStr()),
-                labels(said.obj("Labels")), state(said.str("State")), 0, 0, false, "",
+                said.textsByKey("Labels"), state(said.str("State")), 0, 0, false, "",
                 Optional.empty(), Optional.empty(), said.str("Status").contains("(unhealthy)")
                 ? Optional.of(Container.Health.UNHEALTHY) : Optional.empty(), List.of(),
                 Optional.empty(), volumes(said), "");
@@ -188,14 +188,6 @@ final class ContainerJson {
 
     private static String name(String withSlash) {
         return withSlash.startsWith("/") ? withSlash.substring(1) : withSlash;
-    }
-
-    private static SortedMap<String, String> labels(Json.Obj said) {
-        TreeMap<String, String> labels = new TreeMap<>();
-        for (Map.Entry<String, Json> label : said.members().entrySet()) {
-            labels.put(label.getKey(), label.getValue().asStr());
-        }
-        return labels;
     }
 
     private static Container.State state(String word) {

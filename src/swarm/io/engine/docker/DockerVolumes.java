@@ -68,8 +68,6 @@ final class DockerVolumes {
     }
 
     private static Volume.Driver driver(Json.Obj volume) {
-        TreeMap<String, String> options = new TreeMap<>();
-        volume.obj("Options").members().forEach((key, value) -> options.put(key, value.asStr()));
-        return Volume.Driver.of(volume.str("Driver"), options);
+        return Volume.Driver.of(volume.str("Driver"), volume.textsByKey("Options"));
     }
 }

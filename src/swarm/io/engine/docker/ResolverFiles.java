@@ -75,7 +75,7 @@ final class ResolverFiles implements AutoCloseable {
         Path directory = Path.of(api.ask("/info").object("DockerRootDir").str("DockerRootDir"),
                 "containers", container);
         return Optional.of(created.put(container, new Created(directory,
-                found.obj("HostConfig").arr("Dns").stream().map(Json::asStr).toList())));
+                found.obj("HostConfig").texts("Dns"))));
     }
 
     private synchronized void watch(Path directory, String gateway) {
