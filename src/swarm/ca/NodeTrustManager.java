@@ -20,21 +20,13 @@ import javax.net.ssl.X509TrustManager;
 /// A joining node knows only the digest of the root. The peer sends the root as the last
 /// certificate of its chain. The chain of this handshake must lead to that root and begin with a
 /// manager; only then may the token's secret be sent over this connection.
-final class NodeTrustManager implements X509TrustManager {
-    private final Anchor anchor;
-    private final Instant ownEnd;
-    private final InstantSource wallClock;
-
+///
+/// @param ownEnd the expiry of this node's own certificate, or `Instant.MAX` if it has none
+record NodeTrustManager(Anchor anchor, Instant ownEnd, InstantSource wallClock)
+        implements X509TrustManager {
     /// Returns the root that the peer's chain must lead to.
     interface Anchor {
         Certificate root(List<Certificate> shown) throws CertificateException;
-    }
-
-    /// `ownEnd`: expiry of this node's own certificate, or `Instant.MAX` if it has none.
-    NodeTrustManager(Anchor anchor, Instant ownEnd, InstantSource wallClock) {
-        this.anchor = anchor;
-        this.ownEnd = ownEnd;
-        this.wallClock = wallClock;
     }
 
     /// Returns the anchor of a joining node: the root that matches its token, if a manager sent it.

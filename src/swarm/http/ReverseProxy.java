@@ -9,13 +9,10 @@ import javax.net.ssl.SSLException;
 /// Forwards each request to another server and returns that server's response. All requests that
 /// are not about swarm reach the node's container engine in this way. Opens one engine connection
 /// per request and mirrors half-close and reset in both directions.
-public final class ReverseProxy implements Handler {
+public record ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> errors,
+        Optional<UnaryOperator<byte[]>> rewrite) implements Handler {
     /// A unix socket connects at once, unless its backlog is full.
     private static final long CONNECT_MS = 5_000;
-
-    private final Endpoint endpoint;
-    private final UnaryOperator<ErrorResponse> errors;
-    private final Optional<UnaryOperator<byte[]>> rewrite;
 
     /// The status and the body of an error response.
     public record ErrorResponse(int status, byte[] body) { }
@@ -23,13 +20,6 @@ public final class ReverseProxy implements Handler {
     /// `errors` can replace error responses, if they are short.
     public ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> errors) {
         this(endpoint, errors, Optional.empty());
-    }
-
-    private ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> errors,
-            Optional<UnaryOperator<byte[]>> rewrite) {
-        this.endpoint = endpoint;
-        this.errors = errors;
-        this.rewrite = rewrite;
     }
 
     /// Returns a proxy that reads each successful response to its end and changes it. It is not for

@@ -10,25 +10,15 @@ import swarm.core.model.Task;
 
 /// The objects of a view: a map by id for each kind, a tree for each [Index], and the [Totals].
 /// It is immutable. Every change passes through one method, which keeps the three in agreement.
-final class Tables {
+///
+/// @param objects in the order of the kinds
+/// @param trees in the order of the indexes
+record Tables(List<SharedMap<String, StoredObject>> objects, List<IndexTree> trees, Totals totals) {
     private static final List<Index> INDEXES = List.of(Index.values());
     private static final SharedMap<String, StoredObject> NONE = SharedMap.empty();
     static final Tables EMPTY = new Tables(
             Collections.nCopies(StoredObject.Kind.values().length, NONE),
             Collections.nCopies(INDEXES.size(), IndexTree.EMPTY), Totals.ZERO);
-
-    /// In the order of the kinds.
-    private final List<SharedMap<String, StoredObject>> objects;
-    /// In the order of the indexes.
-    private final List<IndexTree> trees;
-    private final Totals totals;
-
-    private Tables(List<SharedMap<String, StoredObject>> objects, List<IndexTree> trees,
-            Totals totals) {
-        this.objects = objects;
-        this.trees = trees;
-        this.totals = totals;
-    }
 
     /// Returns the objects of a kind by id.
     SharedMap<String, StoredObject> of(StoredObject.Kind kind) {
@@ -37,10 +27,6 @@ final class Tables {
 
     IndexTree of(Index index) {
         return trees.get(index.ordinal());
-    }
-
-    Totals totals() {
-        return totals;
     }
 
     /// Returns a copy in which the object replaces the one with its id, or the swarm's only record.

@@ -23,20 +23,8 @@ import java.util.Optional;
 ///
 /// `LogReader` joins the segments.
 /// Source: TigerBeetle's and Alagappan's distinction of crash and corruption; F05.
-final class SegmentScan {
+record SegmentScan(Seal seal, String place, long number, byte[] bytes) {
     private static final int FIRST_RECORD_AT = FileHeader.BYTES;
-
-    private final Seal seal;
-    private final String place;
-    private final long number;
-    private final byte[] bytes;
-
-    private SegmentScan(Seal seal, String place, long number, byte[] bytes) {
-        this.seal = seal;
-        this.place = place;
-        this.number = number;
-        this.bytes = bytes;
-    }
 
     /// The result of reading a segment.
     sealed interface Found {}

@@ -18,21 +18,11 @@ import swarm.io.engine.LogFrame;
 ///
 /// Departs from Docker's logs: the time of a line is not recorded, so times are not supported. The
 /// two streams are copied one after the other, each in whole lines, and `tail` applies to each.
-final class ProcessLogs {
+record ProcessLogs(ProcessContainer task, LogOptions request, LogFrame.Sink sink) {
     private static final long FOLLOW_MS = 100;
     private static final int READ_BYTES = 1 << 13;
     private static final String NO_TIMES = "the process engine does not note when a line was "
             + "written: leave timestamps, since and until out";
-
-    private final ProcessContainer task;
-    private final LogOptions request;
-    private final LogFrame.Sink sink;
-
-    ProcessLogs(ProcessContainer task, LogOptions request, LogFrame.Sink sink) {
-        this.task = task;
-        this.request = request;
-        this.sink = sink;
-    }
 
     /// Copies the output to its end, or until the sink fails.
     void copy() throws IOException {
