@@ -153,7 +153,7 @@ final class SlotApi {
         if (!slot.service().spec().taskTemplate().allows(node)) {
             return Optional.of("the constraints of the service exclude the node; change them");
         }
-        if (slot.tasks().stream().anyMatch(task -> task.serves() && isOn(node, task))) {
+        if (slot.tasks().stream().anyMatch(task -> task.serves() && task.isOn(node))) {
             return Optional.empty();
         }
         if (!node.schedulableAsHome() || !node.reports()) {
@@ -167,10 +167,6 @@ final class SlotApi {
     }
 
     private static boolean wasLastOn(Node node, SlotState slot) {
-        return slot.lastPlaced().filter(task -> isOn(node, task)).isPresent();
-    }
-
-    private static boolean isOn(Node node, Task task) {
-        return task.nodeId().equals(Optional.of(node.id()));
+        return slot.lastPlaced().filter(task -> task.isOn(node)).isPresent();
     }
 }

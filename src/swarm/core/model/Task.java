@@ -130,6 +130,10 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return status.state();
     }
 
+    public boolean isOn(Node node) {
+        return nodeId.equals(Optional.of(node.id()));
+    }
+
     /// Returns the id of the task's container; "" if it has none yet.
     public String containerId() {
         return status.containerStatus().map(TaskStatus.ContainerStatus::containerId).orElse("");

@@ -49,12 +49,12 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
     }
 
     private boolean runsAtHome() {
-        return slot.current().filter(task -> isAtHome(task) && task.hasRun()).isPresent();
+        return slot.current().filter(task -> task.isOn(home) && task.hasRun()).isPresent();
     }
 
     /// The fault is then the task's, and not the home's.
     private boolean failsElsewhereToo() {
-        return unstartable().filter(task -> !isAtHome(task)).isPresent();
+        return unstartable().filter(task -> !task.isOn(home)).isPresent();
     }
 
     /// An update that does not fit the home is no reason to leave it.
@@ -68,9 +68,5 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         boolean hasTurn = slot.roles().isAt(UpdateProgress.Stage.TURN);
         return slot.candidate().filter(task -> !hasTurn).or(slot::current)
                 .filter(Task::couldNotStart);
-    }
-
-    private boolean isAtHome(Task task) {
-        return task.nodeId().equals(Optional.of(home.id()));
     }
 }

@@ -89,7 +89,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// A node without its engine keeps the tasks that it may run, but cannot stop a former writer.
     private boolean isLost(Node node) {
         boolean runsSlot = hasCurrent(node)
-                || slot.startedCandidate().filter(task -> isOn(node, task)).isPresent();
+                || slot.startedCandidate().filter(task -> task.isOn(node)).isPresent();
         return node.down() || !node.reports() && slot.storage(next).hasData() && !runsSlot;
     }
 
@@ -97,7 +97,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// replacement whose container has started. A node that comes and goes does not cancel one that
     /// is allowed to start either.
     private boolean isBackTooLate(Node node) {
-        Optional<Task> replacement = slot.startedCandidate().filter(task -> !isOn(node, task));
+        Optional<Task> replacement = slot.startedCandidate().filter(task -> !task.isOn(node));
         if (!hasCurrent(node) || replacement.isEmpty() || slot.storage(next).hasData()) {
             return false;
         }
@@ -135,11 +135,7 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     }
 
     private boolean hasCurrent(Node node) {
-        return slot.current().filter(task -> isOn(node, task)).isPresent();
-    }
-
-    private static boolean isOn(Node node, Task task) {
-        return task.nodeId().equals(Optional.of(node.id()));
+        return slot.current().filter(task -> task.isOn(node)).isPresent();
     }
 
     private Node node(NodeId id) {
