@@ -1,5 +1,7 @@
 package swarm.cli;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +30,6 @@ import swarm.json.Json;
 /// a service that fails repeatedly does not fill a log.
 final class ServiceProgress {
     private static final long POLL_MS = 200;
-    private static final long NANOS_IN_MS = 1_000_000;
     private static final long MONITOR_MS = 5_000;
     private static final int UNAVAILABLE = 503;
     /// Give up waiting after this long without a leader.
@@ -85,7 +86,7 @@ final class ServiceProgress {
         boolean rollsBack = service.obj("UpdateStatus").str("State").startsWith("rollback");
         long nanos = service.obj("Spec").obj(rollsBack ? "RollbackConfig" : "UpdateConfig")
                 .num("Monitor");
-        return nanos > 0 ? nanos / NANOS_IN_MS : MONITOR_MS;
+        return nanos > 0 ? nanos / NANOS_PER_MS : MONITOR_MS;
     }
 
     /// Shows the progress of the tasks. Returns whether all have reached their desired state.

@@ -1,5 +1,7 @@
 package swarm.core.agent;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.ArrayList;
 import java.util.List;
 import swarm.core.model.RestartPolicy;
@@ -12,8 +14,6 @@ import swarm.core.model.TaskStatus;
 /// the slot's used attempts are in the task's status. (Static stability. Docker has nothing like
 /// it: there a container that ends while there is no leader stays dead.)
 final class LocalRestarts {
-    private static final long NS_PER_MS = 1_000_000;
-
     /// When each attempt began, in monotonic ms.
     private final List<Long> begun = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class LocalRestarts {
         if (!wanted || !follows(policy, end.state())) {
             return Long.MAX_VALUE;
         }
-        long due = endedAt + policy.delayNs() / NS_PER_MS;
+        long due = endedAt + policy.delayNs() / NANOS_PER_MS;
         return !usesAttempt(task, end) || left(policy, due) ? due : Long.MAX_VALUE;
     }
 
@@ -55,7 +55,7 @@ final class LocalRestarts {
 
     private boolean left(RestartPolicy policy, long at) {
         long since = policy.windowNs() == 0 ? Long.MIN_VALUE
-                : at - policy.windowNs() / NS_PER_MS;
+                : at - policy.windowNs() / NANOS_PER_MS;
         return begun.stream().filter(began -> began >= since).count() < policy.attempts();
     }
 }

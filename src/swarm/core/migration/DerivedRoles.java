@@ -1,5 +1,7 @@
 package swarm.core.migration;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.NodeId;
@@ -19,8 +21,6 @@ import swarm.core.store.View;
 /// Derives the roles of a slot that has none stored, from its tasks, oldest first. Releases before
 /// 0.7.0 stored none.
 record DerivedRoles(Service service, List<Task> tasks, SlotRecord record, View view) {
-    private static final long NANOS_PER_MS = 1_000_000;
-
     SlotRoles roles() {
         List<Task> wanted = tasks.stream().filter(this::mayHaveRole).toList();
         Optional<Task> current = current(wanted);

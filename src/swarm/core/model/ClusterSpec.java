@@ -1,5 +1,7 @@
 package swarm.core.model;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,10 +48,9 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
 
     /// The default number of dead tasks kept per slot.
     public static final long TASK_HISTORY = 5;
-    private static final long NS_PER_MS = 1_000_000;
 
     public long heartbeatMs() {
-        return dispatcher.heartbeatPeriod() / NS_PER_MS;
+        return dispatcher.heartbeatPeriod() / NANOS_PER_MS;
     }
 
     public NodeTimeouts timeouts() {
@@ -78,7 +79,7 @@ public record ClusterSpec(String name, @WriteEmpty SortedMap<String, String> lab
         return new ClusterSpec("default", new TreeMap<>(),
                 new Orchestration(Optional.of(TASK_HISTORY), Optional.empty()),
                 new Raft(10_000, Optional.of(0L), 500, 10, 1),
-                new Dispatcher(NodeTimeouts.STANDARD.unitMs() * NS_PER_MS),
+                new Dispatcher(NodeTimeouts.STANDARD.unitMs() * NANOS_PER_MS),
                 new CaConfig(2160L * 3_600_000_000_000L, "", "", 0),
                 new TaskDefaults(Optional.empty()), new EncryptionConfig(false));
     }

@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /// Parses the durations and sizes that users write in flags and labels. Each method returns empty
 /// for a text of another form.
 public final class Units {
+    public static final long NANOS_PER_MS = 1_000_000;
+
     /// One number of a duration, with its unit. (Go's time.ParseDuration)
     private static final Pattern DURATION_PART =
             Pattern.compile("\\G(\\d{1,12}(?:\\.\\d{0,12})?|\\.\\d{1,12})(ns|us|µs|ms|s|m|h)");

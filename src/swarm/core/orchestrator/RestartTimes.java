@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.Optional;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.SlotRoles;
@@ -14,7 +16,6 @@ import swarm.core.store.Moment;
 /// A new leader begins a short delay again, and finds in the slot how much of a long one is over.
 /// It counts the attempts that are still within their window as just made.
 record RestartTimes(SlotTimers timers, RestartRate rate, Moment moment) {
-    private static final long NANOS_PER_MS = 1_000_000;
     /// A long delay is stored in this many steps, but in none below [#STEP_MIN_MS].
     private static final long STEPS = 100;
     private static final long STEP_MIN_MS = 5_000;

@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRoles;
@@ -14,7 +16,6 @@ import swarm.core.slots.SlotTimers;
 /// Moves a slot through the stages of its [UpdateProgress], and stores the failure of a new task.
 /// A new leader counts the time of the present stage again.
 record UpdateMonitor(SlotState slot, SlotTimers timers) {
-    private static final long NANOS_PER_MS = 1_000_000;
     /// Minimum monitoring time after the delay.
     private static final long BEYOND_DELAY_MS = 1_000;
     /// How long a task of a rebalance may wait for its node, whose daemon may be restarting.

@@ -1,5 +1,7 @@
 package swarm.core.orchestrator;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -12,7 +14,6 @@ import swarm.core.slots.SlotTimers;
 /// A slot with only its first task has no record, so a timer remembers that this task is young. A
 /// new leader trusts such a task if it has been running.
 final class VersionProof {
-    private static final long NANOS_PER_MS = 1_000_000;
     /// A longer monitoring time does not make a version that runs any less worth keeping.
     private static final long PROOF_MAX_MS = 30_000;
 

@@ -1,5 +1,7 @@
 package swarm.core.slots;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +33,6 @@ import swarm.core.planner.Turn;
 
 /// Collects the input of the [Planner] from a slot, its nodes and its timers.
 public final class SlotFacts {
-    private static final long NANOS_PER_MS = 1_000_000;
     /// How long a task must run to be STABLE: longer than most programs need to find that their
     /// data is missing. A slower one needs a health check, which delays the state RUNNING.
     private static final long STABLE_MS = 30_000;

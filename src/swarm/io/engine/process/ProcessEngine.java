@@ -1,5 +1,7 @@
 package swarm.io.engine.process;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
@@ -50,7 +52,6 @@ import swarm.runtime.Time;
 /// where a shell script records it ([TaskScript]) and a restarted daemon finds it.
 public final class ProcessEngine implements Engine {
     private static final int ID_BYTES = 32;
-    private static final long NANOS_PER_MS = 1_000_000;
     private static final long NANOS_PER_CORE = 1_000_000_000;
     private static final long KIB = 1024;
     /// Timeout of a start. A shell starts within milliseconds, or seconds on a busy machine.
