@@ -16,6 +16,7 @@ import swarm.cli.command.Flag;
 import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
 import swarm.cli.status.ReportedProblems;
+import swarm.cli.status.SwarmState;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 import swarm.runtime.NodeTimeouts;
@@ -127,13 +128,9 @@ final class NodeCommands {
         SwarmCommands.warn(context, swarm);
     }
 
-    private static boolean isDown(Json.Obj node) {
-        return node.obj("Status").str("State").equals("down");
-    }
-
     /// Whether a promoted node is down, or reports why it cannot become a manager.
     private static boolean isBlocked(Json.Obj node) {
-        return isDown(node) || ReportedProblems.has(node, Problem.Kind.ROLE);
+        return SwarmState.isDown(node) || ReportedProblems.has(node, Problem.Kind.ROLE);
     }
 
     private static long requestMs(CommandContext context) throws CommandException {
@@ -161,7 +158,7 @@ final class NodeCommands {
     private static String whyNone(Json.Obj node) {
         String problem = node.obj("Status").str("Message");
         return !node.obj("Spec").str("Role").equals("manager") ? "it was demoted"
-                : isDown(node) ? "it is down"
+                : SwarmState.isDown(node) ? "it is down"
                 : !node.obj("ManagerStatus").isEmpty()
                         ? "it is unreachable, or still copying the log"
                 : !problem.isEmpty() ? problem
