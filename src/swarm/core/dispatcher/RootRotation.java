@@ -21,8 +21,6 @@ public final class RootRotation implements ControlLoop {
     /// Whether the cluster or a node has changed since the last decision.
     private boolean changed = true;
 
-    @Override public void onStart(View view, Moment moment) { }
-
     @Override public void onEvent(StoreEvent event, View view) {
         changed |= event.object() instanceof Cluster || event.object() instanceof Node;
     }

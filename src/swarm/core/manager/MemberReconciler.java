@@ -75,8 +75,6 @@ final class MemberReconciler implements ControlLoop {
         nextMs = Long.MIN_VALUE;
     }
 
-    @Override public void onStart(View view, Moment moment) { }
-
     @Override public void onEvent(StoreEvent event, View view) { }
 
     @Override public long deadline() {
