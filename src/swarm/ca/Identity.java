@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /// The identity of this node: its key, which is generated once and never sent, and its
 /// certificate. The certificate is followed by those between it and the root, which exist only
@@ -22,7 +21,7 @@ public record Identity(SigningKey key, List<Certificate> chain) {
         chain = List.copyOf(chain);
     }
 
-    /// Decodes the text of `certificatePem`. The key is stored separately.
+    /// Decodes a chain of certificates. The key is stored separately.
     public static Identity fromPem(String certificatePem, SigningKey key)
             throws MalformedException {
         List<Certificate> chain = Certificate.listFromPem(certificatePem);
@@ -32,10 +31,6 @@ public record Identity(SigningKey key, List<Certificate> chain) {
                     "a node certificate that does not belong to the node's key");
         }
         return new Identity(key, chain);
-    }
-
-    public String certificatePem() {
-        return chain.stream().map(Certificate::pem).collect(Collectors.joining());
     }
 
     public Certificate certificate() {

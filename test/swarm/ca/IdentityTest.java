@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// The identity of a node: its stored form, its expiry and its renewal.
@@ -28,9 +29,9 @@ final class IdentityTest {
 
     @Test void identityIsReadFromItsFiles() throws MalformedException {
         Identity identity = identity(Duration.ofDays(90));
-        Identity back = Identity.fromPem(identity.certificatePem(), identity.key());
+        Identity back = Identity.fromPem(pem(identity), identity.key());
         assertEquals(NODE, back.node());
-        assertEquals(identity.certificatePem(), back.certificatePem());
+        assertEquals(pem(identity), pem(back));
     }
 
     @Test void keepsTheCertificatesBetweenItAndTheRoot() throws IOException, MalformedException {
@@ -38,14 +39,14 @@ final class IdentityTest {
         Identity identity =
                 Identity.fromPem(both, SigningKey.fromPem(GoldenFiles.text("node.key")));
         assertEquals(2, identity.chain().size());
-        assertEquals(both, identity.certificatePem());
+        assertEquals(both, pem(identity));
     }
 
     @Test void refusesTheKeyOfAnother() {
         Identity identity = identity(Duration.ofDays(90));
         SigningKey other = SigningKey.generate(new SeededRandom(9));
         assertThrows(MalformedException.class,
-                () -> Identity.fromPem(identity.certificatePem(), other));
+                () -> Identity.fromPem(pem(identity), other));
     }
 
     @Test void refusesACertificateWithoutANodeSubject() throws IOException, MalformedException {
@@ -79,5 +80,9 @@ final class IdentityTest {
             }
             assertTrue(early && late, "the whole span is used");
         }
+    }
+
+    private static String pem(Identity identity) {
+        return identity.chain().stream().map(Certificate::pem).collect(Collectors.joining());
     }
 }

@@ -1,5 +1,6 @@
 package swarm.node.recovery;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -38,6 +39,7 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
+import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
@@ -217,9 +219,9 @@ class ForceNewClusterTest {
     @Test
     void onlyAnExpiredCertificateIsRenewed() throws IOException {
         StateDirectory state = new StateDirectory(1);
-        String before = NodeState.identity(state.files).certificatePem();
+        byte[] before = state.files.read(StateDir.CERTIFICATE).orElseThrow();
         state.force(NOW, Epoch.NONE);
-        assertEquals(before, NodeState.identity(state.files).certificatePem());
+        assertArrayEquals(before, state.files.read(StateDir.CERTIFICATE).orElseThrow());
         Instant late = NOW.plus(Duration.ofDays(100));
         assertTrue(NodeState.identity(state.files).outOfDateAt(late));
         state.force(late, Epoch.NONE);
