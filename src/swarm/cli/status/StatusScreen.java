@@ -37,7 +37,7 @@ final class StatusScreen {
     private static final String SERVICES = "Name=SERVICE,Replicas=REPLICAS,Nodes=NODES";
     private static final String PROXY = """
             The daemons forward published ports. To have the kernels do it, see
-            swarm-upgrade(7) and run `swarm update --port-forwarding kernel`.
+            swarm-net(7) and run `swarm update --port-forwarding kernel`.
             """;
     private static final String STALE = """
 
