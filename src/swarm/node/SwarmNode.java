@@ -175,7 +175,7 @@ public final class SwarmNode implements AutoCloseable {
             return Stream.of(problem);
         }
         return manager().isPresent() ? Stream.empty() : Stream.of(Problem.Kind.NO_MANAGER.of(
-                Stream.concat(Stream.of(problem.cause()), link.failures().stream())
+                Stream.concat(Stream.of(problem.cause()), link.failures().stream().sorted())
                         .collect(Collectors.joining("; "))));
     }
 

@@ -73,6 +73,7 @@ final class IncidentSite implements AutoCloseable {
     String awaitStatus(int node, List<String> kinds, List<String> passing, String text)
             throws IOException {
         Lab.await("the status shows " + kinds + ", and: " + text, () -> {
+            String before = swarm(node, "status").ok().out();
             Json.Obj status = Json.parseOrNull(swarm(node, "status --format json").ok().out()
                     .getBytes(StandardCharsets.UTF_8)).asObj();
             List<String> shown =
@@ -81,7 +82,7 @@ final class IncidentSite implements AutoCloseable {
                     status.arr("Problems")::toString);
             CommandResult result = swarm(node, "status").ok();
             screen = result.err() + result.out();
-            return shown.equals(kinds) && unwrapped(screen).contains(text);
+            return screen.equals(before) && shown.equals(kinds) && unwrapped(screen).contains(text);
         });
         return prompt(node, PROGRAM + " status") + screen.split("\nNODE  ")[0];
     }

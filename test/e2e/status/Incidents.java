@@ -8,6 +8,8 @@ import e2e.status.Incident.Step;
 import e2e.status.Incident.Symptom;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The table of incidents. A repair runs the command that the screen offers, where there is one.
 final class Incidents {
@@ -16,6 +18,8 @@ final class Incidents {
     private static final String ONCE = ON_4 + "--restart-delay 1h ";
     private static final String SLEEP = " busybox:lab sleep 1d";
     private static final String VOLUME = "--mount src=rows,dst=/rows ";
+    private static final String SILENT = "no answer from 10.77.0.%d:2377: the machine is off, or "
+            + "a firewall drops the connection";
     private static final Step NOTHING = _ -> { };
 
     /// These leave the hosts as they were, so that they can share a site.
@@ -80,11 +84,11 @@ final class Incidents {
                     offered("service move").then(offered("node rm"))),
             new Incident("data-left", database("local").then(swarm("node update --availability "
                     + "pause node2")).then(swarm("node update --availability pause node3"))
-                    .then(drain()).then(Incidents::awaitMove)
-                    .then(swarm("node update --availability active node4")),
-                    status(1, "data_left", "tasks_fail", "old data"), offered("service move")),
+                    .then(drain()).then(Incidents::awaitMove),
+                    status(1, "data_left", "tasks_fail", "old data"), offered("app.1 node1")),
             new Incident("isolated-worker", site -> site.cluster.net().isolate(3),
-                    status(4, "no_manager", "", "10.77.0.3:2377"),
+                    status(4, "no_manager", "", "node; " + Stream.of(1, 2, 3).map(SILENT::formatted)
+                            .collect(Collectors.joining("; "))),
                     site -> site.cluster.net().heal(3)),
             new Incident("left", site -> site.swarm(4, "leave").ok(),
                     status("node_left", "still listed"), offered("node rm")),

@@ -89,7 +89,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
 
     private boolean lacksTasks() {
         long filled = service.serviceStatus().runningTasks() + service.doneSlots();
-        return service.jobStatus().isEmpty() && filled < desiredTasks();
+        return service.jobStatus().isEmpty() && filled + service.lostSlots() < desiredTasks();
     }
 
     /// As in Docker, the API's number for a global service lacks the slots whose task has ended.

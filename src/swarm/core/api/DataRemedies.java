@@ -91,13 +91,12 @@ record DataRemedies(Task task, SlotRecord slot, View view) {
         if (other.isEmpty()) {
             return note.withRemedy("That node was removed. To end this notice, run " + stay + ".");
         }
-        if (named.size() == 1) {
-            return note;
-        }
-        String id = other.get().key();
-        return note.withRemedy("Several nodes have that name. To use the data on " + id + ", "
-                + (other.get().down() ? "start it and run " : "run ") + move(id) + ". To stay, run "
-                + stay + ".");
+        String word = view.nameOrId(other.get());
+        String purpose = named.size() == 1 ? "To return to it, "
+                : "Several nodes have that name. To use the data on " + word + ", ";
+        String first = other.get().schedulableAsHome() ? "" : "make " + word + " available and ";
+        return note.withRemedy(
+                purpose + first + "run " + move(word) + ". To stay, run " + stay + ".");
     }
 
     private String move(String node) {

@@ -10,6 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -60,9 +62,15 @@ final class TaskSummary {
                 status.state(), Optional.empty(), Optional.empty(), status.message()));
         ServiceSummary.Counts counts = ServiceApi.status(view, service, tasks)
                 .withProblems(ServiceProblems.of(service, tasks, view));
-        List<TaskError> errors = withErrors(service, tasks).stream().map(this::error).toList();
+        Predicate<Task> isLost = task ->
+                service.isGlobal() && view.nodeOf(task).filter(Node::reports).isEmpty();
+        List<Task> lost = tasks.stream().filter(isLost).toList();
+        ServiceSummary.Counts ofLost = ServiceApi.status(view, service, lost);
+        long lostSlots = lost.isEmpty() ? 0 : ofLost.desiredTasks() - ofLost.runningTasks();
+        List<Task> others = tasks.stream().filter(isLost.negate()).toList();
+        List<TaskError> errors = withErrors(service, others).stream().map(this::error).toList();
         return new ServiceSummary(service.key(), spec(service.spec()), update, service.jobStatus(),
-                counts, byNode(tasks), doneSlots(service, tasks), errors, waits(tasks));
+                counts, byNode(tasks), doneSlots(service, tasks), lostSlots, errors, waits(others));
     }
 
     private List<ServiceSummary.Waiting> waits(List<Task> tasks) {

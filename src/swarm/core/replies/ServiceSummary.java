@@ -16,13 +16,16 @@ import swarm.json.WriteEmpty;
 ///
 /// - `tasksByNode`: the number of running tasks on each node that is not down.
 /// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart.
+/// - `lostSlots`: the number of a global service's missing tasks whose node or engine is down. That
+///   is a problem of the node, so the next two members leave them out.
 /// - `tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
 ///   task that should run and of one that should not.
 /// - `waits`: why slots do not serve, unless `tasks` has that as a wait for data.
 public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
         Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
-        @WriteEmpty long doneSlots, @WriteEmpty List<TaskError> tasks, List<Waiting> waits) {
+        @WriteEmpty long doneSlots, long lostSlots, @WriteEmpty List<TaskError> tasks,
+        List<Waiting> waits) {
 
     /// The members of a service's spec that the column REPLICAS needs.
     public record Spec(String name, Optional<ServiceMode> mode, Optional<Template> taskTemplate) {
