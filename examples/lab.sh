@@ -270,6 +270,10 @@ end() {
             kill -9 "$pid" 2>/dev/null || true
         done
     fi
+    # A killed daemon leaves the tmpfs with its tasks' secrets.
+    secrets=/var/lib/swarm-secrets/$(realpath -ms "$dir/$1/state" | cut -c 2- | tr / -)
+    ! mountpoint -q "$secrets" || umount -l "$secrets"
+    [ ! -O "$secrets" ] || rm -r "$secrets"
 }
 
 down() {

@@ -22,7 +22,7 @@ public final class TempDirectory {
         return Files.createTempDirectory(Path.of(fits ? named : "/tmp").toAbsolutePath(), prefix);
     }
 
-    /// Removes a directory and everything in it, also the tmpfs that a daemon has left there.
+    /// Removes a directory and everything in it, also the tmpfs that version 0.8.0 has left there.
     public static void remove(Path dir) throws IOException {
         for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
             if (mount.startsWith("swarm-secrets " + dir + "/")) {

@@ -32,7 +32,8 @@ furnish() {
     mount --bind "$1" /tmp
     mount -t tmpfs -o mode=755 run /run
     mount -t tmpfs -o mode=1777 shm /dev/shm
-    mkdir -p "$PWD" "$cache"
+    mkdir -p "$PWD" "$cache" /tmp/.secrets /var/lib/swarm-secrets
+    mount --bind /tmp/.secrets /var/lib/swarm-secrets    # the daemons' mount points
     mount --no-canonicalize --bind /proc/self/fd/3 "$PWD"
     mount --no-canonicalize --bind /proc/self/fd/4 "$cache"
     exec 3<&- 4<&-

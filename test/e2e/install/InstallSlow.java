@@ -61,7 +61,7 @@ class InstallSlow {
     void daemonTakesDockersSocketAndGivesItBack() throws IOException {
         run(DOCKER + """
             : 'the unit lets the daemon mount a tmpfs that the engine sees'
-            [ -d /var/lib/swarm/secrets ]
+            [ -d /var/lib/swarm-secrets/var-lib-swarm ]
             engine=$(systemctl show --property=MainPID --value docker)
             swarm docker-socket on
             docker swarm init --advertise-addr 127.0.0.1

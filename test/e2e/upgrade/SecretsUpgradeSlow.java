@@ -1,6 +1,7 @@
 package e2e.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
@@ -9,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Version 0.7.0 keeps secrets in `/dev/shm`, which a container with `--ipc=host` can read. The
-/// upgrade takes them from there, and their tasks run on.
+/// Version 0.7.0 keeps secrets in `/dev/shm`, which a container with `--ipc=host` can read, and
+/// 0.8.0 in the state directory. The upgrade takes them from there, and their tasks run on.
 class SecretsUpgradeSlow {
     private static final String VERSION_0_7_0 = "763f17f4";
     private static final String WORD = "word-of-the-upgrade";
@@ -18,12 +19,7 @@ class SecretsUpgradeSlow {
     @Test
     void secretsLeaveTheSharedMemoryAndTheirTasksKeepThem() throws IOException {
         try (Lab lab = Lab.ofContainers(TestEngine.address())) {
-            lab.install(ReleasedJar.of(VERSION_0_7_0));
-            lab.start();
-            String address = "127.0.0.1:" + Lab.freePort();
-            lab.docker("swarm", "init", "--advertise-addr", address, "--listen-addr", address).ok();
-            lab.shell("printf " + WORD + " | docker -H " + lab.host() + " secret create key -")
-                    .ok();
+            startWithSecret(lab, VERSION_0_7_0);
             String before = create(lab, "before");
             assertEquals(1, exposed(lab).size());
             restartInThisVersion(lab);
@@ -33,11 +29,41 @@ class SecretsUpgradeSlow {
             restartInThisVersion(lab);
             assertHasSecret(lab, before);
             assertHasSecret(lab, after);
-            lab.docker("service", "rm", "before", "after").ok();
-            Lab.await("the links and the copies are deleted", () -> lab.with("find", "/dev/shm",
-                    lab.state().toString(), "-name", "*~before.*", "-o", "-name", "*~after.*")
-                    .text().isEmpty());
+            removeServices(lab);
         }
+    }
+
+    @Test
+    void secretsLeaveTheStateDirectoryAndTheirTasksKeepThem() throws IOException {
+        try (Lab lab = Lab.ofContainers(TestEngine.address())) {
+            startWithSecret(lab, ReleasedJar.LAST);
+            String before = create(lab, "before");
+            String[] search = {"grep", "-rl", WORD, lab.state().toString()};
+            assertEquals(1, lab.with(search).lines().size());
+            restartInThisVersion(lab);
+            String after = create(lab, "after");
+            assertEquals("", lab.with(search).text());
+            assertFalse(lab.with("mount").ok().out().contains(lab.state() + "/"));
+            restartInThisVersion(lab);
+            assertHasSecret(lab, before);
+            assertHasSecret(lab, after);
+            removeServices(lab);
+        }
+    }
+
+    private static void startWithSecret(Lab lab, String commit) throws IOException {
+        lab.install(ReleasedJar.of(commit));
+        lab.start();
+        String address = "127.0.0.1:" + Lab.freePort();
+        lab.docker("swarm", "init", "--advertise-addr", address, "--listen-addr", address).ok();
+        lab.shell("printf " + WORD + " | docker -H " + lab.host() + " secret create key -").ok();
+    }
+
+    private static void removeServices(Lab lab) throws IOException {
+        lab.docker("service", "rm", "before", "after").ok();
+        Lab.await("the links and the copies are deleted", () -> lab.with("find", "/dev/shm",
+                "/var/lib/swarm-secrets", lab.state().toString(), "-name", "*~before.*", "-o",
+                "-name", "*~after.*").text().isEmpty());
     }
 
     private static void restartInThisVersion(Lab lab) throws IOException {

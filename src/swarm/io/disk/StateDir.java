@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 ///     raft/      log segments and snapshots
 ///     images/    the ids of images that came from other nodes
 ///     execs/     an empty file for each stream of `docker exec` that has not reached its end
-///     secrets/   the mount point of a tmpfs with the secrets and configs of containers
+///     secrets    the operator's link to a tmpfs for the secrets and configs of containers
 ///     tasks/     files of the process engine
 ///     swarm.log, swarm.sock   of a daemon that runs in the background
 ///     node.json … agent.json   the node's own files (`files`)
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 public final class StateDir implements AutoCloseable {
     /// Directory of the process engine's tasks.
     public static final String TASKS = "tasks";
-    /// Mount point of the tmpfs for secrets and configs.
+    /// The operator's tmpfs for secrets and configs, or a link to it.
     public static final String SECRETS = "secrets";
     /// Log file of a daemon that runs in the background.
     public static final String LOG_FILE = "swarm.log";

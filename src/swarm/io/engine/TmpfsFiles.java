@@ -28,7 +28,8 @@ import swarm.io.disk.StateDir;
 /// the container has ended, because containers are never started twice.
 ///
 /// A container with `--ipc=host` or a mount of `/dev` can read `/dev/shm`, so that is the last
-/// choice. The first is the [PrivateTmpfs], and the second the runtime directory of the user.
+/// choice. Before it come the operator's tmpfs, the [PrivateTmpfs], and the runtime directory of
+/// the user.
 ///
 /// Every user can create names in `/dev/shm`, but cannot replace those of others. So a directory's
 /// name cannot be guessed, and entries of other users are ignored.
@@ -46,8 +47,10 @@ public final class TmpfsFiles {
 
     /// The mount point of the private tmpfs. It is used only if [#avoidShared] has created it.
     private final Path mountPoint;
+    /// The operator's tmpfs or a link to it, if there is one. Release 7 mounts its own here.
+    private final Path inState;
     private final Path shared;
-    /// All directories that may have files, the best first.
+    /// The directories to choose from if the operator has not chosen, the best first.
     private final List<Path> places;
     /// Prefix of this engine's directories.
     private final String ours;
@@ -62,7 +65,8 @@ public final class TmpfsFiles {
     /// Creates a store that has only these directories besides the private tmpfs. The last is
     /// shared.
     public TmpfsFiles(Path home, List<Path> existing) {
-        mountPoint = home.toAbsolutePath().resolveSibling(StateDir.SECRETS);
+        inState = home.toAbsolutePath().resolveSibling(StateDir.SECRETS);
+        mountPoint = PrivateTmpfs.mountPoint(inState.getParent());
         shared = existing.getLast();
         places = Stream.concat(Stream.of(mountPoint), existing.stream()).toList();
         ours = ALL + UUID.nameUUIDFromBytes(home.toAbsolutePath().toString()
@@ -78,20 +82,43 @@ public final class TmpfsFiles {
     }
 
     /// Prepares the private tmpfs if this process can mount it, and moves the files that are in the
-    /// shared place. Returns false if there is no better place. No container may start meanwhile.
+    /// shared place or in the state directory. Returns false if there is no better place than the
+    /// shared one. No container may start meanwhile.
     public boolean avoidShared() throws IOException {
-        if (PrivateTmpfs.canMount()) {
+        if (PrivateTmpfs.canMount() && !operatorHasChosen()) {
             Files.createDirectories(mountPoint, Directories.OWNER_ONLY);
+            leaveStateDirectory();
+            PrivateTmpfs.unmountIfEmpty(mountPoint);
         }
         if (bestPlace().equals(shared)) {
             return false;
         }
-        for (Path dir : entries(shared)) {
+        moveAll(shared);
+        return true;
+    }
+
+    private boolean operatorHasChosen() throws IOException {
+        return PrivateTmpfs.isTmpfs(inState) && !PrivateTmpfs.isMounted(inState)
+                && !Files.getFileStore(inState).equals(Files.getFileStore(inState.getParent()));
+    }
+
+    /// Leaves only links in the state directory. Those on its tmpfs are lost with the mount.
+    private void leaveStateDirectory() throws IOException {
+        moveAll(inState);
+        List<Path> links = entries(inState);
+        PrivateTmpfs.unmount(inState);
+        links.removeAll(entries(inState));
+        for (Path link : links) {
+            Files.createSymbolicLink(link, mountPoint.resolve(link.getFileName()));
+        }
+    }
+
+    private void moveAll(Path place) throws IOException {
+        for (Path dir : entries(place)) {
             if (Files.isDirectory(dir, LinkOption.NOFOLLOW_LINKS) && wasCreatedHere(dir)) {
                 move(dir);
             }
         }
-        return true;
     }
 
     /// A directory that belongs to the mapped root of an engine still has the group of its creator.
@@ -118,6 +145,9 @@ public final class TmpfsFiles {
     }
 
     private Path bestPlace() throws IOException {
+        if (operatorHasChosen()) {
+            return inState.toRealPath();
+        }
         for (Path place : places) {
             boolean mountable = place.equals(mountPoint) && Files.isDirectory(place)
                     && PrivateTmpfs.canMount();
@@ -197,18 +227,20 @@ public final class TmpfsFiles {
     /// Returns the directories of containers that were created and may have ended, and the links
     /// that `move` has left.
     public List<Path> old(FileAccess access) throws IOException {
-        List<Path> old = new ArrayList<>();
+        List<Path> old = entries(inState);
         for (Path place : places) {
-            entries(place).stream().filter(entry -> isOurs(entry, access)).forEach(old::add);
+            old.addAll(entries(place));
         }
-        old.removeAll(making);
+        // By name, because a link gives a directory a second path.
+        List<Path> inUse = making.stream().map(Path::getFileName).toList();
+        old.removeIf(entry -> inUse.contains(entry.getFileName()) || !isOurs(entry, access));
         return old;
     }
 
     /// Returns the entries of a place that have this engine's prefix.
     private List<Path> entries(Path place) throws IOException {
         List<Path> entries = new ArrayList<>();
-        if (Files.isDirectory(place)) {
+        if (Files.isDirectory(place) && Files.isReadable(place)) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(place, ours + "*")) {
                 all.forEach(entries::add);
             }

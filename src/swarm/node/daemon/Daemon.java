@@ -94,7 +94,7 @@ public final class Daemon {
                 + TmpfsFiles.SHARED;
         try {
             if (!new TmpfsFiles(dir.path(StateDir.TASKS)).avoidShared()) {
-                log.info(exposed + "; run the daemon as root, or mount a tmpfs on "
+                log.info(exposed + "; run the daemon as root, or link to a private tmpfs from "
                         + dir.path(StateDir.SECRETS));
             }
         } catch (IOException | UncheckedIOException e) {

@@ -22,7 +22,7 @@ class PrivateTmpfsSlow {
 
     private final Path dir = TempDirectory.make("swt");
     private final Path shared = Files.createTempDirectory(TmpfsFiles.SHARED, "test");
-    private final Path mountPoint = dir.resolve("secrets");
+    private final Path mountPoint = PrivateTmpfs.mountPoint(dir);
     private final TmpfsFiles files = new TmpfsFiles(dir.resolve("tasks"), List.of(shared));
 
     PrivateTmpfsSlow() throws IOException {
@@ -30,6 +30,8 @@ class PrivateTmpfsSlow {
     }
 
     @AfterEach void remove() throws IOException {
+        PrivateTmpfs.unmount(mountPoint);
+        Files.deleteIfExists(mountPoint);
         TempDirectory.remove(dir);
         TempDirectory.remove(shared);
     }
@@ -40,16 +42,32 @@ class PrivateTmpfsSlow {
         return written;
     }
 
-    @Test void tmpfsIsMountedInTheStateDirectoryWhileItHasFiles() throws IOException {
+    @Test void tmpfsIsMountedOutsideTheStateDirectoryWhileItHasFiles() throws IOException {
         assertTrue(files.avoidShared());
         Path first = write("a", FileAccess.SAME);
         Path second = write("b", FileAccess.SAME);
         assertEquals(mountPoint, first.getParent());
+        assertEquals(0, dir.toFile().list().length);
         assertEquals("tmpfs", Files.getFileStore(first).type());
         TmpfsFiles.sweep(List.of(first), List.of());
         assertTrue(Files.exists(second));
         TmpfsFiles.sweep(List.of(second), List.of());
-        assertEquals(Files.getFileStore(dir), Files.getFileStore(mountPoint));
+        assertFalse(PrivateTmpfs.isMounted(mountPoint));
+    }
+
+    @Test void emptyMountsAreRemovedAtTheStart() throws IOException {
+        PrivateTmpfs.mount(Files.createDirectories(mountPoint));
+        PrivateTmpfs.mount(Files.createDirectory(dir.resolve("secrets")));
+        assertTrue(files.avoidShared());
+        assertFalse(PrivateTmpfs.isMounted(mountPoint));
+        Files.delete(dir.resolve("secrets"));
+    }
+
+    @Test void linkOfTheOperatorChoosesThePlace() throws IOException {
+        Files.createSymbolicLink(dir.resolve("secrets"), shared);
+        assertFalse(files.avoidShared());
+        assertEquals(shared, files.write("a", List.of(KEY), FileAccess.SAME).getParent());
+        assertEquals(List.of(), files.old(FileAccess.SAME));
     }
 
     @Test void sharedFilesAreMovedUnlessAnotherUserHasMadeThem() throws IOException {

@@ -328,7 +328,8 @@ public final class DockerEngine implements Engine {
                 + "configs to containers of the engine at " + api.endpoint.text()
                 + ": it does not see the "
                 + "memory of this machine, because it runs on another one, in Docker Desktop or as "
-                + "a snap; use a Docker Engine installed on this machine (" + why + ")");
+                + "a snap; use a Docker Engine installed on this machine, or see Storage in "
+                + "`man swarm-service` (" + why + ")");
     }
 
     private EngineAnswer stop(String container, long seconds) throws IOException {
