@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,19 @@ class EngineTroubleSlow {
                 .once("GET /networks/front", 404, "{}");
         assertEquals(Optional.empty(), engine.networks().ensure(front));
         assertEquals(1, fake.requests().stream().filter(sent -> sent.startsWith("POST")).count());
+    }
+
+    /// An engine refuses the subnet of a network that it is still creating, and does not show yet.
+    @Test
+    void containersThatNeedANetworkAtOnceTakeTurns() throws InterruptedException {
+        Network front = TestObjects.network("front", 1, false);
+        fake.json("POST /networks/create", 201, "{}").delay = Duration.ofMillis(100);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            threads.invokeAll(Collections.nCopies(2, () -> engine.networks().ensure(front)));
+        }
+        assertEquals(List.of("GET", "POST", "GET", "POST"), fake.requests().stream()
+                .filter(sent -> sent.contains("/networks/")).map(sent -> sent.split(" ")[0])
+                .toList());
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -35,12 +36,16 @@ public final class DockerNetworks implements AutoCloseable {
     /// such a route must still run the networks from before.
     private static final int WHOLE_POOL_BITS = 8;
 
+    /// Enough that the networks of one stack seldom wait for each other.
+    private static final int NAME_LOCKS = 64;
+
     private final DockerApi api;
     private final IdLabels ids;
     private final NetworkIds networkIds;
     private final HardwareAddresses hardwareAddresses;
     private final ResolverFiles resolvers;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Object[] nameLocks = Stream.generate(Object::new).limit(NAME_LOCKS).toArray();
     /// Whether `sweep` was called since the networks were last listed for it.
     private final AtomicBoolean sweepDue = new AtomicBoolean();
 
@@ -90,18 +95,23 @@ public final class DockerNetworks implements AutoCloseable {
 
     /// Makes a network that is not there yet; returns the failure if it cannot be made. One of the
     /// same name that was removed from the swarm goes as soon as its containers have.
+    ///
+    /// Calls for one name take turns. An engine does not show a network that it is still creating,
+    /// and would refuse its subnet, or create a second network of that name.
     public Optional<EngineAnswer.Failed> ensure(Network network) throws IOException {
-        Json.Obj there = find(network.name());
-        if (isCopy(there, network)) {
-            return Optional.empty();
-        }
-        if (!there.str("Name").isEmpty()) {
-            if (there.obj("Labels").str(Network.LABEL).isEmpty()) {
-                return refused(network, "this node has a network of its own by that name");
+        synchronized (nameLocks[Math.floorMod(network.name().hashCode(), NAME_LOCKS)]) {
+            Json.Obj there = find(network.name());
+            if (isCopy(there, network)) {
+                return Optional.empty();
             }
-            delete(there.str("Id"));
+            if (!there.str("Name").isEmpty()) {
+                if (there.obj("Labels").str(Network.LABEL).isEmpty()) {
+                    return refused(network, "this node has a network of its own by that name");
+                }
+                delete(there.str("Id"));
+            }
+            return network.isOverlay() ? makeBridge(network) : makeLocal(network);
         }
-        return network.isOverlay() ? makeBridge(network) : makeLocal(network);
     }
 
     private Optional<EngineAnswer.Failed> makeBridge(Network network) throws IOException {
@@ -113,19 +123,16 @@ public final class DockerNetworks implements AutoCloseable {
             }
         }
         EngineResponse made = api.post(CALL, "/networks/create", bridge(network));
-        // Another container may have needed it at the same moment.
+        // Another daemon of this engine may have needed it at the same moment.
         return made.status() == 201 || isCopy(find(network.name()), network) ? Optional.empty()
                 : Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE,
                         "network " + network.name() + ": " + made.message()));
     }
 
     /// An engine refuses labels beside `ConfigFrom`, so the settings of that network are copied.
-    /// One at a time: without a subnet, an engine may make two networks of one name at once.
+    /// One at a time, because networks with the same configuration share the name of its probe.
     private synchronized Optional<EngineAnswer.Failed> makeLocal(Network network)
             throws IOException {
-        if (isCopy(find(network.name()), network)) {
-            return Optional.empty();
-        }
         String source = network.spec().nodeLocal().orElseThrow().configFrom();
         Json.Obj config = source.isEmpty() ? Json.obj() : find(source);
         if (!source.isEmpty() && !config.bool("ConfigOnly")) {
