@@ -116,7 +116,7 @@ final class NodeTraffic implements AutoCloseable {
     /// Removes what the kernel has for a node that has left its swarm.
     static void remove(NodeContext host, NodeState state) {
         try (Overlay left = new Overlay(missing(host), TreeSet::new, host.log()::info,
-                host.log()::info, _ -> { })) {
+                problem -> host.log().info(problem.cause()), _ -> { })) {
             left.removeAll(state.node(),
                     dataPath(host, state, left.usable()).filter(DataPath::tunnel).isPresent());
         }

@@ -11,6 +11,8 @@ import e2e.TestCluster;
 import e2e.TestEngine;
 import e2e.TestNetwork;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +45,7 @@ class HostSlow {
         lab = new TrafficLab(cluster);
         lab.docker("network create -d overlay --subnet 10.0.1.0/24 front").ok();
         lab.create("web", 1, "--network front -p 8080:80");
-        lab.create("idle", 0, "--network front");
+        lab.create("idle", 0, "--network front --host host.docker.internal:host-gateway");
         lab.awaitTasks(2);
         lab.awaitClientSeen("10.77.0.1:8080");
     }
@@ -66,6 +68,28 @@ class HostSlow {
 
     private static boolean pings(List<String> from, String address) throws IOException {
         return TestNetwork.sh(from, "busybox ping -c 1 -W 3 " + address).status() == 0;
+    }
+
+    @Order(0)
+    @Test void hostThatDoesNotForwardIsNamedUntilTheRemedyIsRun() throws IOException {
+        net.sh(1, "sysctl -w net.ipv4.ip_forward=0");
+        Lab.await("the status names it", () -> lab.status().matches(".*node2.*ip_forward=0.*"));
+        net.sh(1, lab.status().replaceFirst(".*`(sysctl [^`]*)`.*", "$1"));
+        lab.awaitClientSeen("10.77.0.2:8080");
+        Lab.await("the status is clean", () -> !lab.status().contains("sysctl"));
+    }
+
+    @Order(0)
+    @Test void taskReachesItsHostWithTheRuleOfTheGuide() throws IOException {
+        Path guide = Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+        String rule = Files.readString(guide).replace("\\-", "-")
+                .replaceFirst("(?s).*(iptables -I INPUT -i br-vx[^\n]*).*", "$1");
+        String ask = "timeout 2 nc host.docker.internal 5432";
+        net.sh(0, "iptables -A INPUT -p tcp --dport 5432 -j DROP; "
+                + "timeout 120 busybox nc -l -p 5432 -e echo hello >/dev/null 2>&1 &");
+        assertEquals("", lab.exec(0, "idle", ask).text());
+        net.sh(0, rule);
+        Lab.await("the host answers", () -> lab.exec(0, "idle", ask).text().equals("hello"));
     }
 
     @Order(1)

@@ -59,6 +59,7 @@ class OverlayKernelSlow {
     @BeforeEach void makeBridges() throws IOException {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD"))
                 && Overlay.missing().isEmpty(), "a network of its own, and " + Overlay.missing());
+        run("echo 1 >/proc/sys/net/ipv4/ip_forward");
         for (Network network : List.of(front, back)) {
             run("ip link add " + network.bridge() + " type bridge; ip addr add "
                     + network.gateway() + "/24 dev " + network.bridge() + "; ip link set "

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 import swarm.runtime.IoAction;
 import swarm.runtime.Time;
@@ -42,8 +43,8 @@ final class Kernel implements AutoCloseable {
     private Optional<Applied> last = Optional.empty();
     /// The failures of the last `write`, each in one sentence.
     private final List<String> failures = new ArrayList<>();
-    /// The last result of [Netfilter#problem]; empty if the kernel lacks nothing.
-    private String lacking = "";
+    /// The last result of [Netfilter#problem]; its cause is empty if the kernel lacks nothing.
+    private Problem lacking = Netfilter.NONE;
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
@@ -56,13 +57,13 @@ final class Kernel implements AutoCloseable {
         this.onCheck = onCheck;
     }
 
-    /// Applies the tables, as far as the kernel takes them. Returns the first failure in one
-    /// sentence; empty if there was none. Without `look`, no interface has changed since the last
+    /// Applies the tables, as far as the kernel takes them. Returns the first problem, whose
+    /// cause is empty if there is none. Without `look`, no interface has changed since the last
     /// call. A node has hundreds, and most tasks that change are on other nodes.
-    String apply(RouteTables tables, boolean look) {
+    Problem apply(RouteTables tables, boolean look) {
         boolean wanted = isWanted(tables);
         if (!wanted && !used && !hasDevice()) {
-            return "";
+            return Netfilter.NONE;
         }
         boolean trusted = last.isPresent();
         if (!write(tables, look) && trusted) {
@@ -72,8 +73,8 @@ final class Kernel implements AutoCloseable {
         }
         used = wanted || !failures.isEmpty() || hasDevice();
         failures.add(firewall.problem());
-        if (wanted) {
-            failures.add(lacking);
+        if (wanted && !lacking.equals(Netfilter.NONE) && firstFailure().isEmpty()) {
+            return lacking;
         }
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
@@ -82,6 +83,10 @@ final class Kernel implements AutoCloseable {
             paths.addAll(firewall.user().enginePaths(links));
             failures.add(firewall.user().problem(paths));
         }
+        return Problem.Kind.NETWORKS.of(firstFailure());
+    }
+
+    private String firstFailure() {
         return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");
     }
 
@@ -99,7 +104,7 @@ final class Kernel implements AutoCloseable {
             boolean accepted = firewall.commit(failures);
             attract(pass);
             if (pass.devices()) {
-                lacking = Netfilter.OF_HOST.problem(!pass.networks().isEmpty());
+                lacking = findLacking(pass);
             }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
                     : Optional.empty();
@@ -109,6 +114,18 @@ final class Kernel implements AutoCloseable {
             last = Optional.empty();
             return false;
         }
+    }
+
+    private static Problem findLacking(Pass pass) {
+        List<String> own = new ArrayList<>();
+        pass.networks().forEach(table -> own.add(table.network().bridge()));
+        List<String> outward = List.of();
+        if (pass.tables().forwarding().filter(its -> !its.ports().isEmpty()).isPresent()) {
+            own.add(PortTunnel.DEVICE);
+            outward = pass.interfaces().outward().stream().map(PortPath.Link::name).distinct()
+                    .toList();
+        }
+        return Netfilter.OF_HOST.problem(!pass.networks().isEmpty(), own, outward);
     }
 
     private Pass begin(RouteTables tables, boolean look) throws IOException {

@@ -3,14 +3,21 @@ package swarm.net.kernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import swarm.core.model.Problem;
 
-/// Finds what the kernel's packet filter lacks: a module, or room for connections.
+/// Finds what the kernel's packet filter lacks: a module, forwarding, or room for connections.
 ///
 /// @param root the directory that has `proc` and `sys`
 record Netfilter(Path root) {
     static final Netfilter OF_HOST = new Netfilter(Path.of("/"));
+    static final Problem NONE = Problem.Kind.NETWORKS.of("");
     private static final String PACKAGE = "RHEL has it in the package kernel-modules-extra";
+    private static final String IP_FORWARD = "net/ipv4/ip_forward";
+    private static final String CONNECTIONS_MAX = "net/netfilter/nf_conntrack_max";
     /// The words of iptables for a match or a target that the kernel does not have.
     private static final Pattern NO_MODULE =
             Pattern.compile("missing kernel module|Couldn't load match");
@@ -24,29 +31,60 @@ record Netfilter(Path root) {
                 || Files.exists(root.resolve("sys/module/br_netfilter"));
     }
 
-    /// Returns why connections fail, and the remedy; empty if nothing is lacking.
-    String problem(boolean hasNetworks) {
+    /// Returns why connections fail, or [#NONE]. Each interface in `own` has to forward packets,
+    /// but only one in `outward`: an operator may close the others on purpose.
+    Problem problem(boolean hasNetworks, List<String> own, List<String> outward) {
         if (hasNetworks && !filtersBridges()) {
-            return "virtual addresses need a kernel module; run `modprobe br_netfilter` there ("
-                    + PACKAGE + ")";
+            return Problem.Kind.NETWORKS.of("virtual addresses need the kernel module br_netfilter")
+                    .withRemedy("Run `modprobe br_netfilter` there (" + PACKAGE + ").");
         }
-        long most = setting("nf_conntrack_max");
-        if (most > 0 && 100 * setting("nf_conntrack_count") >= FULL_PERCENT * most) {
-            return "the kernel's table of connections is nearly full, and drops new ones when it "
-                    + "is; run `sysctl net.netfilter.nf_conntrack_max=" + 2 * most
-                    + "` there, also at boot";
+        List<String> closed = new ArrayList<>(own.stream().filter(this::isClosed).toList());
+        if (outward.stream().allMatch(this::isClosed)) {
+            closed.addAll(outward);
         }
-        return "";
+        if (!closed.isEmpty()) {
+            List<String> keys = setting(IP_FORWARD) == 0 ? List.of(IP_FORWARD)
+                    : closed.stream().map(Netfilter::forwarding).toList();
+            return withSysctl("the kernel does not forward packets for published ports and "
+                    + "networks: " + assignments(keys, 0), assignments(keys, 1));
+        }
+        long most = setting(CONNECTIONS_MAX);
+        if (most > 0 && 100 * setting("net/netfilter/nf_conntrack_count") >= FULL_PERCENT * most) {
+            return withSysctl("the kernel's table of connections is nearly full, and drops new "
+                    + "ones when it is", assignments(List.of(CONNECTIONS_MAX), 2 * most));
+        }
+        return NONE;
     }
 
-    /// Returns a number of the connection tracker; 0 if that is not loaded.
-    private long setting(String name) {
+    /// The kernel looks only at the interface by which a packet arrives. A change of `ip_forward`
+    /// sets all interfaces.
+    private boolean isClosed(String device) {
+        return setting(forwarding(device)) == 0;
+    }
+
+    private static String forwarding(String device) {
+        return "net/ipv4/conf/" + device + "/forwarding";
+    }
+
+    /// Returns arguments for sysctl(8), which needs the slashes if an interface's name has a dot.
+    private static String assignments(List<String> keys, long value) {
+        return keys.stream().map(key -> key.contains(".") ? key : key.replace('/', '.'))
+                .map(key -> key + "=" + value).collect(Collectors.joining(" "));
+    }
+
+    private static Problem withSysctl(String cause, String assignments) {
+        return Problem.Kind.NETWORKS.of(cause).withRemedy("Run `sysctl -w " + assignments
+                + "` there, and set the same in /etc/sysctl.d.");
+    }
+
+    /// Returns the number in a file below `/proc/sys`; -1 if the kernel does not have it.
+    private long setting(String key) {
         try {
             // The kernel gives the number only to the first read, which must be buffered.
-            return Long.parseLong(String.join("",
-                    Files.readAllLines(root.resolve("proc/sys/net/netfilter", name))));
+            return Long.parseLong(
+                    String.join("", Files.readAllLines(root.resolve("proc/sys", key))));
         } catch (IOException | NumberFormatException unknown) {
-            return 0;
+            return -1;
         }
     }
 

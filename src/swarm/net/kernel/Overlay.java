@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
+import swarm.core.model.Problem;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 import swarm.runtime.Subprocess;
@@ -30,7 +31,7 @@ public final class Overlay implements AutoCloseable {
     /// Why this process cannot configure networks; empty if it can.
     private final String missing;
     private final Kernel kernel;
-    private final Consumer<String> changed;
+    private final Consumer<Problem> changed;
     private final Thread thread = Thread.ofPlatform().name("networks").unstarted(this::run);
     /// Empty until the first are set. Guarded by this, as all fields below.
     private Optional<RouteTables> tables = Optional.empty();
@@ -42,15 +43,15 @@ public final class Overlay implements AutoCloseable {
     /// Whether the interfaces may have changed since the thread has last begun to apply.
     private boolean look;
 
-    /// The failure of the last attempt; empty if it succeeded.
-    private String problem = "";
+    /// The failure of the last attempt; its cause is empty if it succeeded.
+    private Problem problem = Netfilter.NONE;
     private boolean closed;
 
     /// `missing` tells why this process cannot configure networks, and is empty if it can.
     /// `bound` gives the published ports that the daemon has bound. `changed` is called when
     /// [#problem] has changed, and `onCheck` with the output of `iptables-save` at each check.
     public Overlay(String missing, Supplier<Set<String>> bound, Consumer<String> log,
-            Consumer<String> changed, Consumer<String> onCheck) {
+            Consumer<Problem> changed, Consumer<String> onCheck) {
         this.missing = missing;
         this.kernel = new Kernel(bound, log, onCheck);
         this.changed = changed;
@@ -186,7 +187,7 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns why tasks may not reach each other, in one sentence; empty if they do.
     public synchronized String problem() {
-        return problem;
+        return problem.cause();
     }
 
     private record Work(long request, RouteTables tables, boolean look, Runnable afterwards) { }
@@ -194,7 +195,7 @@ public final class Overlay implements AutoCloseable {
     private void run() {
         try {
             for (Optional<Work> work = next(); work.isPresent(); work = next()) {
-                String failure = applyToKernel(work.get().tables(), work.get().look());
+                Problem failure = applyToKernel(work.get().tables(), work.get().look());
                 work.get().afterwards().run();
                 finish(work.get().request(), failure);
             }
@@ -203,15 +204,17 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
-    /// Returns the failure; empty if there is none.
-    private String applyToKernel(RouteTables wanted, boolean anew) {
-        return usable() ? kernel.apply(wanted, anew) : wanted.networks().isEmpty() ? ""
-                : "tasks reach only those on this node, because " + missing;
+    private Problem applyToKernel(RouteTables wanted, boolean anew) {
+        if (usable()) {
+            return kernel.apply(wanted, anew);
+        }
+        return Problem.Kind.NETWORKS.of(wanted.networks().isEmpty() ? ""
+                : "tasks reach only those on this node, because " + missing);
     }
 
     /// Waits for the next request or for the time to try again; empty after `close`.
     private synchronized Optional<Work> next() throws InterruptedException {
-        long retryMs = problem.isEmpty() ? kernel.pauseMs() : RETRY_MS;
+        long retryMs = problem().isEmpty() ? kernel.pauseMs() : RETRY_MS;
         while (applied == requested && !closed) {
             wait(retryMs);
             if (retryMs > 0) {
@@ -224,7 +227,7 @@ public final class Overlay implements AutoCloseable {
         return closed ? Optional.empty() : Optional.of(work);
     }
 
-    private void finish(long request, String failure) {
+    private void finish(long request, Problem failure) {
         boolean news;
         synchronized (this) {
             applied = request;
