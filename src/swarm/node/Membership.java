@@ -29,7 +29,7 @@ final class Membership {
     final NodeContext host;
     final Credentials credentials;
     final RemoteManagers addresses;
-    /// Takes the cause of a problem, or an empty text if it is over. Not for the agent's thread.
+    /// Takes a problem, with an empty cause if it is over. Not for the agent's thread.
     final Consumer<Problem> problems;
     /// The timeouts that the last daemon has saved; empty if it has saved none.
     final Optional<NodeTimeouts> savedTimeouts;

@@ -48,8 +48,7 @@ final class NodeTraffic implements AutoCloseable {
         String missing = missing(host);
         engineRules = DockerEngine.of(host.engine()).filter(_ -> missing.isEmpty())
                 .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
-        overlay = new Overlay(missing, mesh::awaitBound, host.log()::info,
-                problem -> node.problems.accept(Problem.Kind.NETWORKS.of(problem)),
+        overlay = new Overlay(missing, mesh::awaitBound, host.log()::info, node.problems,
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
         relay = new Relay(state.node(), node.credentials::dialer, node::relayManagers,
@@ -116,7 +115,7 @@ final class NodeTraffic implements AutoCloseable {
     /// Removes what the kernel has for a node that has left its swarm.
     static void remove(NodeContext host, NodeState state) {
         try (Overlay left = new Overlay(missing(host), TreeSet::new, host.log()::info,
-                problem -> host.log().info(problem.cause()), _ -> { })) {
+                problem -> host.log().info(problem.text()), _ -> { })) {
             left.removeAll(state.node(),
                     dataPath(host, state, left.usable()).filter(DataPath::tunnel).isPresent());
         }

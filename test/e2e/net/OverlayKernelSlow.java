@@ -438,8 +438,8 @@ class OverlayKernelSlow {
         run("iptables -A" + rule);
         try {
             apply(front);
-            awaitProblem("containers cannot reach the name server; let this node's firewall "
-                    + "accept UDP and TCP port 10053 from the interfaces br-vx*", overlay);
+            awaitProblem("test queries from the containers' network do not reach the name "
+                    + "server", overlay);
         } finally {
             run("iptables -D" + rule);
         }
@@ -455,8 +455,7 @@ class OverlayKernelSlow {
                 second.set(RouteTables.of(new NodeId("n3"), PORT, false,
                         List.of(NetworkTable.of(front, overlay.endpoints(front.id())))), () -> { });
                 awaitProblem("cannot start the name server for containers: another program uses "
-                        + "port " + other.getLocalPort() + "; stop it, or bind it to an address of "
-                        + "its own", overlay, second);
+                        + "port " + other.getLocalPort(), overlay, second);
             }
             awaitProblem("", overlay, second);
         }

@@ -97,8 +97,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         VOLUME_TARGET("If the target is wrong, copy the data out of the container before you "
                 + "correct it. Otherwise mount a volume or a tmpfs at that path too."),
         /// The task's secrets and configs are in a tmpfs that other containers can have.
-        FILES_SHARED("Run the daemon there as root, or mount a tmpfs on secrets/ in its state "
-                + "directory. Then restart it, and replace the tasks."),
+        FILES_SHARED("Run the daemon there as root, or give it a tmpfs (Storage in "
+                + "`man swarm-service`). Then restart it, and replace the tasks."),
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.

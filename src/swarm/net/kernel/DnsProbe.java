@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import swarm.core.model.Network;
+import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskNetwork;
 import swarm.net.dns.DnsServer;
@@ -24,9 +25,10 @@ import swarm.runtime.Time;
 ///
 /// Owned by one thread, which calls `check` from time to time. It never waits for an answer.
 final class DnsProbe {
-    /// The time for an answer, and the number of probes in a row that must have none.
+    /// The time for an answer, and the number of probes in a row that must have none. On a busy
+    /// machine the server may not run for several seconds.
     private static final long ANSWER_MS = 900;
-    private static final int LOST_MAX = 4;
+    private static final int LOST_MAX = 10;
     private static final long INTERVAL_MS = 9_000;
     private static final int IP_HEADER_BYTES = 20;
     private static final int UDP_HEADER_BYTES = 8;
@@ -66,13 +68,19 @@ final class DnsProbe {
         return lost > 0 || pending.isPresent() && !server.probed;
     }
 
-    /// Returns why the containers have no names, in one sentence; empty if they have.
-    String problem() {
-        return lost < LOST_MAX ? "" : server.isOpen()
-                ? "containers cannot reach the name server; let this node's firewall accept UDP "
-                        + "and TCP port " + DnsServer.PORT + " from the interfaces br-vx*"
-                : "cannot start the name server for containers: another program uses port "
-                        + DnsServer.PORT + "; stop it, or bind it to an address of its own";
+    /// Returns why the containers have no names; empty if they have.
+    Optional<Problem> problem() {
+        if (lost < LOST_MAX) {
+            return Optional.empty();
+        }
+        if (!server.isOpen()) {
+            return Optional.of(Problem.Kind.NETWORKS.of("cannot start the name server for "
+                    + "containers: another program uses port " + DnsServer.PORT)
+                    .withRemedy("Stop it, or bind it to an address of its own."));
+        }
+        return Optional.of(Problem.Kind.NETWORKS.of("test queries from the containers' network do "
+                + "not reach the name server").withRemedy("Check the host's load, and that UDP and "
+                + "TCP port " + DnsServer.PORT + " is open for the interfaces br-vx*."));
     }
 
     void close() throws IOException {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
 /// Our rules in this machine's firewall. They are read again every ten seconds and after a failure,
@@ -38,8 +39,8 @@ final class Firewall {
         known = Optional.empty();
     }
 
-    /// Returns why the rules cannot be read completely, in one sentence; empty if they can.
-    String problem() {
+    /// Returns why the rules cannot be read completely; empty if they can.
+    Optional<Problem> problem() {
         return iptables.problem();
     }
 
@@ -81,7 +82,7 @@ final class Firewall {
     /// Writes the staged rules with one transaction for each table: the kernel checks the whole
     /// table each time, which takes 15 ms with 20,000 rules. Returns false if that has failed. Each
     /// owner was then written alone, and the refused ones stay staged and are in `failures`.
-    boolean commit(List<String> failures) {
+    boolean commit(List<Problem> failures) {
         List<String> owners = List.copyOf(staged.keySet());
         if (owners.isEmpty() || attempt(owners).isEmpty()) {
             return true;
@@ -91,7 +92,7 @@ final class Firewall {
     }
 
     /// Writes the staged rules of some owners. Returns the failure, if there is one.
-    private Optional<String> attempt(List<String> owners) {
+    private Optional<Problem> attempt(List<String> owners) {
         String purpose = staged.get(owners.getFirst()).purpose();
         try {
             Map<String, Ruleset> wanted = new LinkedHashMap<>();

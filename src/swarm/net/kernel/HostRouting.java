@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Network;
 import swarm.core.model.Peer;
+import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
@@ -81,11 +82,12 @@ final class HostRouting implements AutoCloseable {
         return hasAddress && !shown.contains(route) ? "route append " + route + "\n" : "";
     }
 
-    /// @throws IOException if a routing rule of others keeps replies out of the tunnel
-    void checkReplies(RouteTables tables) throws IOException {
+    /// Returns the problem if a routing rule of others keeps replies out of the tunnel.
+    Optional<Problem> checkReplies(RouteTables tables) throws IOException {
         if (tables.forwarding().isPresent() && !tables.tunnelPeers().isEmpty()) {
-            policy.checkReplies(PortTunnel.mark(tables.tunnelPeers().getFirst()));
+            return policy.checkReplies(PortTunnel.mark(tables.tunnelPeers().getFirst()));
         }
+        return Optional.empty();
     }
 
     @Override public void close() {

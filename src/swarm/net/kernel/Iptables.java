@@ -3,11 +3,13 @@ package swarm.net.kernel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
 /// Runs `iptables-save` and `iptables-restore`, also for tables that these cannot list.
@@ -65,11 +67,14 @@ final class Iptables {
         return Command.run("", "iptables", "--version").output().contains("nf_tables");
     }
 
-    /// Returns what the last listing could not read, in one sentence; empty if it read everything.
-    String problem() {
-        return hidden.isEmpty() || Subprocess.find("nft").isPresent() ? ""
-                : "cannot remove outdated firewall rules: table " + hidden.first() + " has a rule "
-                        + "that only nft can list; install the package nftables";
+    /// Returns what the last listing could not read; empty if it read everything.
+    Optional<Problem> problem() {
+        if (hidden.isEmpty() || Subprocess.find("nft").isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.Kind.NETWORKS.of("cannot remove outdated firewall rules: table "
+                + hidden.first() + " has a rule that only nft can list")
+                .withRemedy("Install the package nftables there."));
     }
 
     /// Lists the chains of a hidden table. iptables stops at each chain that it cannot list.

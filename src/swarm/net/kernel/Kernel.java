@@ -41,8 +41,8 @@ final class Kernel implements AutoCloseable {
 
     /// The last tables, with the interfaces that were read for them; empty if they have failed.
     private Optional<Applied> last = Optional.empty();
-    /// The failures of the last `write`, each in one sentence.
-    private final List<String> failures = new ArrayList<>();
+    /// The failures of the last `write`.
+    private final List<Problem> failures = new ArrayList<>();
     /// The last result of [Netfilter#problem]; its cause is empty if the kernel lacks nothing.
     private Problem lacking = Netfilter.NONE;
 
@@ -72,9 +72,9 @@ final class Kernel implements AutoCloseable {
             write(tables, true);
         }
         used = wanted || !failures.isEmpty() || hasDevice();
-        failures.add(firewall.problem());
-        if (wanted && !lacking.equals(Netfilter.NONE) && firstFailure().isEmpty()) {
-            return lacking;
+        firewall.problem().ifPresent(failures::add);
+        if (wanted && !lacking.equals(Netfilter.NONE)) {
+            failures.add(lacking);
         }
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
@@ -83,11 +83,7 @@ final class Kernel implements AutoCloseable {
             paths.addAll(firewall.user().enginePaths(links));
             failures.add(firewall.user().problem(paths));
         }
-        return Problem.Kind.NETWORKS.of(firstFailure());
-    }
-
-    private String firstFailure() {
-        return failures.stream().filter(failure -> !failure.isEmpty()).findFirst().orElse("");
+        return failures.isEmpty() ? Netfilter.NONE : failures.getFirst();
     }
 
     /// Has the next `apply` compare with the kernel. May be called by any thread.
@@ -110,7 +106,7 @@ final class Kernel implements AutoCloseable {
                     : Optional.empty();
             return accepted && failures.isEmpty();
         } catch (IOException e) {
-            failures.add(String.valueOf(e.getMessage()));
+            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
             last = Optional.empty();
             return false;
         }
@@ -167,15 +163,13 @@ final class Kernel implements AutoCloseable {
         if (pass.devices()) {
             if (tables.owner()) {
                 attempt(() -> node.writeTunnel(pass));
-                attempt(() -> routing.checkReplies(tables));
+                attempt(() -> routing.checkReplies(tables).ifPresent(failures::add));
             }
             pass.networks().forEach(table -> attempt(() -> networks.serve(table.network(), pass)));
         }
         names.publish(pass.networks(), tables.unreachable());
         names.writeRules(firewall, pass.local(), pass.check());
-        if (!names.problem().isEmpty()) {
-            failures.add(names.problem());
-        }
+        names.problem().ifPresent(failures::add);
         if (tables.owner() && !isWanted(tables)) {
             node.removeRelay(pass.interfaces());
         }
@@ -189,7 +183,7 @@ final class Kernel implements AutoCloseable {
         try {
             part.run();
         } catch (IOException e) {
-            failures.add(String.valueOf(e.getMessage()));
+            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
         }
     }
 

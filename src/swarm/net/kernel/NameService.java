@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.routes.NetworkTable;
 import swarm.net.dns.DnsServer;
 import swarm.net.dns.Names;
@@ -110,10 +112,9 @@ final class NameService implements AutoCloseable {
         }
     }
 
-    /// Returns why containers have no names, in one sentence; empty if they have.
-    String problem() {
-        return served.values().stream().map(its -> its.probe().problem())
-                .filter(problem -> !problem.isEmpty()).findFirst().orElse("");
+    /// Returns why containers have no names; empty if they have.
+    Optional<Problem> problem() {
+        return served.values().stream().flatMap(its -> its.probe().problem().stream()).findFirst();
     }
 
     /// Returns whether `serve` should be called again within a second.

@@ -89,8 +89,8 @@ record Netfilter(Path root) {
     }
 
     /// Returns a failure of iptables, with the remedy if the cause is a missing module.
-    static String withRemedy(String failure) {
-        return NO_MODULE.matcher(failure).find()
-                ? failure + "; install the module (" + PACKAGE + ")" : failure;
+    static Problem withRemedy(String failure) {
+        return Problem.Kind.NETWORKS.of(failure).withRemedy(
+                NO_MODULE.matcher(failure).find() ? "Install the module (" + PACKAGE + ")." : "");
     }
 }

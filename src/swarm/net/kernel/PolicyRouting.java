@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
 /// Keeps our [RoutingRules] in the kernel. A thread follows `ip monitor`, and repairs them as soon
@@ -71,15 +72,15 @@ final class PolicyRouting implements AutoCloseable {
         }
     }
 
-    /// Checks that replies with a mark of the tunnel are routed into it.
-    ///
-    /// @throws IOException if a rule of others takes them
-    synchronized void checkReplies(long mark) throws IOException {
+    /// Returns the problem if a rule of others takes the replies with a mark of the tunnel.
+    synchronized Optional<Problem> checkReplies(long mark) throws IOException {
         if (inFront.isPresent() && !Command.run("", "ip", "route", "get", CLIENT, "mark", "" + mark)
                 .output().contains(" dev " + PortTunnel.DEVICE + " ")) {
-            throw new IOException("cannot answer the clients of other nodes: the routing rule \""
-                    + inFront.get() + "\" takes the replies; give it a preference above 90");
+            return Optional.of(Problem.Kind.NETWORKS.of("cannot answer the clients of other "
+                    + "nodes: the routing rule \"" + inFront.get() + "\" takes the replies")
+                    .withRemedy("Give it a preference above 90."));
         }
+        return Optional.empty();
     }
 
     private static void end(Process process) {

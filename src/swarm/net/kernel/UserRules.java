@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.Peer;
+import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
 /// Finds the operator's firewall rules that do not have their effect on a published port, and the
@@ -42,7 +43,7 @@ public final class UserRules {
     private Optional<FilterChain> inputIpv6 = Optional.empty();
     /// The last argument of [#problem], and its result.
     private List<PortPath> checked = List.of();
-    private String problem = "";
+    private Problem problem = Netfilter.NONE;
 
     /// `cause` is a sentence that the names of ports complete.
     private record Fault(String cause, String command) {
@@ -74,7 +75,7 @@ public final class UserRules {
         List<PortPath> paths = ports.stream().map(port -> PortPath.remote(port, link)).toList();
         List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
         rules.clients().forEach(client -> checks.add(path -> unlikeDocker(client, path)));
-        return firstProblem(checks, paths);
+        return firstProblem(checks, paths).text();
     }
 
     /// Whether any rule may be meant to close a port. Most hosts have none.
@@ -94,8 +95,8 @@ public final class UserRules {
                 .toList();
     }
 
-    /// Returns the first fault on these paths, and the remedy; empty if there is none.
-    String problem(List<PortPath> paths) {
+    /// Returns the first fault on these paths, or [Netfilter#NONE].
+    Problem problem(List<PortPath> paths) {
         if (!paths.equals(checked)) {
             checked = paths;
             problem = firstProblem(checks(paths), paths);
@@ -238,29 +239,29 @@ public final class UserRules {
         return inputIpv6.get();
     }
 
-    private static String firstProblem(List<Function<PortPath, Optional<Fault>>> checks,
+    private static Problem firstProblem(List<Function<PortPath, Optional<Fault>>> checks,
             List<PortPath> paths) {
         for (var check : checks) {
             for (PortPath path : paths) {
                 Optional<Fault> fault = check.apply(path);
                 if (fault.isPresent()) {
-                    return message(fault.get(), check, paths);
+                    return describe(fault.get(), check, paths);
                 }
             }
         }
-        return "";
+        return Netfilter.NONE;
     }
 
     /// Names all ports whose fault has the same cause. The command is for the first of them.
-    private static String message(Fault fault, Function<PortPath, Optional<Fault>> check,
+    private static Problem describe(Fault fault, Function<PortPath, Optional<Fault>> check,
             List<PortPath> paths) {
         Optional<String> cause = Optional.of(fault.cause());
         List<String> ports = paths.stream()
                 .filter(path -> check.apply(path).map(Fault::cause).equals(cause))
                 .map(PortPath::port).distinct().toList();
-        return fault.cause() + " published port "
+        return Problem.Kind.NETWORKS.of(fault.cause() + " published port "
                 + ports.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                + (ports.size() > NAMED_MAX ? " and others" : "") + "; run `" + fault.command()
-                + "` there, also at boot, see swarm-net(7)";
+                + (ports.size() > NAMED_MAX ? " and others" : ""))
+                .withRemedy("Run `" + fault.command() + "` there, also at boot; see swarm-net(7).");
     }
 }

@@ -57,7 +57,7 @@ class NetfilterTest {
 
     @Test void refusalForAMissingModuleNamesThePackage() {
         assertTrue(Netfilter.withRemedy("Warning: Extension comment revision 0 not supported, "
-                + "missing kernel module?").contains("kernel-modules-extra"));
-        assertEquals("line 3 failed", Netfilter.withRemedy("line 3 failed"));
+                + "missing kernel module?").remedy().contains("kernel-modules-extra"));
+        assertEquals("line 3 failed", Netfilter.withRemedy("line 3 failed").text());
     }
 }

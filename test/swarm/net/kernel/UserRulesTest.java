@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
 /// Which rules in DOCKER-USER are reported because they miss a published port.
@@ -32,12 +33,17 @@ class UserRulesTest {
 
     private static String problem(String rules) {
         return rules(rules, "")
-                .problem(PORTS.stream().map(port -> PortPath.remote(port, "eth0")).toList());
+                .problem(PORTS.stream().map(port -> PortPath.remote(port, "eth0")).toList())
+                .text();
     }
 
     private static UserRules rules(String ipv4, String ipv6) {
         return new UserRules("*filter\n-A FORWARD -j DOCKER-USER\n" + ipv4.strip() + "\nCOMMIT\n",
                 () -> ipv6);
+    }
+
+    private static String command(Problem problem) {
+        return command(problem.remedy());
     }
 
     private static String command(String problem) {
@@ -64,14 +70,14 @@ class UserRulesTest {
     }
 
     private static String open(String rules) {
-        return problem(rules).replaceFirst(".* published port (.*); run .*", "$1");
+        return problem(rules).replaceFirst(".* published port (.*)\\. Run .*", "$1");
     }
 
     @Test void ruleForTheDestinationPortIsNamedWithTheRemedy() {
         assertEquals("the firewall rule \"-A DOCKER-USER -p tcp -m tcp --dport 8080 -j DROP\" does "
-                + "not close published port 8080/tcp; run `iptables -I DOCKER-USER 1 -i eth0 -p "
+                + "not close published port 8080/tcp. Run `iptables -I DOCKER-USER 1 -i eth0 -p "
                 + "tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j DROP` there, also at "
-                + "boot, see swarm-net(7)",
+                + "boot; see swarm-net(7).",
                 problem("-A DOCKER-USER -p tcp -m tcp --dport 8080 -j DROP"));
         assertEquals("443/tcp, 8080/tcp", open("-A DOCKER-USER -p tcp -m multiport --dports "
                 + "443,8000:9999 -j REJECT --reject-with tcp-reset"));
@@ -216,7 +222,7 @@ class UserRulesTest {
                     command(rules(closed, open).problem(paths)));
         }
         assertEquals("", rules(closed, "-P INPUT DROP\n-A INPUT -s 2001:db8::/32 -j ACCEPT")
-                .problem(paths));
-        assertEquals("", rules("-A DOCKER-USER -s 192.0.2.7/32 -j DROP", "").problem(paths));
+                .problem(paths).text());
+        assertEquals("", rules("-A DOCKER-USER -s 192.0.2.7/32 -j DROP", "").problem(paths).text());
     }
 }
