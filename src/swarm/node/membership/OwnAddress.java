@@ -92,11 +92,11 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
                         + " (see NEW ADDRESSES in `man swarm-guide`)."));
     }
 
-    /// Returns the address that `init` would choose, or a placeholder, with an unusual port.
+    /// Returns the address in the network of the lost one, or a placeholder, with an unusual port.
     private String suggestion() {
         String port = advertised.port() == AdvertiseAddress.PORT ? "" : ":" + advertised.port();
         try {
-            return AdvertiseAddress.choose("", "").host() + port;
+            return AdvertiseAddress.chooseForJoin("", "", advertised.text()).host() + port;
         } catch (IOException noneOrSeveral) {
             return "ADDRESS" + port;
         }
