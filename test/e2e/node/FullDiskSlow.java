@@ -61,6 +61,8 @@ class FullDiskSlow {
                     made++;
                 }
                 assertTrue(create(api, "more").text().contains(NO_SPACE));
+                String status = lab.swarm("status", "--format", "json").out();
+                assertTrue(status.contains("[{\"Kind\":\"disk_full\""), status);
                 assertEquals(204, api.ask("DELETE", "/configs/c0", "").status());
             }
         });

@@ -139,7 +139,9 @@ final class IncidentSite implements AutoCloseable {
         for (Lab lab : cluster.nodes()) {
             masked = masked.replace(lab.dir().toString(), "DIR");
         }
-        return masked.replaceAll("SWMTKN-\\S+", "TOKEN").replaceAll("\\b[0-9a-z]{25}\\b", "ID")
+        return masked.replaceAll("SWMTKN-\\S{50,}", "TOKEN").replaceAll("unix://\\S+", "SOCKET")
+                .replaceAll("(?s)(/absent:1\\s+\\().*?\\);", "$1ERROR OF THE PULL);")
+                .replaceAll("\\b[0-9a-z]{25}\\b", "ID")
                 .replaceAll("\\d{4}-\\S+Z", "TIME").replaceAll("(free\\s+is\\s+)[\\d.]+", "$1N")
                 .replaceAll("(process |log-|byte )\\w+", "$1N");
     }

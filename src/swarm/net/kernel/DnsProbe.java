@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,6 +44,8 @@ final class DnsProbe {
     private long sentAt = Time.now() - INTERVAL_MS;
     /// The number of probes that were lost since the last answer.
     private int lost;
+    /// The bytes that the tunnel had received when the last probe was lost; empty before that.
+    private Optional<String> received = Optional.empty();
 
     DnsProbe(Network network, DnsServer server) {
         this.network = network;
@@ -53,7 +57,7 @@ final class DnsProbe {
     void check(InetSocketAddress tunnel) throws IOException {
         long age = Time.now() - sentAt;
         if (pending.isPresent() && age > ANSWER_MS) {
-            lost = answered(pending.get()) ? 0 : lost + 1;
+            lost = answered(pending.get()) || stoppedBeforeTunnel() ? 0 : lost + 1;
             close();
         }
         if (pending.isEmpty() && (lost > 0 || age > INTERVAL_MS)) {
@@ -95,6 +99,16 @@ final class DnsProbe {
         channel.receive(echo);
         return server.probed && server.isOpen()
                 || echo.flip().equals(ByteBuffer.wrap(DnsServer.PROBE));
+    }
+
+    /// Whether the tunnel has received nothing since the last loss, as when its own port is closed.
+    /// That says nothing about the queries of containers.
+    private boolean stoppedBeforeTunnel() throws IOException {
+        Optional<String> before = received;
+        received = Files.readAllLines(Path.of("/proc/self/net/dev")).stream()
+                .map(line -> line.strip().split("[: ]+"))
+                .filter(row -> row[0].equals(Tunnel.device(network))).map(row -> row[1]).findAny();
+        return server.receives() && received.equals(before);
     }
 
     private void send(DatagramChannel channel, InetSocketAddress tunnel) throws IOException {
