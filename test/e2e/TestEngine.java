@@ -152,6 +152,12 @@ public final class TestEngine implements AutoCloseable {
         return folder;
     }
 
+    /// Returns the command of buildx, which keeps its own files in `dir`.
+    public static String buildx(Path dir) {
+        return "BUILDX_CONFIG=" + dir.resolve("buildx") + " "
+                + fetched("trixie", "docker-buildx").resolve("docker-buildx");
+    }
+
     /// Skips the test if a requirement is missing. That fails the gate and the soak.
     public static void need(boolean there, String what) {
         assumeTrue(there, what);

@@ -2,7 +2,7 @@
 # Provides what the tests need on Debian 12.
 #
 #     needs.sh build    install the missing packages of the build
-#     needs.sh gate     install those of the gate, and unpack Debian 13's engine and client
+#     needs.sh gate     install those of the gate, and unpack Debian 13's engine, client and buildx
 #     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik and a Debian 13, and name the
 #                       missing packages. Some of them start servers, so the user decides. Always
 #                       succeeds: the items that lack something fail.
@@ -57,10 +57,12 @@ fetch_conda() {
 
 case ${1:-} in
 build) install_missing "$build" ;;
-gate) install_missing "$gate" && fetch trixie && fetch trixie docker-cli ;;
+gate) install_missing "$gate" && fetch trixie && fetch trixie docker-cli \
+    && fetch trixie docker-buildx ;;
 soak)
     fetch trixie
     fetch trixie docker-cli
+    fetch trixie docker-buildx
     fetch sid
     fetch sid docker-compose
     fetch_conda traefik 3 traefik

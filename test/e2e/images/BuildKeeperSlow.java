@@ -97,14 +97,35 @@ class BuildKeeperSlow {
         assertFalse(exists());
     }
 
-    /// Release 0.7.0 has recorded its builds, but held none.
-    @Test void recordedBuildIsHeldOnceASpecNamesIt() throws IOException {
+    @Test void holdThatAPruneHasRemovedReturns() throws IOException {
         engine.images().origins().rememberBuild(id);
-        engine.images().holds().release(id);
+        dockerd.docker("rmi", hold(id)).ok();
         leader.service("app", spec("app:latest@" + id));
         keeper.sweep(leader.view);
         dockerd.build("app", 1);
         assertTrue(exists());
+    }
+
+    @Test void classicStoreKeepsOnlyAHoldThatIsTheLastTag(@TempDir Path state) throws IOException {
+        try (TestEngine classic = TestEngine.start(Map.of("SWARM_TEST_DOCKERD", "installed"));
+                DockerEngine adapter = new DockerEngine(Endpoint.parse(classic.host()), "test",
+                        state.resolve("test"), Path.of("s.sock"))) {
+            String previous = classic.build("app", 1);
+            String current = classic.build("app", 1);
+            for (String build : List.of(previous, current)) {
+                classic.docker("tag", build, hold(build)).ok();
+                adapter.images().origins().rememberBuild(build);
+            }
+            leader.update(leader.service("app", spec("app:latest@" + previous)),
+                    spec("app:latest@" + current));
+            new BuildKeeper(adapter.images(), () -> latest).sweep(leader.view);
+            assertEquals(previous,
+                    classic.docker("images", "-q", "--no-trunc", "swarm-held").text());
+        }
+    }
+
+    private static String hold(String build) {
+        return "swarm-held:" + build.replace("sha256:", "").substring(0, 12);
     }
 
     private static ServiceSpec spec(String image) {

@@ -177,6 +177,49 @@ class ImageStoresSlow {
         return NODES.get(node).docker("stack", "deploy", "-c", file.toString(), "shop").ok().err();
     }
 
+    private static String buildx(String image, String version) throws IOException {
+        return sh(CONTAINERD, "printf 'FROM busybox:lab\\nLABEL version=" + version + "' | "
+                + TestEngine.buildx(ENGINES.get(CONTAINERD)) + " build -q -t " + image + " -");
+    }
+
+    @Test
+    void aBuildOfBuildxTravelsAndAnUnchangedOneIsNotAnUpdate() throws IOException {
+        String image = "127.0.0.1:1/attested:latest";
+        String first = buildx(image, "1");
+        create(CONTAINERD, "attested", image);
+        awaitEverywhere("attested", "1");
+        assertNotEquals(first, buildx(image, "1"));
+        service(CONTAINERD, "update -d --image " + image + " attested");
+        assertEquals(image + "@" + first, spec("attested", "ContainerSpec.Image"));
+
+        sh(CONTAINERD, "docker rm -f $(docker ps -q -f name=^attested[.])");
+        awaitEverywhere("attested", "1");
+        sh(CONTAINERD, "docker rmi -f " + first);
+        assertTrue(service(CONTAINERD, "update -d --image " + image + " attested").err()
+                .contains("can no longer send"));
+        assertEquals(image + "@" + first, spec("attested", "ContainerSpec.Image"));
+
+        String second = buildx(image, "2");
+        service(CONTAINERD, "update -d --image " + image + " attested");
+        assertEquals(image + "@" + second, spec("attested", "ContainerSpec.Image"));
+        service(CONTAINERD, "rm attested");
+    }
+
+    @Test
+    void aTaskWhoseBuildNoNodeHasRunsTheTagWithAWarning() throws IOException {
+        String image = "127.0.0.1:1/lost:latest";
+        String first = buildx(image, "1");
+        create(CONTAINERD, "lost", "--constraint node.id==none " + image);
+        sh(CONTAINERD, "docker rmi -f " + first);
+        buildx(image, "2");
+        service(CONTAINERD, "update -d --constraint-rm node.id==none "
+                + "--constraint-add node.hostname==node0 lost");
+        Lab.await("the tag runs", () -> versions(CONTAINERD, "lost").equals("2"));
+        Lab.await("status warns", () -> NODES.get(CONTAINERD).swarm("status", "--format", "json")
+                .out().contains("build was deleted"));
+        service(CONTAINERD, "rm lost");
+    }
+
     /// A site without a registry often has a build on each host, and Docker changes nothing here.
     @Test
     void aStackDoesNotGoBackToTheOlderBuildOfAnotherManager() throws IOException {

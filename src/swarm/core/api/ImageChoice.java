@@ -77,6 +77,20 @@ public record ImageChoice(Service service, Json.Obj spec) {
         return deploysATag() && wanted().startsWith(tag() + "@") ? Intent.DEPLOY : Intent.OTHER;
     }
 
+    /// Whether the update names another digest of the service's tag, and is not forced.
+    public boolean changesDigest() {
+        return ImageReference.hasDigest(recorded()) && wanted().startsWith(tag() + "@")
+                && !wanted().equals(recorded()) && !isForced();
+    }
+
+    /// Keeps the service's image instead of a build with the same content, so no task restarts.
+    /// `lost` says that this manager has built the service's image, and no longer has it.
+    public Choice keepEqualBuild(boolean lost) {
+        return keep(!lost ? "" : "the build of image " + tag() + " is unchanged, but this manager "
+                + "can no longer send the service's copy to other nodes; run `swarm service update "
+                + "--force " + service.spec().name() + "`");
+    }
+
     public Choice decide(Optional<Build> build) {
         Choice unchanged = new Choice(spec, "");
         return switch (intent()) {
@@ -161,7 +175,8 @@ public record ImageChoice(Service service, Json.Obj spec) {
         return spec.obj("TaskTemplate");
     }
 
-    private String wanted() {
+    /// Returns the image that the update names.
+    public String wanted() {
         return task().obj("ContainerSpec").str("Image");
     }
 }

@@ -40,7 +40,8 @@ public final class BuildKeeper {
         if (builds.isEmpty()) {
             return;
         }
-        Set<String> held = new TreeSet<>(images.holds().held());
+        Set<String> held = new TreeSet<>(images.holds().refresh());
+        held.retainAll(builds);
         for (String build : builds) {
             if (named(view).contains(build) && !held.contains(build)) {
                 images.holds().hold(build);

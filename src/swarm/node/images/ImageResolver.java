@@ -82,19 +82,35 @@ public record ImageResolver(ImageOrigins origins, View view) {
         if (update.value("rollback").equals("previous")) {
             return unchanged;
         }
+        String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
+                : rule.service().spec().taskTemplate().container().registryAuth();
+        if (rule.changesDigest() && isBuild(rule.wanted())
+                && origins.sameContent(rule.recorded(), rule.wanted())
+                && origins.published(rule.tag(), auth).isEmpty()) {
+            if (isBuild(rule.recorded())) {
+                // Otherwise the unchanged builds would push it out of the remembered ones.
+                origins.rememberBuild(ImageReference.digestOrWhole(rule.recorded()));
+            }
+            return revised(update, rule.keepEqualBuild(origins.isLostBuild(rule.recorded())));
+        }
         if (rule.intent() == ImageChoice.Intent.OTHER) {
             return new Revised(update, rule.absentBuildWarning(view.nodes()));
         }
         Optional<ImageOrigins.Own> other =
                 origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));
-        String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
-                : rule.service().spec().taskTemplate().container().registryAuth();
         if (other.isEmpty() && rule.intent() != ImageChoice.Intent.DROP_DIGEST
                 || origins.published(rule.tag(), auth).isPresent()) {
             return unchanged;
         }
-        ImageChoice.Choice choice = rule.decide(other.isPresent() && origins.built(other.get())
-                ? Optional.of(build(other.get(), rule.recorded())) : Optional.empty());
+        return revised(update, rule.decide(other.isPresent() && origins.built(other.get())
+                ? Optional.of(build(other.get(), rule.recorded())) : Optional.empty()));
+    }
+
+    private boolean isBuild(String image) throws IOException {
+        return origins.rememberedBuilds().contains(ImageReference.digestOrWhole(image));
+    }
+
+    private static Revised revised(ApiRequest update, ImageChoice.Choice choice) {
         return new Revised(update.with(choice.spec().text().getBytes(StandardCharsets.UTF_8)),
                 choice.warning());
     }
@@ -112,7 +128,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
             return origins.built(own.get()) ? ImageChoice.Origin.BUILT : ImageChoice.Origin.PULLED;
         }
         String digest = ImageReference.digestOrWhole(recorded);
-        if (origins.rememberedBuilds().contains(digest)) {
+        if (isBuild(recorded)) {
             return ImageChoice.Origin.BUILT;
         }
         return origins.receivedAt(digest).map(at -> at.isBefore(build.namedAt())

@@ -273,24 +273,19 @@ public final class DockerEngine implements Engine {
         Json.Obj body = socket.mounted(networks.attached(
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
                 request.spec());
-        List<String> imageVolumes = request.spec().mounts().isEmpty() ? List.of()
-                : images.volumes(request.spec().image());
+        String image = images.localName(request.spec().image());
+        List<String> imageVolumes =
+                request.spec().mounts().isEmpty() ? List.of() : images.volumes(image);
         String target = "/containers/create?name=" + Request.escaped(request.name());
-        EngineResponse made = api.post(CALL, target, body);
-        if (made.status() == 404) {
-            // An engine does not find an image by a name with the image's own id.
-            Optional<String> image = images.localName(request.spec().image());
-            made = image.isEmpty() ? made
-                    : api.post(CALL, target, body.with("Image", image.get()));
-        }
+        EngineResponse made = api.post(CALL, target, body.with("Image", image));
         if (made.status() == 201) {
             String id = made.object("Id").str("Id");
             Optional<EngineAnswer> noSocket = linkSocket(id, socket.links(request.spec()));
             if (noSocket.isPresent()) {
                 return noSocket.get();
             }
-            List<String> warnings =
-                    made.object("Id").arr("Warnings").stream().map(Json::asStr).toList();
+            List<String> warnings = new ArrayList<>(images.warnings(request.spec().image()));
+            made.object("Id").arr("Warnings").forEach(warning -> warnings.add(warning.asStr()));
             boolean sharesFiles = !request.files().isEmpty() && dir.startsWith(TmpfsFiles.SHARED);
             return networks.connected(
                     new EngineAnswer.Created(id, warnings, imageVolumes, sharesFiles), request);

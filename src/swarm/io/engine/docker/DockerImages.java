@@ -36,6 +36,9 @@ public final class DockerImages {
     private static final Pattern ID = Pattern.compile("(sha256:)?[0-9a-f]{12,64}");
     /// The containerd store reports a layer with the wrong content as progress, not as an error.
     private static final String NOT_UNPACKED = "Error unpacking";
+    /// The API of Docker 28. The containerd store of Docker 26 prunes an image whose containers
+    /// name it with a digest.
+    private static final int PRUNE_READS_DIGESTS = 48;
     /// Each part costs every node on its way a pause. Some parts are in memory at the same time.
     static final int PART_BYTES = 1 << 20;
 
@@ -140,12 +143,31 @@ public final class DockerImages {
                 .chain(digest, id);
     }
 
-    /// Returns the name that the engine itself has for an image that was found by its id;
-    /// the id if its name now belongs to another image.
-    Optional<String> localName(String image) throws IOException {
-        return !hasDigest(image) ? Optional.empty() : inspect(image).map(found ->
-                found.arr("RepoTags").stream().map(Json::asStr)
-                .filter(name(image)::equals).findFirst().orElse(found.str("Id")));
+    /// Returns the name from which to create a container of an image. `image prune -a` keeps the
+    /// tag in that name, so the id is the last choice.
+    String localName(String image) throws IOException {
+        if (!hasDigest(image)) {
+            return image;
+        }
+        String digest = digestOrWhole(image);
+        boolean pulled = !received.builds().contains(digest)
+                && received.withDigest(digest).isEmpty();
+        if ((pulled || api.since(PRUNE_READS_DIGESTS))
+                && api.ask(path(image) + "/json").status() == 200) {
+            return image;
+        }
+        if (origins().sameContent(image, name(image)) || origins().isLostBuild(image)) {
+            return name(image);
+        }
+        return id(image).orElse(image);
+    }
+
+    /// Returns a warning if the image with that local name has other content.
+    List<String> warnings(String image) throws IOException {
+        boolean differs =
+                origins().isLostBuild(image) && !origins().sameContent(image, name(image));
+        return !differs ? List.of() : List.of("the service's build was deleted, so the task runs "
+                + "the present " + name(image) + "; update the service with --image");
     }
 
     /// Gets an image from another node, unless this node has it. For a name without a digest that

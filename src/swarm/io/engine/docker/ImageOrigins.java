@@ -7,6 +7,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.ImageReference;
 import swarm.http.ClientResponse;
 import swarm.http.Headers;
 import swarm.http.Timeouts;
@@ -69,8 +70,34 @@ public final class ImageOrigins {
 
     /// Records that an image was built here, and holds it: a service is about to name it.
     public void rememberBuild(String id) throws IOException {
-        received.addBuild(id);
+        received.addBuild(id, content(id).orElse(""));
         images.holds().hold(id);
+    }
+
+    /// Whether two images give the same container. Their ids may differ: with the containerd store,
+    /// buildx adds a dated attestation to each build, even if nothing has changed.
+    public boolean sameContent(String image, String other) throws IOException {
+        Optional<String> content = content(image);
+        return content.isPresent() && content.equals(content(other));
+    }
+
+    /// Returns a hash of an image's layers, settings and platform, also for a lost build.
+    private Optional<String> content(String image) throws IOException {
+        Optional<Json.Obj> found = images.inspect(image);
+        if (found.isEmpty()) {
+            return received.content(ImageReference.digestOrWhole(image));
+        }
+        String content = found.get().obj("RootFS").text() + found.get().obj("Config").text()
+                + found.get().str("Architecture");
+        return Optional.of(VerifiedArchive.sha256(content.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// Whether this is a build of this node that the engine has deleted, while another image has
+    /// its tag. A task then runs that image, as in Docker, unless another node has the build.
+    public boolean isLostBuild(String image) throws IOException {
+        ImageReference named = ImageReference.of(image);
+        return named.hasTag() && rememberedBuilds().contains(named.digest())
+                && images.inspect(image).isEmpty() && own(named.withoutDigest()).isPresent();
     }
 
     /// Returns the ids that were last passed to [#rememberBuild].

@@ -3,6 +3,7 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -156,8 +157,12 @@ final class ImagePulls {
         private EngineAnswer perform() {
             try {
                 EngineAnswer pulled = fetch(TIMEOUTS);
-                return pulled instanceof EngineAnswer.Done ? pulled
-                        : images.receive(wanted.image(), this::comesFrom).orElse(pulled);
+                if (pulled instanceof EngineAnswer.Done) {
+                    return pulled;
+                }
+                Optional<EngineAnswer> received = images.receive(wanted.image(), this::comesFrom);
+                boolean runsTag = images.origins().isLostBuild(wanted.image());
+                return received.orElse(runsTag ? new EngineAnswer.Done() : pulled);
             } catch (IOException e) {
                 return api.failure(e);
             }

@@ -18,10 +18,10 @@ import swarm.io.disk.Directories;
 /// gives an image another id, and cannot find it by the digest that the service has.
 ///
 /// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
-/// makes the node receive the image again. The file `builds` lists images that began here instead.
-/// `tags` has the origin of each copy that was received for a tag, and `versions` the versions of
-/// services that have got their image. `held` and `tag-times` belong to [ImageHolds]. These files
-/// have their latest line first.
+/// makes the node receive the image again. The file `builds` has the id and the content of images
+/// that began here instead. `tags` has the origin of each copy that was received for a tag, and
+/// `versions` the versions of services that have got their image. `tag-times` belongs to
+/// [ImageHolds]. These files have their latest line first.
 record ReceivedImages(Path dir) {
     /// More than a manager builds between two deployments of one service.
     private static final int BUILDS_MAX = 1_000;
@@ -30,7 +30,6 @@ record ReceivedImages(Path dir) {
     static final int SERVICES_MAX = 10_000;
     private static final String TAGS = "tags";
     private static final String VERSIONS = "versions";
-    private static final String HELD = "held";
     private static final String TAG_TIMES = "tag-times";
 
     /// An image by the digest in its service, and by its id in this node's engine.
@@ -66,30 +65,20 @@ record ReceivedImages(Path dir) {
     }
 
     List<String> builds() throws IOException {
-        return lines(BUILDS);
+        return lines(BUILDS).stream().map(line -> line.split(" ")[0]).toList();
     }
 
-    void addBuild(String id) throws IOException {
-        prepend(BUILDS, id, BUILDS_MAX);
+    Optional<String> content(String build) throws IOException {
+        return value(BUILDS, build + " ");
     }
 
-    List<String> held() throws IOException {
-        return lines(HELD);
-    }
-
-    void addHeld(String id) throws IOException {
-        prepend(HELD, id, SERVICES_MAX);
-    }
-
-    synchronized void removeHeld(String id) throws IOException {
-        write(HELD, held().stream().filter(other -> !other.equals(id)));
+    void addBuild(String id, String content) throws IOException {
+        prepend(BUILDS, id + " " + content, BUILDS_MAX);
     }
 
     /// Returns when the user last gave an image a tag, for the time that the engine shows.
     Instant namedAt(String id, Instant shown) throws IOException {
-        String key = id + " " + shown + " ";
-        return lines(TAG_TIMES).stream().filter(line -> line.startsWith(key)).findFirst()
-                .map(line -> ImageOrigins.time(line.substring(key.length()))).orElse(shown);
+        return value(TAG_TIMES, id + " " + shown + " ").map(ImageOrigins::time).orElse(shown);
     }
 
     void addNamedAt(String id, Instant shown, Instant namedAt) throws IOException {
@@ -121,6 +110,12 @@ record ReceivedImages(Path dir) {
                 SERVICES_MAX);
     }
 
+    /// Returns the rest of the latest line that begins with the key.
+    private Optional<String> value(String list, String key) throws IOException {
+        return lines(list).stream().filter(line -> line.startsWith(key)).findFirst()
+                .map(line -> line.substring(key.length()));
+    }
+
     private List<String> lines(String list) throws IOException {
         Path file = dir.resolve(list);
         return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
@@ -128,13 +123,9 @@ record ReceivedImages(Path dir) {
     }
 
     private synchronized void prepend(String list, String line, int linesMax) throws IOException {
-        write(list,
-                Stream.concat(Stream.of(line), lines(list).stream()).distinct().limit(linesMax));
-    }
-
-    private void write(String list, Stream<String> lines) throws IOException {
-        replace(dir.resolve(list),
-                lines.collect(Collectors.joining("\n")).getBytes(StandardCharsets.ISO_8859_1));
+        String text = Stream.concat(Stream.of(line), lines(list).stream()).distinct()
+                .limit(linesMax).collect(Collectors.joining("\n"));
+        replace(dir.resolve(list), text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     void add(Entry entry, byte[] chain) throws IOException {

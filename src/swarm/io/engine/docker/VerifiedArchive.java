@@ -175,7 +175,7 @@ final class VerifiedArchive implements HttpClient.Parts {
         return all.toByteArray();
     }
 
-    private static String sha256(byte[] content) {
+    static String sha256(byte[] content) {
         return "sha256:" + HexFormat.of().formatHex(SigningKey.digest("SHA-256", content));
     }
 
