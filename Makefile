@@ -113,7 +113,7 @@ fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz S
 chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
 	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
 
-compare: build/tests.stamp ## play slow hosts, maintenance and membership on Docker's swarm and ours: make compare NAME=all-disks
+compare: build/tests.stamp ## play slow hosts, chores, maintenance and membership on Docker's swarm and ours: make compare NAME=all-disks
 	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)' '$(NAME)'
 
 agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000

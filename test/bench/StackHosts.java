@@ -32,7 +32,7 @@ final class StackHosts implements AutoCloseable {
     private final List<Lab> daemons = new ArrayList<>();
 
     StackHosts(int count, Optional<Installation> ours) throws IOException {
-        this.engines = DockerSwarm.unformed(count - 1);
+        this.engines = DockerSwarm.unformed(count - 1, DockerSwarm.USUAL_ENGINE);
         this.count = count;
         this.ours = ours;
     }

@@ -10,27 +10,32 @@ import java.util.Map;
 /// Docker's own swarm, to compare with or to move from: one manager and its workers, each an engine
 /// on a host of its own. The hosts have the names of a `TestCluster`'s.
 public final class DockerSwarm implements AutoCloseable {
+    public static final String USUAL_ENGINE =
+            System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "installed");
+
     private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
 
     private final TestNetwork net;
+    private final String kind;
     /// The directory of each engine that was started.
     private final List<Path> engines = new ArrayList<>();
 
-    private DockerSwarm(TestNetwork net) {
+    private DockerSwarm(TestNetwork net, String kind) {
+        this.kind = kind;
         this.net = net;
     }
 
     public static DockerSwarm of(int workers) throws IOException {
-        return start(workers, true);
+        return start(workers, USUAL_ENGINE, true);
     }
 
-    /// Like `of`, but the engines are not in a swarm yet.
-    public static DockerSwarm unformed(int workers) throws IOException {
-        return start(workers, false);
+    /// Like `of`, but the engines are of this kind, and not in a swarm yet.
+    public static DockerSwarm unformed(int workers, String kind) throws IOException {
+        return start(workers, kind, false);
     }
 
-    private static DockerSwarm start(int workers, boolean formed) throws IOException {
-        DockerSwarm swarm = new DockerSwarm(TestNetwork.of(1 + workers));
+    private static DockerSwarm start(int workers, String kind, boolean formed) throws IOException {
+        DockerSwarm swarm = new DockerSwarm(TestNetwork.of(1 + workers), kind);
         try {
             for (int host = 0; host <= workers; host++) {
                 swarm.engines.add(TempDirectory.make("swe"));
@@ -97,7 +102,7 @@ public final class DockerSwarm implements AutoCloseable {
     /// Swarm mode excludes live restore.
     private void script(String verb, int host, String signal) throws IOException {
         CommandResult.run(Map.of("ENGINE_NETNS", net.name(host), "ENGINE_LIVE_RESTORE", "false",
-                "ENGINE_HOSTNAME", "node" + (host + 1)),
+                "ENGINE_HOSTNAME", "node" + (host + 1), "SWARM_TEST_DOCKERD", kind),
                 List.of("sh", SCRIPT.toString(), verb, engines.get(host).toString(), signal)).ok();
     }
 

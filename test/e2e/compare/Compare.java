@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import run.Argument;
 
 /// `make compare`: plays the same on Docker's swarm and on ours, and fails where ours does more
-/// harm. `NAME` selects one [Trouble], `maintenance` or `membership`. The last two are N random
-/// scripts from SEED on. The seed reproduces the script, but not the timing of the machine.
+/// harm. `NAME` selects one [Trouble], `chores`, `maintenance` or `membership`. The last two are N
+/// random scripts from SEED on. The seed reproduces the script, but not the timing of the machine.
 ///
 /// `build/compare` has a log of each play. It also keeps Docker's harms for each script; remove it
 /// after changing the engine, or what an operation does.
@@ -23,7 +23,7 @@ public final class Compare {
     public static void main(String[] words) throws IOException {
         long first = Argument.of("SEED", words, 0).seed();
         long scripts = Argument.of("N", words, 1).number(1, SCRIPTS_MAX, 1);
-        List<String> names = new ArrayList<>(List.of("maintenance", "membership"));
+        List<String> names = new ArrayList<>(List.of("chores", "maintenance", "membership"));
         Stream.of(Trouble.values()).map(Trouble::word).forEach(names::add);
         List<String> chosen = Argument.of("NAME", words, 2).among(names);
         boolean held = !chosen.contains("maintenance") || scriptsHold(first, scripts);
@@ -33,7 +33,15 @@ public final class Compare {
         for (Trouble trouble : Trouble.values()) {
             held &= !chosen.contains(trouble.word()) || holds(trouble);
         }
+        held &= !chosen.contains("chores") || choresHold();
         System.exit(held ? 0 : 1);
+    }
+
+    private static boolean choresHold() throws IOException {
+        List<String> failures = ChorePlayer.failures();
+        failures.forEach(failure -> System.out.println("FAILED on " + failure));
+        System.out.println("the chores lose " + failures.size() + " things that Docker keeps");
+        return failures.isEmpty();
     }
 
     private static boolean holds(Trouble trouble) throws IOException {

@@ -16,16 +16,23 @@ import java.util.List;
 import java.util.Map;
 import swarm.json.Json;
 
-/// Three hosts whose containers end with their engines. They form Docker's swarms until
+/// Hosts whose containers end with their engines. They form Docker's swarms until
 /// `startDaemons`, and ours afterwards. Host 0 is the manager.
 final class Hosts implements AutoCloseable {
     static final int COUNT = 3;
 
+    private final int count;
     private final DockerSwarm engines;
     private final List<Lab> daemons = new ArrayList<>();
 
     Hosts() throws IOException {
-        engines = DockerSwarm.unformed(COUNT - 1);
+        this(COUNT, DockerSwarm.USUAL_ENGINE);
+    }
+
+    /// `engine` is a word of `SWARM_TEST_DOCKERD`.
+    Hosts(int count, String engine) throws IOException {
+        this.count = count;
+        engines = DockerSwarm.unformed(count - 1, engine);
     }
 
     static String name(int host) {
@@ -33,7 +40,7 @@ final class Hosts implements AutoCloseable {
     }
 
     void startDaemons() throws IOException {
-        for (int host = 0; host < COUNT; host++) {
+        for (int host = 0; host < count; host++) {
             daemons.add(Lab.ofContainers(engines.host(host)));
             startDaemon(host);
         }
@@ -64,7 +71,7 @@ final class Hosts implements AutoCloseable {
     /// Joins the other hosts to the swarm of host 0, each as a `worker` or a `manager`.
     void join(String role) throws IOException {
         String token = docker("swarm join-token -q " + role);
-        for (int host = 1; host < COUNT; host++) {
+        for (int host = 1; host < count; host++) {
             run(api(host), "swarm join --advertise-addr %s --token %s %s"
                     .formatted(address(host), token, address(0)));
         }
@@ -73,14 +80,14 @@ final class Hosts implements AutoCloseable {
 
     boolean ready() throws IOException {
         return list("/nodes").stream()
-                .filter(node -> node.obj("Status").str("State").equals("ready")).count() == COUNT;
+                .filter(node -> node.obj("Status").str("State").equals("ready")).count() == count;
     }
 
     /// Ends the swarm, and removes its containers and volumes.
     void clear() throws IOException {
         docker("service ls -q | xargs -r docker service rm");
         Lab.await("the tasks have ended", () -> containers().isEmpty());
-        for (int host = COUNT - 1; host >= 0; host--) {
+        for (int host = count - 1; host >= 0; host--) {
             run(api(host), "swarm leave --force");
             engine(host, "container prune -f");
             engine(host, "volume ls -q | xargs -r docker volume rm");
@@ -175,7 +182,7 @@ final class Hosts implements AutoCloseable {
     /// Returns the running containers of all engines.
     List<Container> containers() throws IOException {
         List<Container> running = new ArrayList<>();
-        for (int host = 0; host < COUNT; host++) {
+        for (int host = 0; host < count; host++) {
             for (Json.Obj row : list(engines.host(host), "/containers/json")) {
                 List<String> written = row.arr("Mounts").stream().map(Json::asObj)
                         .filter(mount -> mount.bool("RW") && mount.str("Type").equals("volume"))
@@ -210,6 +217,10 @@ final class Hosts implements AutoCloseable {
             text.append("\n").append(name(host)).append(":\n").append(daemon(host).logTail());
         }
         return text.toString();
+    }
+
+    String engineAddress(int host) {
+        return engines.host(host);
     }
 
     String api(int host) {
