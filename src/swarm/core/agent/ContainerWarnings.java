@@ -20,10 +20,7 @@ final class ContainerWarnings {
         List<Problem> warnings = new ArrayList<>();
         created.warnings().forEach(text -> warnings.add(ofEngine(text)));
         missedVolume(mounts, created.imageVolumes()).ifPresent(warnings::add);
-        if (created.sharesFiles()) {
-            warnings.add(Problem.Kind.FILES_SHARED.of("its secrets and configs are in /dev/shm, "
-                    + "where a container with --ipc=host or a mount of /dev can read them."));
-        }
+        warnings.addAll(created.problems());
         return warnings;
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Volume;
 
@@ -32,11 +33,11 @@ public sealed interface EngineAnswer {
 
     /// The id of the new container, and the engine's warnings about it. `imageVolumes` are the
     /// paths of its image's VOLUME instructions; they are looked up only if it has mounts.
-    /// `sharesFiles` means that its secrets and configs are in the host's `/dev/shm`.
+    /// `problems` are the warnings of this daemon, not of the engine.
     record Created(String containerId, List<String> warnings, List<String> imageVolumes,
-            boolean sharesFiles) implements EngineAnswer {
+            List<Problem> problems) implements EngineAnswer {
         public Created(String containerId) {
-            this(containerId, List.of(), List.of(), false);
+            this(containerId, List.of(), List.of(), List.of());
         }
     }
 

@@ -76,7 +76,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         NETWORKS,
         RELAY,
         /// Tasks cannot have their secrets and configs.
-        FILES,
+        FILES("Use a Docker Engine that is installed on that host, or see Storage in "
+                + "`man swarm-service`."),
         /// The managers do not learn which volumes the node has.
         VOLUMES("Check `docker volume ls` there; until then tasks may miss its volumes."),
         /// Tasks have lost the daemon's socket.
@@ -99,6 +100,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The task's secrets and configs are in a tmpfs that other containers can have.
         FILES_SHARED("Run the daemon there as root, or give it a tmpfs (Storage in "
                 + "`man swarm-service`). Then restart it, and replace the tasks."),
+        /// No node has the build that the service names, so the task runs another one.
+        BUILD_DELETED,
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
@@ -199,7 +202,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public boolean advice() {
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
-                Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK).anyMatch(this::is);
+                Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.BUILD_DELETED)
+                .anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

@@ -15,6 +15,7 @@ import swarm.core.model.ContainerSpec;
 import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -284,11 +285,9 @@ public final class DockerEngine implements Engine {
             if (noSocket.isPresent()) {
                 return noSocket.get();
             }
-            List<String> warnings = new ArrayList<>(images.warnings(request.spec().image()));
-            made.object("Id").arr("Warnings").forEach(warning -> warnings.add(warning.asStr()));
-            boolean sharesFiles = !request.files().isEmpty() && dir.startsWith(TmpfsFiles.SHARED);
-            return networks.connected(
-                    new EngineAnswer.Created(id, warnings, imageVolumes, sharesFiles), request);
+            return networks.connected(new EngineAnswer.Created(id,
+                    made.object("Id").texts("Warnings"), imageVolumes, problems(request, dir)),
+                    request);
         }
         return !request.files().isEmpty() && TmpfsFiles.named(made.message())
                 ? unseen(made.message()) : made.asRefusal();
@@ -318,13 +317,28 @@ public final class DockerEngine implements Engine {
         }
     }
 
+    /// Returns what is unsafe or unexpected about a container whose files are in `dir`.
+    private List<Problem> problems(EngineCall.ContainerRequest request, Path dir)
+            throws IOException {
+        List<Problem> problems = new ArrayList<>();
+        if (!request.files().isEmpty() && dir.startsWith(TmpfsFiles.SHARED)) {
+            problems.add(Problem.Kind.FILES_SHARED.of("its secrets and configs are in /dev/shm, "
+                    + "where a container with --ipc=host or a mount of /dev can read them."));
+        }
+        images.substitute(request.spec().image()).ifPresent(tag -> problems.add(
+                Problem.Kind.BUILD_DELETED.of("its build was deleted, so it runs the last " + tag)
+                        .withRemedy("To run that everywhere, run `swarm service update --image "
+                                + tag + " " + request.labels().get("com.docker.swarm.service.name")
+                                + "` there.")));
+        return problems;
+    }
+
     private EngineAnswer unseen(String why) {
         return new EngineAnswer.Failed(EngineAnswer.Cause.FILES_UNSEEN, "cannot give secrets or "
                 + "configs to containers of the engine at " + api.endpoint.text()
                 + ": it does not see the "
                 + "memory of this machine, because it runs on another one, in Docker Desktop or as "
-                + "a snap; use a Docker Engine installed on this machine, or see Storage in "
-                + "`man swarm-service` (" + why + ")");
+                + "a snap (" + why + ")");
     }
 
     private EngineAnswer stop(String container, long seconds) throws IOException {

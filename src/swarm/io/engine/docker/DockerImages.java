@@ -162,12 +162,11 @@ public final class DockerImages {
         return id(image).orElse(image);
     }
 
-    /// Returns a warning if the image with that local name has other content.
-    List<String> warnings(String image) throws IOException {
+    /// Returns that local name if its image has other content.
+    Optional<String> substitute(String image) throws IOException {
         boolean differs =
                 origins().isLostBuild(image) && !origins().sameContent(image, name(image));
-        return !differs ? List.of() : List.of("the service's build was deleted, so the task runs "
-                + "the present " + name(image) + "; update the service with --image");
+        return differs ? Optional.of(name(image)) : Optional.empty();
     }
 
     /// Gets an image from another node, unless this node has it. For a name without a digest that
