@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import e2e.Lab;
 import e2e.TempDirectory;
+import e2e.TestCluster;
 import e2e.status.Incident.Step;
 import e2e.status.Incident.Symptom;
 import java.io.IOException;
@@ -94,12 +95,13 @@ final class Incidents {
                     site -> site.cluster.net().heal(3)),
             new Incident("left", site -> site.swarm(4, "leave").ok(),
                     status("node_left", "still listed"), offered("node rm")),
-            new Incident("new-address", swarm("node demote node2 node3").then(site -> {
+            new Incident("new-address", site -> {
+                keepOneManager(site);
                 site.lab(1).kill();
                 site.cluster.net().renumber(0, "10.77.0.11");
                 site.lab(1).start(site.cluster.net().on(0), "--hostname", "node1",
                         "--listen-addr", "0.0.0.0");
-            }), status(1, "address_lost", "only_manager engine", "node4 Down"),
+            }, status(1, "address_lost", "only_manager engine", "node4 Down"),
                     offered("--force-new-cluster").then(Incidents::joinAtNewAddress)),
             new Incident("damaged-tasks", damage(4, "agent.json"),
                     error(4, "daemon", "saved tasks are damaged"),
@@ -108,7 +110,8 @@ final class Incidents {
                     swarm("node demote node3").then(swarm("node rm --force node3"))),
             new Incident("stopped-engine",
                     site -> Lab.signal("KILL", site.cluster.engine(3).pid()),
-                    status(1, "engine", "", "cannot reach"), site -> site.cluster.engine(3).restart()),
+                    status(1, "engine", "", "Cannot connect"),
+                    site -> site.cluster.engine(3).restart()),
             new Incident("restored", Incidents::restore,
                     status(1, "only_manager", "node_down tasks_fail", "web 4/4"),
                     offered("node promote")),
@@ -196,6 +199,13 @@ final class Incidents {
         return status("no_leader", "The tables are old").await(site);
     }
 
+    private static void keepOneManager(IncidentSite site) throws IOException {
+        site.swarm(1, "node demote node2 node3").ok();
+        for (int node : List.of(2, 3)) {
+            Lab.await("it knows", () -> !TestCluster.info(site.lab(node)).bool("ControlAvailable"));
+        }
+    }
+
     private static Step damage(int node, String files) {
         Step kill = site -> site.lab(node).kill();
         return kill.then(shell(node, "for file in $SWARM_DATA_DIR/" + files + "; do "
@@ -212,7 +222,7 @@ final class Incidents {
 
     /// The only manager loses its state directory, and is restored on the same host.
     private static void restore(IncidentSite site) throws IOException {
-        site.swarm(1, "node demote node2 node3").ok();
+        keepOneManager(site);
         site.shell(1, "echo passphrase | java -jar swarm.jar backup $TMPDIR/backup");
         site.lab(1).kill();
         TempDirectory.remove(site.lab(1).state());
