@@ -16,10 +16,10 @@ import run.Argument;
 /// it is compared with, and the report begins with a description of the machine.
 public final class Bench {
     private static final TreeMap<String, Benchmark> ALL = new TreeMap<>(Map.ofEntries(
-            Map.entry("cli", CommandLine::run), Map.entry("failover", WorkerLoss::run),
+            Map.entry("cli", CommandLine::run), Map.entry("failover", Failover::run),
             Map.entry("idle", Idle::run), Map.entry("mesh", ForwardingBench::run),
             Map.entry("network", NetworkBench::run), Map.entry("site", SiteBench::run),
-            Map.entry("stack", StackBench::run)));
+            Map.entry("stack", StackBench::run), Map.entry("start", Forming::run)));
 
     /// Runs the benchmark and returns its results as text.
     private interface Benchmark {

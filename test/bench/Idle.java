@@ -78,8 +78,8 @@ final class Idle {
 
     private static int host(IdleSite site, String role) throws IOException {
         return switch (role) {
-            case "leader" -> site.leader();
-            case "follower" -> (site.leader() + 1) % IdleSite.MANAGERS;
+            case "leader" -> site.hosts.leader();
+            case "follower" -> (site.hosts.leader() + 1) % IdleSite.MANAGERS;
             default -> IdleSite.WORKER;
         };
     }

@@ -49,17 +49,6 @@ final class IdleSite implements AutoCloseable {
                 .count() == services * REPLICAS);
     }
 
-    /// Returns the host of the leader.
-    int leader() throws IOException {
-        for (int host = 0; host < MANAGERS; host++) {
-            if (hosts.docker(host, "node inspect -f '{{.ManagerStatus.Leader}}' self")
-                    .equals("true")) {
-                return host;
-            }
-        }
-        throw new AssertionError("the swarm has no leader");
-    }
-
     @Override public void close() throws IOException {
         hosts.close();
     }

@@ -2,6 +2,7 @@ package bench;
 
 import e2e.CommandResult;
 import e2e.TempDirectory;
+import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +16,26 @@ record Installation(Path prefix) implements AutoCloseable {
         return new Installation(prefix);
     }
 
+    /// Builds and installs an earlier commit with its own Makefile.
+    static Installation of(String commit) throws IOException {
+        Path prefix = Files.createTempDirectory("installed").toAbsolutePath();
+        Path tree = Files.createDirectory(prefix.resolve("tree"));
+        ReleasedJar.unpack(commit, tree);
+        CommandResult.run("make", "-C", tree.toString(), "install", "PREFIX=" + prefix).ok();
+        return new Installation(prefix);
+    }
+
     private static Path root() {
         return Path.of(System.getProperty("test.dir")).getParent();
     }
 
     String program() {
         return prefix + "/bin/swarm";
+    }
+
+    /// Returns a new copy of the jar, which has no class caches beside it.
+    Path plainJar() throws IOException {
+        return Files.copy(prefix.resolve("lib/swarm/swarm.jar"), prefix.resolve("swarm.jar"));
     }
 
     @Override public void close() throws IOException {

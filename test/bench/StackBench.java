@@ -15,13 +15,11 @@ import swarm.runtime.IoAction;
 /// on three hosts and updated, a worker boots, and the stack is removed. A step ends when the
 /// engines show its result. Our swarm, Docker's and the engines alone take turns, on new hosts.
 ///
-/// `N` is the number of rounds. `FORM` selects one side, or `recovery` or `cut` for
-/// [StackRecovery], which also runs with a heartbeat of 1 s, or `clients` for [LostHostClients].
+/// `N` is the number of rounds. `FORM` selects one side, or `clients` for [LostHostClients].
 final class StackBench {
     static final String PROGRAM = "trap exit TERM; sleep 1d & wait";
 
     private static final List<String> SIDES = List.of("swarm", "docker", "engine");
-    private static final String FAST = "swarm, 1 s";
     private static final int HOSTS = 3;
     private static final int BOOTED = 2;
 
@@ -41,7 +39,7 @@ final class StackBench {
     static String run(RunSize size) throws IOException {
         Argument form = new Argument("FORM", System.getProperty("bench.form", ""));
         List<String> forms = form.word().isEmpty() && size == RunSize.FULL ? SIDES
-                : form.among(List.of("swarm", "docker", "engine", "recovery", "cut", "clients"));
+                : form.among(List.of("swarm", "docker", "engine", "clients"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
                 .number(1, 100, size.of(3, 1));
         StackBench bench = new StackBench(size);
@@ -57,23 +55,15 @@ final class StackBench {
     }
 
     private void measure(String form, Installation installed) throws IOException {
-        boolean recovery = form.equals("recovery") || form.equals("cut");
-        List<String> sides = recovery ? List.of("swarm", FAST, "docker").subList(0, size.of(3, 1))
-                : List.of(form.equals("clients") ? "swarm" : form);
-        for (String each : sides) {
-            side = each;
-            try (StackHosts hosts = new StackHosts(recovery ? StackRecovery.HOSTS : HOSTS,
-                    Optional.of(installed).filter(_ -> side.startsWith("swarm")));
-                    Containers engine = new Containers(hosts.engines.host(0))) {
-                version = engine.read("/version").asObj().str("Version");
-                hosts.initFlags = side.equals(FAST) ? " --dispatcher-heartbeat 1s" : "";
-                switch (form) {
-                    case "clients" -> new LostHostClients(hosts).measure(this::add);
-                    case "recovery" -> new StackRecovery(hosts, false).measure(this::took);
-                    case "cut" -> new StackRecovery(hosts, true).measure(this::took);
-                    case "engine" -> withoutSwarm(hosts);
-                    default -> inSwarm(hosts);
-                }
+        side = form.equals("clients") ? "swarm" : form;
+        try (StackHosts hosts =
+                new StackHosts(HOSTS, Optional.of(installed).filter(_ -> side.equals("swarm")));
+                Containers engine = new Containers(hosts.engines.host(0))) {
+            version = engine.read("/version").asObj().str("Version");
+            switch (form) {
+                case "clients" -> new LostHostClients(hosts).measure(this::add);
+                case "engine" -> withoutSwarm(hosts);
+                default -> inSwarm(hosts);
             }
         }
     }
@@ -98,7 +88,7 @@ final class StackBench {
     }
 
     private static void powerOff(StackHosts hosts) throws IOException {
-        hosts.halt(BOOTED, "TERM");
+        hosts.halt(BOOTED);
         hosts.engines.net().reset(BOOTED);
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import run.ProcessorTime;
 import swarm.json.Json;
 
@@ -58,12 +59,28 @@ final class StackHosts implements AutoCloseable {
                 .filter(node -> node.obj("Status").str("State").equals("ready")).count() == nodes);
     }
 
-    /// Kills a host's daemon, and ends its engine with a signal.
-    void halt(int host, String signal) throws IOException {
+    /// Returns the host of the leader.
+    int leader() throws IOException {
+        String addr = list(api(0), "/nodes").stream().map(node -> node.obj("ManagerStatus"))
+                .filter(manager -> manager.bool("Leader")).findFirst().orElseThrow().str("Addr");
+        return IntStream.range(0, count).filter(host ->
+                addr.startsWith(engines.net().address(host) + ":")).findFirst().orElseThrow();
+    }
+
+    /// Kills a host's daemon and its engine.
+    void kill(int host) throws IOException {
+        ProcessHandle.of(engines.pid(host)).orElseThrow().destroyForcibly();
         if (ours.isPresent()) {
             daemons.get(host).kill();
         }
-        engines.halt(host, signal);
+    }
+
+    /// Kills a host's daemon, and stops its engine with its containers.
+    void halt(int host) throws IOException {
+        if (ours.isPresent()) {
+            daemons.get(host).kill();
+        }
+        engines.halt(host, "TERM");
     }
 
     /// Starts the engine and then the daemon, as systemd does.

@@ -51,7 +51,7 @@ public final class ProcessorTime {
 
     /// Returns the time that the tests have used: that of all processes of their world, the ended
     /// ones too. Outside a world it is that of this process and its descendants.
-    static long ms() {
+    public static long ms() {
         boolean world = "own".equals(System.getenv("SWARM_TEST_WORLD"));
         ProcessHandle top = ProcessHandle.of(1).filter(_ -> world).orElse(ProcessHandle.current());
         return ms(top) + top.descendants().mapToLong(ProcessorTime::ms).sum();

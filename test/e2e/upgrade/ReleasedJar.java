@@ -10,9 +10,9 @@ import java.nio.file.StandardCopyOption;
 
 /// The program of an earlier release. It is built from the repository's history, and kept by its
 /// commit in the cache that has JUnit.
-final class ReleasedJar {
+public final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
-    static final String LAST = "7d905c72";
+    public static final String LAST = "7d905c72";
 
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";
@@ -46,6 +46,12 @@ final class ReleasedJar {
             }
         }
         return jar.toString();
+    }
+
+    /// Writes the files of that commit into `dir`. The test is skipped if the history lacks it.
+    public static void unpack(String commit, Path dir) throws IOException {
+        need(commit);
+        CommandResult.run("sh", "-c", GIT + " archive " + commit + " | tar xC '" + dir + "'").ok();
     }
 
     /// Returns the text of a file of that commit. The test is skipped if the history lacks it.
