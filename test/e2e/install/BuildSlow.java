@@ -66,7 +66,7 @@ class BuildSlow {
         Files.copy(Path.of(JAR), scratch.resolve("swarm.jar"));
         CommandResult.run(Map.of("TMPDIR", scratch.toString()), List.of("sh", "-c", """
                 sh "$1/src/install/cache.sh" "$2" "$TMPDIR" &
-                until [ -S "$(echo "$TMPDIR"/*/socket)" ]; do sleep 0.1; done
+                until [ -S "$(echo "$TMPDIR"/*/1.sock)" ]; do sleep 0.1; done
                 kill $!
                 """, "sh", ROOT.toString(), Lab.java())).ok();
         Lab.await("the daemon has stopped", () -> ProcessHandle.allProcesses().noneMatch(process ->
