@@ -3,6 +3,7 @@ package swarm.io.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -143,6 +144,9 @@ record SegmentScan(Seal seal, String place, long number, byte[] bytes) {
     /// must have left more of the unreadable record.
     private void refuseLaterWrites(int offset, int record, Optional<RecordHeader> header)
             throws CorruptLogException {
+        if (zeros(offset, bytes.length)) {
+            return;
+        }
         boolean firstOfSector = offset % Disk.SECTOR_BYTES == 0;
         for (int at = offset
                 + RecordHeader.HEADER_BYTES; at < bytes.length; at += RecordHeader.HEADER_BYTES) {
@@ -178,12 +182,10 @@ record SegmentScan(Seal seal, String place, long number, byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong(FileHeader.TAG_AT);
     }
 
+    /// Whether the first byte is zero and each equals the next. The JDK compares many at once.
     private boolean zeros(int from, int to) {
-        for (int at = from; at < Math.min(to, bytes.length); at++) {
-            if (bytes[at] != 0) {
-                return false;
-            }
-        }
-        return true;
+        int end = Math.min(to, bytes.length);
+        return from >= end
+                || bytes[from] == 0 && Arrays.equals(bytes, from, end - 1, bytes, from + 1, end);
     }
 }
