@@ -37,7 +37,7 @@ import swarm.runtime.Time;
 public final class SwarmNode implements AutoCloseable {
     /// The address of this node's own manager for its agent, whatever address it advertises.
     private static final String OWN = "";
-    private static final long RETRY_MS = 50;
+    private static final long RETRY_MS = 10;
     /// How long a new node waits for the first answer of its engine.
     private static final long ENGINE_MS = 5_000;
 

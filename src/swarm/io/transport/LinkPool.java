@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
@@ -22,6 +23,8 @@ final class LinkPool implements AutoCloseable {
 
     /// The idle links by address, the newest last.
     private final Map<String, Deque<Link>> kept = new ConcurrentHashMap<>();
+    /// The addresses to which a link is being opened in advance.
+    private final Set<String> preconnecting = ConcurrentHashMap.newKeySet();
     /// Set once: links are no longer kept.
     private volatile boolean closed;
 
@@ -46,14 +49,19 @@ final class LinkPool implements AutoCloseable {
         }
     }
 
-    /// Opens a link in advance if there is none. Failures are ignored; the caller that
-    /// needs the link reports them.
+    /// Opens a link in advance if none is idle or being opened. Failures are ignored; the caller
+    /// that needs the link reports them.
     void preconnect(String addr) {
+        if (!preconnecting.add(addr)) {
+            return;
+        }
         try {
             Optional<Link> idle = take(addr).filter(Link::isOpen);
             keep(addr, idle.isPresent() ? idle.get() : dial(addr));
         } catch (IOException unreachable) {
             // The next request dials again.
+        } finally {
+            preconnecting.remove(addr);
         }
     }
 
