@@ -8,6 +8,14 @@ ifneq ($(word 2,$(DESTDIR)$(PREFIX)$(UNITDIR)),)
 $(error cannot install in a path with a space; unpack the archive of `make bundle` there instead)
 endif
 
+# The jar can be built on any system, but its daemon needs 64-bit Linux.
+SYSTEM := $(shell getconf LONG_BIT 2>/dev/null || echo 64)-bit $(shell uname -s)
+ifneq ($(SYSTEM),64-bit Linux)
+UNFIT := swarm runs on 64-bit Linux, and this is $(SYSTEM); use a virtual machine or another host
+$(if $(filter-out all swarm.jar help lab-help man clean uninstall,$(MAKECMDGOALS)), \
+	$(error $(UNFIT)),$(warning $(UNFIT)))
+endif
+
 ifeq ($(filter help lab-help clean uninstall,$(MAKECMDGOALS)),)
 JDK := $(shell JDK_TOOL=javac; . src/install/jdk.sh && echo $$JDK)
 ifeq ($(JDK),)
@@ -59,10 +67,13 @@ APART  := sh test/run/world.sh
 .PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
 .DELETE_ON_ERROR:
 
+## Build and try
+
 all: swarm.jar            ## build ./swarm.jar (the default); the same sources give the same bytes
 
 help:                     ## list the targets
-	@sed -n 's/^\([a-z0-9-]*\):[^#]*## \(.*\)/  make \1\t\2/p' Makefile | expand -t 20
+	@awk -F ':.*## ' 'sub(/^## /, "") {print gap $$0 ":"; gap = "\n"} \
+		/^[a-z]/ && NF == 2 {printf "  make %-12s %s\n", $$1, $$2}' Makefile
 
 lab: swarm.jar            ## start a swarm on this machine, kill its leader and show it recover
 	@JAVA=$(JAVA) sh examples/lab.sh up
@@ -73,104 +84,10 @@ lab-help:                 ## list the lab's commands (kill, cut, heal ...); less
 lab-down:                 ## stop what `make lab` started and remove its files
 	@JAVA=$(JAVA) sh examples/lab.sh down
 
-test: build/tests.stamp   ## run the tests that need no root and no Docker, or some: make test ONLY=Scheduler
-	@$(APART) $(QUICK) run.Run quick '$(ONLY)'
+clean:                    ## remove what the build made
+	rm -rf build swarm.jar
 
-accept:                   ## show which recordings in test/golden have changed; YES=1 accepts them
-	@cd build/recorded 2>/dev/null && find . -type f | while read -r file; do \
-		diff -u ../../test/golden/$$file $$file; \
-		[ -z "$(YES)" ] || mv $$file ../../test/golden/$$file; \
-	done; true
-
-# Runs that are given the same folder as QUEUE share the classes. KIND=soak selects the classes *Soak.
-e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
-	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.|.*CostSlow))' $(QUEUE)
-
-simulations: build/tests.stamp ## run the long tests of the simulator, and of the cost of large sites
-	@$(SIMULATOR) run.Run long '^sim\.|CostSlow'
-
-soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
-	@sh test/run/needs.sh soak
-	@exec $(BRIEF) run.SoakItems '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)'
-
-sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
-	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
-
-# Long runs, started by hand; the tests have a short round of each. The programs check the arguments.
-sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
-	@$(SIMULATOR) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
-
-explore: build/tests.stamp ## search the states of a slot, or a part: make explore NAME=hosts ONLY=pinned
-	@$(SIMULATOR) explore.Explore '$(NAME)' '$(ONLY)'
-
-crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
-	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
-
-fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
-	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)' swarm.json.TemplateFuzzTest
-	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
-
-chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
-	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
-
-compare: build/tests.stamp ## play slow hosts, chores, maintenance and membership on Docker's swarm and ours: make compare NAME=all-disks
-	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)' '$(NAME)'
-
-agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
-	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
-
-leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or file: make leaks N=500
-	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
-
-mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
-	@$(APART) $(SIMULATOR) sim.Mutants "$$NAME"
-
-bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
-	@$(APART) $(ON_PATH) -XX:MaxRAMPercentage=40 -Dbench.form='$(FORM)' -Dbench.n='$(N)' \
-		bench.Bench '$(NAME)'
-
-tidy: build/tests.stamp   ## check the rules of src/STYLE.md
-	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
-
-man:                      ## check that the manual pages format without a warning
-	@for page in man/*.[1-9]; do \
-		MANWIDTH=80 man --warnings -E UTF-8 -l -Tutf8 -Z "$$page" 2>&1 >/dev/null \
-		| sed "s|^|$$page: |" | grep . && exit 1; \
-	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
-
-examples: build/tests.stamp $(CACHES) ## run the commands of README.md, the manual pages and examples/
-	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
-
-# The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
-# Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.
-swarm.jar: $(SOURCES) Makefile
-	@rm -rf $(CLASSES) && mkdir -p $(CLASSES)
-	@$(JAVAC) --release 25 -d $(CLASSES) $(filter-out src/swarm/Main.java,$(SOURCES))
-	@$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) src/swarm/Main.java
-	@printf 'Main-Class: swarm.Main\nImplementation-Version: $(VERSION)\nCreated-By: make\n' \
-		> build/manifest
-	@echo 'Enable-Native-Access: ALL-UNNAMED' >> build/manifest
-	@cd $(CLASSES) && find . -name '*.class' | sed 's|^\./||' | LC_ALL=C sort > ../entries
-	@cd $(CLASSES) && $(JDK)/bin/jar --create --file ../swarm.jar --date=2000-01-01T00:00:00Z \
-		--manifest ../manifest @../entries
-	@mv build/swarm.jar $@
-	@echo "made swarm.jar: $$(wc -c < $@) bytes, with $(JDK)"
-
-build/tests.stamp: swarm.jar $(TESTED) $(JUNIT)
-	@rm -rf $(TESTS) && mkdir -p $(TESTS)
-	@$(JAVAC) --release 25 -d $(TESTS) -cp $(CLASSES):$(JUNIT) $(TESTED)
-	@touch $@
-
-# The class caches with which the tests' daemons and commands start sooner.
-$(CACHES): swarm.jar
-	@rm -rf $(@D) && mkdir -p $(@D) && cp -p swarm.jar $@
-	@$(APART) sh test/run/caches.sh $(JAVA) $(@D)
-
-$(JUNIT):
-	@mkdir -p $(CACHE)/new
-	JAVA_HOME=$(JDK) mvn -q -B dependency:copy -Dartifact=$(JUNIT_ID) -DoutputDirectory=$(CACHE)/new
-	@echo "$(JUNIT_SHA256)  $(CACHE)/new/$(JUNIT_NAME)" | sha256sum --check --quiet
-	@mv $(CACHE)/new/$(JUNIT_NAME) $@ && rmdir $(CACHE)/new
+## Install
 
 install: swarm.jar        ## install jar, launcher, systemd unit and manual under PREFIX
 	install -d $(DESTDIR)$(PREFIX)/lib/swarm $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(UNITDIR)
@@ -221,5 +138,107 @@ $(BUNDLE): swarm.jar $(wildcard src/install/* man/*)
 	@tar -C build/bundle --owner=0 --group=0 -czf $@ swarm
 	@echo "made $@: $$(wc -c < $@) bytes"
 
-clean:                    ## remove what the build made
-	rm -rf build swarm.jar
+## Test
+
+test: build/tests.stamp   ## run the tests that need no root and no Docker, or some: make test ONLY=Scheduler
+	@$(APART) $(QUICK) run.Run quick '$(ONLY)'
+
+accept:                   ## show which recordings in test/golden have changed; YES=1 accepts them
+	@cd build/recorded 2>/dev/null && find . -type f | while read -r file; do \
+		diff -u ../../test/golden/$$file $$file; \
+		[ -z "$(YES)" ] || mv $$file ../../test/golden/$$file; \
+	done; true
+
+# Runs that are given the same folder as QUEUE share the classes. KIND=soak selects the classes *Soak.
+e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
+	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.|.*CostSlow))' $(QUEUE)
+
+simulations: build/tests.stamp ## run the long tests of the simulator, and of the cost of large sites
+	@$(SIMULATOR) run.Run long '^sim\.|CostSlow'
+
+soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
+	@sh test/run/needs.sh soak
+	@exec $(BRIEF) run.SoakItems '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)'
+
+sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
+	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
+
+tidy: build/tests.stamp   ## check the rules of src/STYLE.md
+	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
+
+man:                      ## check that the manual pages format without a warning
+	@for page in man/*.[1-9]; do \
+		MANWIDTH=80 man --warnings -E UTF-8 -l -Tutf8 -Z "$$page" 2>&1 >/dev/null \
+		| sed "s|^|$$page: |" | grep . && exit 1; \
+	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
+
+examples: build/tests.stamp $(CACHES) ## run the commands of README.md, the manual pages and examples/
+	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
+
+## Long runs
+
+# The tests have a short round of each. The programs check the arguments.
+sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=100
+	@$(SIMULATOR) sim.Simulate '$(SEED)' '$(N)' '$(WORLD)'
+
+explore: build/tests.stamp ## search the states of a slot, or a part: make explore NAME=hosts ONLY=pinned
+	@$(SIMULATOR) explore.Explore '$(NAME)' '$(ONLY)'
+
+crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
+	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
+
+fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
+	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)' swarm.json.TemplateFuzzTest
+	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
+
+chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
+	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
+
+compare: build/tests.stamp ## play slow hosts, chores, maintenance and membership on Docker's swarm and ours: make compare NAME=all-disks
+	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)' '$(NAME)'
+
+agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
+	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
+
+leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or file: make leaks N=500
+	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
+
+mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
+	@$(APART) $(SIMULATOR) sim.Mutants "$$NAME"
+
+bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME=cli
+	@$(APART) $(ON_PATH) -XX:MaxRAMPercentage=40 -Dbench.form='$(FORM)' -Dbench.n='$(N)' \
+		bench.Bench '$(NAME)'
+
+# The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
+# Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.
+swarm.jar: $(SOURCES) Makefile
+	@rm -rf $(CLASSES) && mkdir -p $(CLASSES)
+	@$(JAVAC) --release 25 -d $(CLASSES) $(filter-out src/swarm/Main.java,$(SOURCES))
+	@$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) src/swarm/Main.java
+	@printf 'Main-Class: swarm.Main\nImplementation-Version: $(VERSION)\nCreated-By: make\n' \
+		> build/manifest
+	@echo 'Enable-Native-Access: ALL-UNNAMED' >> build/manifest
+	@cd $(CLASSES) && find . -name '*.class' | sed 's|^\./||' | LC_ALL=C sort > ../entries
+	@cd $(CLASSES) && $(JDK)/bin/jar --create --file ../swarm.jar --date=2000-01-01T00:00:00Z \
+		--manifest ../manifest @../entries
+	@mv build/swarm.jar $@
+	@echo "made swarm.jar: $$(wc -c < $@) bytes, with $(JDK)"
+
+build/tests.stamp: $(JUNIT) swarm.jar $(TESTED)
+	@rm -rf $(TESTS) && mkdir -p $(TESTS)
+	@$(JAVAC) --release 25 -d $(TESTS) -cp $(CLASSES):$(JUNIT) $(TESTED)
+	@touch $@
+
+# The class caches with which the tests' daemons and commands start sooner.
+$(CACHES): swarm.jar
+	@rm -rf $(@D) && mkdir -p $(@D) && cp -p swarm.jar $@
+	@$(APART) sh test/run/caches.sh $(JAVA) $(@D)
+
+$(JUNIT):
+	@command -v mvn >/dev/null || { echo "the tests need Maven, which fetches JUnit;" \
+		"install it (on Debian: apt-get install maven)" >&2; exit 1; }
+	@mkdir -p $(CACHE)/new
+	JAVA_HOME=$(JDK) mvn -q -B dependency:copy -Dartifact=$(JUNIT_ID) -DoutputDirectory=$(CACHE)/new
+	@echo "$(JUNIT_SHA256)  $(CACHE)/new/$(JUNIT_NAME)" | sha256sum --check --quiet
+	@mv $(CACHE)/new/$(JUNIT_NAME) $@ && rmdir $(CACHE)/new

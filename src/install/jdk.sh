@@ -30,7 +30,8 @@ find_jdk() {
         jdk_feature "$home"
         [ "$feature" -lt 25 ] || { JDK=$home; return 0; }
     fi
-    echo "swarm needs a JDK 25 or newer: none in JAVA_HOME, /usr/lib/jvm, /opt, ~/.sdkman or PATH." >&2
+    echo "swarm needs a JDK 25 or newer: none in JAVA_HOME, /usr/lib/jvm, /opt, ~/.sdkman or PATH;" \
+        "install one (on Debian 13: apt-get install openjdk-25-jdk-headless), or set JAVA_HOME." >&2
     return 1
 }
 

@@ -48,7 +48,8 @@ public final class Main {
             Runtime.getRuntime().halt(run(java, found >= NEEDED, args.length, garbles));
         }
         System.err.println("swarm needs Java " + NEEDED + " or newer; this is Java " + found
-                + ", and none newer was found in JAVA_HOME, /usr/lib/jvm, /opt or ~/.sdkman.");
+                + ", and none newer was found in JAVA_HOME, /usr/lib/jvm, /opt or ~/.sdkman; "
+                + "install one (on Debian 13: apt-get install openjdk-25-jre-headless).");
         System.exit(1);
     }
 

@@ -313,6 +313,7 @@ final class HostEnvironment implements Environment {
 
     @Override
     public void runDaemon(List<String> flags) throws CommandException {
+        requireLinux();
         DaemonLauncher.serveUnit(global);
         ArrayList<String> all = new ArrayList<>(global.daemonFlags());
         all.addAll(flags);
@@ -321,8 +322,22 @@ final class HostEnvironment implements Environment {
 
     @Override
     public boolean startDaemon() throws CommandException {
+        if (global.remote()) {
+            return false;
+        }
+        requireLinux();
         try (Wait _ = waitFor("the daemon to start")) {
-            return !global.remote() && DaemonLauncher.start(global, global.standard(this));
+            return DaemonLauncher.start(global, global.standard(this));
+        }
+    }
+
+    /// Refuses a system on which no daemon can run. A client of a remote daemon is not refused.
+    private static void requireLinux() throws CommandException {
+        String system = System.getProperty("sun.arch.data.model", "64") + "-bit "
+                + System.getProperty("os.name");
+        if (!system.equals("64-bit Linux")) {
+            throw CommandException.of("cannot start the daemon: this Java is for " + system
+                    + "; use 64-bit Linux, for example in a virtual machine");
         }
     }
 

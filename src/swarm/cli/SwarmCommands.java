@@ -209,8 +209,8 @@ final class SwarmCommands {
         }
         context.print("Swarm initialized: current node (" + id + ") is now a manager.\n\n");
         printJoin(context, id, "Worker");
-        context.print("To add a manager to this swarm, run 'swarm join-token manager' "
-                + "and follow the instructions.\n");
+        context.print("To add a manager to this swarm, run '" + context.environment.program()
+                + " join-token manager' and follow the instructions.\n");
         if (args.isSet("autolock")) {
             printKey(context, false);
         }
@@ -220,9 +220,9 @@ final class SwarmCommands {
     /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
     private static void offerProcesses(CommandContext context, Json.Obj swarm) {
         if (Phrases.saysNoDocker(swarm.str("Error"))) {
-            context.environment.printError("Tasks wait until Docker runs. To run them as plain "
-                    + "processes instead, run `swarm daemon --stop`, then `swarm init --engine "
-                    + "process`.\n");
+            context.environment.printError(Text.withProgram("Tasks wait until Docker runs. To run "
+                    + "them as plain processes instead, run `swarm daemon --stop`, then `swarm "
+                    + "init --engine process`.\n", context.environment.program()));
         }
     }
 

@@ -83,7 +83,32 @@ class BuildSlow {
                         + ROOT + "/src/install/jdk.sh"));
         assertTrue(result.status() != 0);
         assertEquals("swarm needs a JDK 25 or newer: none in JAVA_HOME, /usr/lib/jvm, /opt,"
-                + " ~/.sdkman or PATH.\n", result.err());
+                + " ~/.sdkman or PATH; install one (on Debian 13: apt-get install"
+                + " openjdk-25-jdk-headless), or set JAVA_HOME.\n", result.err());
+    }
+
+    @Test
+    void jarStartsNoDaemonOnAnotherSystem() throws IOException {
+        for (String words : List.of("-Dos.name=FreeBSD -jar '%s' daemon",
+                "-Dsun.arch.data.model=32 -jar '%s' init")) {
+            try (Lab lab = Lab.ofProcesses()) {
+                String err = lab.shell("java " + words.formatted(JAR)).err();
+                assertTrue(err.contains("; use 64-bit Linux"), err);
+                assertFalse(Files.exists(lab.state()));
+            }
+        }
+    }
+
+    @Test
+    void makeOnlyBuildsOnAnotherSystem() throws IOException {
+        Path uname = Files.writeString(scratch.resolve("uname"), "#!/bin/sh\necho Darwin\n");
+        assertTrue(uname.toFile().setExecutable(true));
+        for (String target : List.of("all", "lab", "test")) {
+            CommandResult result = CommandResult.run(Map.of("PATH", scratch + ":/usr/bin:/bin"),
+                    List.of("make", "-n", "-C", ROOT.toString(), target));
+            assertTrue(result.err().contains("Linux, and this is 64-bit Darwin"), result.err());
+            assertEquals(target.equals("all"), result.status() == 0);
+        }
     }
 
     @Test
