@@ -34,6 +34,7 @@ dir=${SWARM_LAB:-$base/swarm-lab.$(id -u).$(printf %s "$top" | cksum | cut -d ' 
 claims=/tmp/swarm-lab.net           # not in TMPDIR: all users must see them
 replicas=6
 nodes_max=20
+typed=
 if [ -z "${JAVA:-}" ]; then
     # shellcheck source=src/install/jdk.sh
     . "$top/src/install/jdk.sh" || exit 1
@@ -60,18 +61,18 @@ as() {
         SWARM_HOSTNAME=node$node SWARM_ENGINE=$(cat "$dir/engine") "$@"
 }
 
-# Runs a command of swarm on node $1.
+# Runs a command of swarm on node $1. The commands that it suggests begin with `typed`, if set.
 on() {
     node=$1
     shift
-    as "$node" "$JAVA" -jar "$top/swarm.jar" "$@"
+    as "$node" "$JAVA" "-Dswarm.program=${typed:-$0 on $node}" -jar "$top/swarm.jar" "$@"
 }
 
 # Says a command as a user of node $1 types it, and runs it.
 show() {
     printf '\nnode%s$' "$1"
     ( shift; printf ' %s' java -jar swarm.jar "$@"; echo )
-    on "$@"
+    ( typed='java -jar swarm.jar'; on "$@" )
 }
 
 # Runs it, and shows its warnings only if it fails.
@@ -97,26 +98,14 @@ choose_engine() {
         echo "No Docker engine answers: tasks are plain processes of this machine, not containers."
     elif [ "$state" = active ]; then
         echo "The Docker engine is in a swarm of its own: tasks are plain processes instead."
-    elif ! make_image; then
-        echo "The Docker engine has no busybox and none is here to import: tasks are processes."
+    elif ! sh "$top/examples/image.sh"; then
+        echo "The Docker engine runs no image of busybox: tasks are plain processes instead."
+        echo "For containers, install the package busybox, and check that \`docker run\` works."
     else
         engine=docker
         echo "A Docker engine answers: tasks are containers of $image."
     fi
     echo "$engine" > "$dir/engine"
-}
-
-make_image() {
-    ! docker image inspect "$image" >/dev/null 2>&1 || return 0
-    busybox=$(command -v busybox) || return 1
-    root=$dir/root
-    mkdir -p "$root/bin" "$root/tmp"
-    cp "$busybox" "$root/bin/busybox"
-    "$busybox" --list | while read -r applet; do
-        [ "$applet" = busybox ] || ln -sf busybox "$root/bin/$applet"
-    done
-    tar -C "$root" -c . | docker import --change 'CMD ["sh"]' - "$image" >/dev/null
-    docker run --rm "$image" true >/dev/null 2>&1    # a busybox that is not static does not run
 }
 
 # Waits until "$@" holds. The pauses grow, to ten minutes in all: the machine may be crowded.
@@ -192,6 +181,7 @@ within() {
 }
 
 up() {
+    [ "$(uname -s)" = Linux ] || fail "the lab needs 64-bit Linux; use a virtual machine"
     tell=show
     [ "${1:-}" != --no-demo ] || { tell=quietly; shift; }
     managers=${1:-3} workers=${2:-2} port=${SWARM_LAB_PORT:-2377}
@@ -312,6 +302,7 @@ use() {
         set -- "$one" "$@"
     fi
     need_node "${1:-}"
+    case ${2:-} in init | join-token) typed="$0 on N" ;; esac    # they suggest a join of another
     case ${2:-} in
     init | join) member "$1" || { begin "$@"; return; } ;;
     esac

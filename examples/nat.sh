@@ -1,6 +1,6 @@
 #!/bin/sh
 # Two hosts and a router with a NAT between them, for the lesson "Behind a NAT". Needs root, dockerd,
-# iptables and a static busybox.
+# iptables and busybox.
 #
 #     nat.sh up                     start the machines; cloud and home each get a Docker engine
 #     nat.sh on HOST COMMAND...     run a command, such as swarm or docker, on cloud, router or home
@@ -22,7 +22,8 @@ fi
 on() {
     host=$1
     shift
-    [ "$1" != swarm ] || { shift; set -- "$JAVA" -jar "$top/swarm.jar" "$@"; }
+    [ "$1" != swarm ] ||
+        { shift; set -- "$JAVA" "-Dswarm.program=$0 on $host swarm" -jar "$top/swarm.jar" "$@"; }
     DOCKER_HOST=unix://$dir/$host/docker.sock SWARM_HOST=unix://$dir/$host/swarm.sock \
         SWARM_DATA_DIR=$dir/$host/state SWARM_HOSTNAME=$host \
         nsenter "--net=/run/netns/swarm-$host" "$@"
@@ -50,17 +51,14 @@ start_engine() {
         kill -0 $! 2>/dev/null || { tail -n 3 "$at/log" >&2; exit 1; }
         sleep 0.2
     done
-    tar -C "$dir/image" -c . | on "$1" docker import - busybox:lab >/dev/null
+    on "$1" sh "$top/examples/image.sh" || { echo "the engine runs no containers" >&2; exit 1; }
 }
 
 up() {
     [ ! -e $dir ] || { echo "the machines run already; end them with nat.sh down" >&2; exit 1; }
-    busybox=$(command -v busybox) || { echo "install the package busybox-static" >&2; exit 1; }
+    command -v busybox >/dev/null || { echo "install the package busybox" >&2; exit 1; }
     mkdir $dir
     mount -t tmpfs swarm-nat $dir    # /run may not allow programs
-    mkdir -p $dir/image/bin
-    cp "$busybox" $dir/image/bin
-    for applet in sh httpd; do ln -s busybox $dir/image/bin/$applet; done
     echo '{}' >$dir/daemon.json
     for machine in cloud router home; do
         ip netns add swarm-$machine
