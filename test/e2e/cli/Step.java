@@ -139,7 +139,7 @@ public record Step(String remark, int host, String command, String printed) {
     /// Whether the command is read-only, so that it can be repeated until
     /// its output is as expected.
     boolean looks() {
-        return command.matches("(examples/lab.sh on \\w+ )?(docker )?"
+        return command.matches("(examples/lab.sh on \\w+ )?(docker |java -jar swarm.jar )?"
                 + "(info|status|ps|raft|\\w+ (ls|ps|inspect|logs|services))\\b.*")
                 || command.matches("examples/nat.sh on .* (wget|inspect|show) .*");
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A page with commands for its reader to type: README.md, a manual page, an example script.
+/// A page with commands for its reader to type: a manual page, or an example script.
 ///
-/// A page is a list of scripts: the ```sh blocks of README.md, the .EX blocks in the EXAMPLES
-/// section of a manual page, or a whole example. If a line of a block begins with `$ `, such lines
-/// are the commands and the other lines are their output; otherwise all lines are commands.
+/// A page is a list of scripts: the .EX blocks in the EXAMPLES section of a manual page, or a whole
+/// example. If a line of a block begins with `$ `, such lines are the commands and the other lines
+/// are their output; otherwise all lines are commands.
 ///
 /// `# expect: TEXT` means that a line of the output, after the line expected before it, contains
 /// TEXT. `# engine: process` anywhere in the page selects the process engine.
@@ -22,14 +22,6 @@ public record Document(String name, boolean processes, List<String> scripts) {
             Pattern.compile("(?ms)^\\.SH \"?EXAMPLES?\"?$(.*?)(^\\.SH|\\z)");
     private static final Pattern EXAMPLE =
             Pattern.compile("(?ms)^\\.(?:EX|nf)\\n(.*?)^\\.(?:EE|fi)$");
-    /// Commands that only a person runs: tests, installation, benchmarks, the lab.
-    private static final Pattern LEFT_OUT = Pattern.compile(
-            "(?m)^((sudo |git |cd )?make (lab|test|e2e|bench|sim|mutants|install|uninstall|clean)"
-            + "|make bundle|for host in |tar |apt-get |systemctl ).*$");
-
-    static Document readme(Path file) throws IOException {
-        return of(file, blocks(BLOCK, Files.readString(file)));
-    }
 
     /// The ```sh blocks of a lesson as written: commands after `$ `, each with its whole output.
     static List<String> lesson(Path file) throws IOException {
@@ -77,7 +69,7 @@ public record Document(String name, boolean processes, List<String> scripts) {
                     .filter(line -> line.startsWith("$ ") || line.startsWith("# expect: "))
                     .map(line -> line.startsWith("$ ") ? line.substring(2) : line).toList());
         }
-        return LEFT_OUT.matcher(typed).replaceAll("");
+        return typed;
     }
 
     /// Replaces the escapes of a manual page by the characters that its reader sees.

@@ -17,13 +17,6 @@ class DocumentTest {
     private Path scratch;
 
     @Test
-    void shellBlocksOfTheReadmeAreScripts() throws IOException {
-        Document readme = Document.readme(file("Text\n```sh\nswarm init\nmake test\n```\n"
-                + "```\nnot this\n```\n```sh\n$ swarm node ls\nID  HOSTNAME\n```\n"));
-        assertEquals(List.of("swarm init\n\n", "swarm node ls"), readme.scripts());
-    }
-
-    @Test
     void examplesOfAManualPageAreScripts() throws IOException {
         Document page = Document.manual(file(".SH NAME\n.EX\nno\n.EE\n.SH EXAMPLES\nText\n.EX\n"
                 + "swarm service create \\-\\-name web busybox:lab\n.EE\n.SH SEE ALSO\n"));

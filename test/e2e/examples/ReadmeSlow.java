@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -29,9 +28,6 @@ class ReadmeSlow {
     /// The flags of the lab's JVMs. Without them, its daemons spend half their time compiling.
     static final String JVM_FLAGS =
             String.join(" ", Lab.jvmFlags(ROOT + "/swarm.jar", "daemon.aot"));
-    /// The command that README.md has for the second and the third host.
-    private static final Pattern JOIN =
-            Pattern.compile("(?m)^swarm join --token SWMTKN-1-… (\\S+).*$");
 
     @TestFactory
     Stream<DynamicTest> commandsWorkAsWritten() throws IOException {
@@ -41,7 +37,6 @@ class ReadmeSlow {
 
     static List<Document> documents() throws IOException {
         List<Document> documents = new ArrayList<>();
-        documents.add(Document.readme(ROOT.resolve("README.md")));
         for (Path page : files("man", "*.1")) {
             documents.add(Document.manual(page));
         }
@@ -49,6 +44,39 @@ class ReadmeSlow {
             documents.add(Document.example(example));
         }
         return documents;
+    }
+
+    /// The hosts share this machine, and a killed daemon stands for the reboot. `FirstRunSoak` has
+    /// real ones.
+    @Test
+    void readerFormsThreeHostsRestartsOneAndRetiresAnother() throws IOException {
+        String engine = TestEngine.address();
+        try (Lab first = Lab.ofContainers(engine); Lab second = Lab.ofContainers(engine);
+                Lab third = Lab.ofContainers(engine)) {
+            List<Lab> labs = List.of(first, second, third);
+            for (int host = 0; host < labs.size(); host++) {
+                labs.get(host).start("--hostname", "node" + (host + 1));
+            }
+            ReadmeReader reader = new ReadmeReader("127.0.0.1",
+                    (host, command) -> onLoopback(labs.get(host), host + 1, command));
+            reader.type(ReadmeReader.session("Three hosts"));
+            Lab.await("the stack answers on the third host", () -> CommandResult.run("busybox",
+                    "wget", "-qO-", "http://127.0.0.3:8080").text().matches("[0-9a-f]{12}"));
+            second.kill();
+            reader.type(ReadmeReader.session("After a reboot"));
+            reader.type(ReadmeReader.session("Retire a host"));
+            assertEquals(List.of("node1", "node2"),
+                    first.swarm("node", "ls", "--format", "{{.Hostname}}").ok().lines());
+            second.swarm("leave", "--force").ok();
+        }
+    }
+
+    private static CommandResult onLoopback(Lab lab, int number, String command)
+            throws IOException {
+        return lab.shell("cd '" + ROOT + "/examples'; export SWARM_HOSTNAME=node" + number + "\n"
+                + command.replace("java -jar swarm.jar", "swarm")
+                .replace("unix:///run/swarm.sock", lab.host())
+                .replace(" join ", " join --advertise-addr 127.0.0." + number + " "));
     }
 
     /// Starts the lab as README.md describes and stops it. Nothing of it may be left, and a pipe
@@ -69,6 +97,7 @@ class ReadmeSlow {
             assertTrue(up.out().contains("Another manager leads"), up.out());
             assertTrue(up.out().lines().anyMatch(line ->
                     line.matches("\\S+ +node1 +Ready +Active +Reachable .*")), up.out());
+            followRemedy(environment);
         } finally {
             CommandResult.run(environment, List.of("make", "-C", ROOT.toString(), "lab-down")).ok();
         }
@@ -76,6 +105,16 @@ class ReadmeSlow {
                 p -> p.info().commandLine().orElse("").contains(place + "/")));
         assertFalse(Files.exists(place));
         TempDirectory.remove(scratch);
+    }
+
+    /// Lets a node of the lab leave, and runs the command that `status` then suggests.
+    private static void followRemedy(Map<String, String> environment) throws IOException {
+        String lab = ROOT + "/examples/lab.sh";
+        CommandResult.run(environment, List.of(lab, "on", "5", "leave")).ok();
+        String remedy = lab + " on 2 node rm node5";
+        Lab.await("the status has " + remedy, () -> CommandResult.run(environment,
+                List.of(lab, "on", "2", "status")).out().contains("`" + remedy + "`"));
+        CommandResult.run(environment, List.of("sh", "-c", remedy)).ok();
     }
 
     @Test
@@ -93,43 +132,20 @@ class ReadmeSlow {
         TempDirectory.remove(scratch);
     }
 
-    /// Runs a document's scripts in turn against one daemon of their own, and a `join` against two
-    /// more. The reader's address and image are replaced by those of this machine.
+    /// Runs a document's scripts in turn against one daemon of their own.
     private static void type(Document document) throws IOException {
-        try (Lab lab = host(document); Lab second = host(document); Lab third = host(document)) {
+        try (Lab lab = host(document)) {
             lab.start();
             for (String script : document.scripts()) {
-                boolean joins = JOIN.matcher(script).find();
-                String typed = !joins ? script : JOIN.matcher(script)
-                        .replaceFirst(join(second.start(), 2) + join(third.start(), 3));
-                CommandResult result = lab.shell("cd '" + ROOT + "'\n"
-                        + typed.replace("unix:///run/swarm.sock", lab.host())
-                        .replace("-c stack.yml", "-c examples/stack.yml")
-                        .replace("192.168.1.10", "127.0.0.1")
-                        .replace(" nginx", " busybox sleep 1d"));
+                CommandResult result = lab.shell("cd '" + ROOT + "'\n" + script);
                 assertEquals(0, result.status(), () -> script + "\n" + result.out() + result.err());
                 assertPrinted(Document.expected(script), result);
-                if (joins) {
-                    awaitStack(lab);
-                }
             }
         }
     }
 
     private static Lab host(Document document) throws IOException {
         return document.processes() ? Lab.ofProcesses() : Lab.ofContainers(TestEngine.address());
-    }
-
-    /// Returns the replacement of `JOIN` for a host with this number.
-    private static String join(Lab host, int number) {
-        return "swarm -H " + host.host() + " join --token \\$(swarm join-token -q manager) "
-                + "--advertise-addr 127.0.0." + number + " $1\n";
-    }
-
-    private static void awaitStack(Lab lab) throws IOException {
-        assertEquals(3, lab.docker("node", "ls", "-q", "-f", "role=manager").ok().lines().size());
-        Lab.await("the stack answers on the third host", () -> CommandResult.run("busybox", "wget",
-                "-qO-", "http://127.0.0.3:8080").text().matches("[0-9a-f]{12}"));
     }
 
     private static void assertPrinted(List<String> expected, CommandResult result) {

@@ -48,17 +48,32 @@ record DebianHost(TestNetwork net, int number, Path dir) {
         sh(IMAGE);
     }
 
-    /// The same with the bundle, which the host builds itself before it loses its JDK.
+    /// The same with the bundle, which the host builds itself before it loses its Java.
     void installFromBundle() throws IOException {
-        startWithClone("swarm.jar");
-        for (String line : readme("Once").lines().toList()) {
-            sh("cd swarm; " + line.replace("scp", "cp").replace("$host:", "/root"));
-        }
+        installPackages();
+        sh("cd swarm; " + readme("In the clone").replace("scp", "cp").replace("$host:", "/root"));
         sh("rm -r swarm; apt-get autopurge -y make 'openjdk-25-*'");
-        for (String line : readme("On every host").lines().toList()) {
-            sh(line);
-        }
+        sh(readme("On each host"));
+    }
+
+    /// Starts a new host with a clone that has the jar, the README's packages without Maven, and
+    /// the image `busybox`.
+    void installPackages() throws IOException {
+        startWithClone("swarm.jar");
+        sh(find("README.md", "sudo (apt-get .*?) maven"));
+        sh(readme("On every host"));
         sh(IMAGE);
+    }
+
+    /// Lets this host and its copies node1 to node3 reach each other with ssh, by one key.
+    void installSsh() throws IOException {
+        sh("""
+                apt-get install -y --no-install-recommends openssh-server
+                ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
+                cp .ssh/id_ed25519.pub .ssh/authorized_keys
+                echo "node? $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > .ssh/known_hosts
+                for n in 1 2 3; do echo 10.77.0.$n node$n >> /etc/hosts; done
+                """);
     }
 
     /// The clone has the sources and one `further` file or folder of this tree.

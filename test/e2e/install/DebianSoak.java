@@ -1,7 +1,6 @@
 package e2e.install;
 
 import static e2e.install.DebianHost.find;
-import static e2e.install.DebianHost.readme;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// The README's installation on Debian 13, and the commands of swarm-net(7) for its other software.
+/// The installation of swarm(1) on Debian 13, and the commands of swarm-net(7) for other software.
 /// The commands are read from the pages. The software is installed on one host, which is then
 /// copied. The client is the default router of both.
 ///
@@ -39,7 +38,7 @@ class DebianSoak {
     private static DebianHost first;
     private static DebianHost second;
 
-    @BeforeAll static void installAsTheReadmeSays() throws IOException {
+    @BeforeAll static void installAsTheManualSays() throws IOException {
         TestEngine.need(DebianHost.isFetched(), "this needs `sh test/e2e/debian.sh fetch`");
         dir = TempDirectory.make("swd");
         net = TestNetwork.of(2);
@@ -53,12 +52,10 @@ class DebianSoak {
             net.sh(host.number(), "ip route add default via " + CLIENT);
             host.start();
         }
-        String printed = first.sh(readme("On the first host")
-                .replace("192.168.1.10", first.address()));
-        second.sh(printed.substring(printed.lastIndexOf("swarm join --token")).lines().findFirst()
-                .orElseThrow());
+        first.sh("swarm init --pin-volumes --advertise-addr " + first.address());
+        second.sh(first.sh("swarm join-token manager | grep 'swarm join'"));
         first.sh("swarm update --dispatcher-heartbeat 10s");
-        second.run("cd swarm/examples; " + readme("On any of them"));
+        second.run("swarm stack deploy -c swarm/examples/stack.yml demo");
         first.sh("swarm node demote node2");
         String create = "swarm service create -d --no-resolve-image --stop-grace-period 1s "
                 + "--constraint node.hostname==node2 --restart-delay 1s --name ";

@@ -36,13 +36,9 @@ class GuideSoak {
     private static final String INSIDE = "10.77.0.200";
     private static final String OUTSIDE = "192.0.2.7";
     private static final int MANAGERS = 3;
-    /// What the guide takes for granted. The hosts are copies of one, so they share its ssh key.
+    /// What the guide takes for granted.
     private static final String PREPARE = """
-            apt-get install -y --no-install-recommends curl openssh-server
-            ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
-            cp .ssh/id_ed25519.pub .ssh/authorized_keys
-            echo "node? $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > .ssh/known_hosts
-            for n in 1 2 3; do echo 10.77.0.$n node$n >> /etc/hosts; done
+            apt-get install -y --no-install-recommends curl
             tar -ch traefik /lib*/ld-linux* | docker import -c 'ENTRYPOINT ["/traefik"]' - \
             traefik:v3
             rm traefik
@@ -90,6 +86,7 @@ class GuideSoak {
         }
         Files.copy(TRAEFIK, Files.createDirectories(node(4).file("/root")).resolve("traefik"));
         node(4).installFromBundle();
+        node(4).installSsh();
         node(4).sh(PREPARE);
         node(4).stop();
         for (DebianHost host : HOSTS.subList(0, MANAGERS)) {

@@ -1,0 +1,53 @@
+package e2e.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.cli.RecordedSessions;
+import e2e.cli.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Types the commands of README.md that have a host's prompt. Each must succeed, and print the
+/// output that is shown, if any.
+///
+/// @param address the address of node1
+public record ReadmeReader(String address, Hosts hosts) {
+    private static final Path PAGE =
+            Path.of(System.getProperty("test.dir")).resolveSibling("README.md");
+
+    /// Runs a command on a host. Hosts are numbered from 0.
+    public interface Hosts {
+        CommandResult run(int host, String command) throws IOException;
+    }
+
+    /// Returns the first block with prompts below a heading.
+    public static String session(String heading) throws IOException {
+        Matcher block = Pattern.compile("(?s)# " + heading + "\n.*?```console\n(.*?)```")
+                .matcher(Files.readString(PAGE));
+        assertTrue(block.find(), heading);
+        return block.group(1);
+    }
+
+    public void type(String session) throws IOException {
+        AtomicReference<String> token = new AtomicReference<>("");
+        for (Step step : Step.shown(session.replace("SWMTKN-1-…", "TOKEN"))) {
+            String command =
+                    step.command().replace("TOKEN", token.get()).replace("192.168.1.10", address);
+            String printed = step.perform(() -> {
+                CommandResult result = hosts.run(step.host(), command).ok();
+                if (result.out().startsWith("SWMTKN")) {
+                    token.set(result.text());
+                }
+                return new CommandResult(result.command(), 0,
+                        step.printed().isEmpty() ? "" : result.out(), "", result.ms());
+            });
+            assertEquals("", RecordedSessions.verdict(step, step, printed));
+        }
+    }
+}
