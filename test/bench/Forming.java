@@ -30,7 +30,7 @@ final class Forming implements AutoCloseable {
 
     private Forming(String program) throws IOException {
         this.program = program;
-        this.engines = DockerSwarm.unformed(HOSTS - 1);
+        this.engines = DockerSwarm.unformed(HOSTS - 1, DockerSwarm.USUAL_ENGINE);
     }
 
     static String run(RunSize size) throws IOException {
