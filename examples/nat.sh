@@ -22,8 +22,9 @@ fi
 on() {
     host=$1
     shift
+    case ${2:-} in init | join-token) suggested=HOST ;; *) suggested=$host ;; esac
     [ "$1" != swarm ] ||
-        { shift; set -- "$JAVA" "-Dswarm.program=$0 on $host swarm" -jar "$top/swarm.jar" "$@"; }
+        { shift; set -- "$JAVA" "-Dswarm.program=$0 on $suggested swarm" -jar "$top/swarm.jar" "$@"; }
     DOCKER_HOST=unix://$dir/$host/docker.sock SWARM_HOST=unix://$dir/$host/swarm.sock \
         SWARM_DATA_DIR=$dir/$host/state SWARM_HOSTNAME=$host \
         nsenter "--net=/run/netns/swarm-$host" "$@"
