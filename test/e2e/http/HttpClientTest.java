@@ -157,7 +157,7 @@ final class HttpClientTest {
                     assertThrows(SocketTimeoutException.class, () -> get(clock, "/"));
                 }
                 return thread.equals(text(get(client, "/name")));
-            } catch (SocketTimeoutException slow) {
+            } catch (SocketTimeoutException | ConnectException slow) {
                 return false;
             }
         });
@@ -296,7 +296,9 @@ final class HttpClientTest {
             }
         }
         tcp.stop(100);
-        assertThrows(ConnectException.class, () -> get(client, "/target"));
+        // A process that another test is starting has a copy of the listener until its exec.
+        Lab.await("the port is closed", () -> assertThrows(IOException.class,
+                () -> get(client, "/target")) instanceof ConnectException);
         HttpClient nowhere = new HttpClient(Endpoint.parse("tcp://" + "x".repeat(64) + ":1"),
                 Timeouts.NONE, 0);
         assertThrows(ConnectException.class, () -> get(nowhere, "/"));
