@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
@@ -135,13 +136,19 @@ public sealed interface Json {
 
         /// Returns the items of an array of strings.
         public List<String> texts(String name) {
-            return arr(name).stream().map(Json::asStr).toList();
+            List<String> texts = new ArrayList<>();
+            for (Json item : arr(name)) {
+                texts.add(item.asStr());
+            }
+            return texts;
         }
 
         /// Returns the members of an object of strings, such as labels.
         public SortedMap<String, String> textsByKey(String name) {
             TreeMap<String, String> texts = new TreeMap<>();
-            obj(name).members.forEach((key, value) -> texts.put(key, value.asStr()));
+            for (Map.Entry<String, Json> member : obj(name).members.entrySet()) {
+                texts.put(member.getKey(), member.getValue().asStr());
+            }
             return texts;
         }
 
