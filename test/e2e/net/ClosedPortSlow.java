@@ -93,8 +93,10 @@ class ClosedPortSlow {
     @Order(2)
     @Test void closedPortStaysClosedWithoutTheTunnelAndAfterAReload() throws IOException {
         Process closed = lab.start(lab.client, "knock 8080" + ALL);
+        lab.cluster.heartbeat("4s");
         net.sh(1, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
         Lab.await("the status names it", () -> lab.status().contains("10.77.0.2 on 4789/udp"));
+        lab.cluster.unhurried();
         awaitServed();
         net.sh(1, "iptables -t raw -D PREROUTING -p udp --dport 4789 -j DROP");
         for (int host = 0; host < HOSTS; host++) {

@@ -165,11 +165,13 @@ class HostSlow {
                 + "nft add chain inet own in '{ type filter hook input priority -1; }'; "
                 + "nft add rule inet own in iifname swarm0 ct state new drop");
         Lab.await("the status names the interface", () -> lab.status().contains("on node2: the "
-                + "tunnel is open, but a firewall"));
+                + "tunnel is open, but probes"));
         assertFalse(lab.status().contains("4789"), lab.status());
+        lab.cluster.heartbeat("4s");
         net.sh(1, "nft add rule inet own in iifname eth0 udp dport 4789 drop");
         Lab.await("the status names the port", () -> lab.status().contains("on node2: no answer "
                 + "from 10.77.0.2 on 4789/udp"));
+        lab.cluster.unhurried();
         net.sh(1, "nft delete table inet own");
         Lab.await("the status is clean", () -> !lab.status().contains("cannot reach"));
     }

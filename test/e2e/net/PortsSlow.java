@@ -240,6 +240,7 @@ class PortsSlow {
 
     @Order(6)
     @Test void closedTunnelIsReportedAndRemovedRoutingIsRepaired() throws IOException {
+        cluster.heartbeat("4s");
         net.sh(2, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
         net.sh(1, "while ip rule del pref 84; do :; done; true");
         Lab.await("the status names it", () -> lab.status().contains("cannot reach the containers "
@@ -247,6 +248,7 @@ class PortsSlow {
         Lab.await("the manager has noticed it too", () -> cluster.node(0)
                 .docker("info", "--format", "{{.Swarm.Error}}").ok().text()
                 .contains("cannot reach the containers on node3"));
+        cluster.unhurried();
         net.sh(2, "iptables -t raw -D PREROUTING 1");
         lab.awaitClientSeen("10.77.0.3:9080");
         Lab.await("the status is clean", () -> !lab.status().contains("cannot reach"));
@@ -271,7 +273,7 @@ class PortsSlow {
         lab.docker("service rm echo inner local").ok();
         assertFalse(lab.status().contains("--port-forwarding"));
         cluster.node(0).swarm("update", "--port-forwarding", "proxy").ok();
-        assertTrue(lab.status().contains("swarm update --port-forwarding kernel"), lab.status());
+        assertTrue(lab.status().contains(".jar update --port-forwarding kernel"), lab.status());
         Lab.await("the rules are gone", () -> !net.sh(0, "iptables-save").contains("8080"));
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:8080"));
         Lab.await("the proxy answers", () ->

@@ -30,6 +30,10 @@ final class Paths {
     private final TreeMap<NodeId, Integer> misses = new TreeMap<>();
     /// The nodes that were up and have fallen silent.
     private final TreeSet<NodeId> lost = new TreeSet<>();
+    /// When the first probe began that a node has missed while it was ready, in monotonic ms.
+    private final TreeMap<NodeId, Long> silentSince = new TreeMap<>();
+    /// When the last probe began.
+    private long askedAt;
     /// The nodes that had missed [#REPORTED] probes or more after the last one.
     private List<Peer> failed = List.of();
     /// The nodes of the probe in progress; empty if there is none.
@@ -76,6 +80,7 @@ final class Paths {
         boolean dropped = answered.retainAll(nodes);
         lost.retainAll(nodes);
         misses.keySet().retainAll(nodes);
+        silentSince.keySet().retainAll(nodes);
         restartCounts(peer -> !peer.ready());
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
         return dropped;
@@ -93,6 +98,7 @@ final class Paths {
         }
         boolean all = now >= allDueAt;
         allDueAt = all ? now + SELDOM_MS : allDueAt;
+        askedAt = now;
         dueAt = now + OFTEN_MS;
         asked = watched.stream().filter(peer -> all || used.test(peer.node())
                 || misses.getOrDefault(peer.node(), 1) > 0).toList();
@@ -104,7 +110,9 @@ final class Paths {
         TreeSet<NodeId> heard = new TreeSet<>(answers);
         boolean changed = answered.addAll(heard);
         asked.forEach(peer -> misses.compute(peer.node(), (node, count) -> heard.contains(node) ? 0
-                : Optional.ofNullable(count).orElse(0) + 1));
+                : Math.min(REPORTED, Optional.ofNullable(count).orElse(0) + 1)));
+        asked.forEach(peer -> silentSince.putIfAbsent(peer.node(), askedAt));
+        silentSince.keySet().removeAll(heard);
         lost.removeAll(heard);
         answered.stream().filter(node -> misses.getOrDefault(node, 0) >= SILENT).forEach(lost::add);
         changed |= answered.removeAll(lost);
@@ -115,8 +123,10 @@ final class Paths {
 
     /// Stops counting the missed probes of these nodes against their tunnels.
     void restartCounts(Predicate<Peer> excused) {
-        watched.stream().filter(excused).forEach(peer ->
-                misses.computeIfPresent(peer.node(), (_, count) -> Math.min(count, SILENT)));
+        watched.stream().filter(excused).forEach(peer -> {
+            misses.computeIfPresent(peer.node(), (_, count) -> Math.min(count, SILENT));
+            silentSince.remove(peer.node());
+        });
         failed = watched.stream().filter(peer -> misses.getOrDefault(peer.node(), 0) >= REPORTED)
                 .toList();
     }
@@ -133,9 +143,9 @@ final class Paths {
     /// Returns a problem for each node that misses probes although its host is up: it answers ARP,
     /// or has stayed ready for longer than a dead host would.
     List<Problem> problems(Peer self, long port, long nodeDownMs) {
-        long outlasting = REPORTED + nodeDownMs / OFTEN_MS;
+        long downIfBefore = askedAt - nodeDownMs - SILENT * OFTEN_MS;
         return failed.stream().filter(peer ->
-                filtered.contains(peer.node()) || misses.get(peer.node()) >= outlasting)
+                filtered.contains(peer.node()) || silentSince.get(peer.node()) < downIfBefore)
                 .limit(PROBLEMS_MAX).map(peer -> problem(self, peer, port)).toList();
     }
 
