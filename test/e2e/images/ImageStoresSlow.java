@@ -217,6 +217,8 @@ class ImageStoresSlow {
         Lab.await("the tag runs", () -> versions(CONTAINERD, "lost").equals("2"));
         Lab.await("status warns", () -> NODES.get(CONTAINERD).swarm("status", "--format", "json")
                 .out().contains("build was deleted"));
+        assertTrue(NODES.get(CONTAINERD).swarm("service", "rollback", "-d", "lost").ok().err()
+                .contains("the previous build was deleted"));
         service(CONTAINERD, "rm lost");
     }
 

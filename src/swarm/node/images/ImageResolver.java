@@ -80,7 +80,11 @@ public record ImageResolver(ImageOrigins origins, View view) {
     private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
         Revised unchanged = new Revised(update, "");
         if (update.value("rollback").equals("previous")) {
-            return unchanged;
+            String image = rule.service().previousSpec()
+                    .map(spec -> spec.taskTemplate().container().image()).orElse(rule.recorded());
+            return !origins.isLostBuild(image) ? unchanged : new Revised(update, "the previous "
+                    + "build was deleted on this manager; unless another node has it, the rollback "
+                    + "cannot bring it back, and you must build that version again");
         }
         String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
                 : rule.service().spec().taskTemplate().container().registryAuth();
