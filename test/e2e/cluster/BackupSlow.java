@@ -82,7 +82,8 @@ class BackupSlow {
             String address = "127.0.0.2:" + Lab.freePort();
             restore(fresh, file, "pass", address).ok();
             refused(worker.swarm("join", "--token", token, address), "the swarm has no record of "
-                    + "it; run `swarm leave`, then join again");
+                    + "it; run `java -jar " + System.getProperty("swarm.jar")
+                    + " leave`, then join again");
             assertEquals(node, TestCluster.info(worker).str("NodeID"));
             worker.swarm("leave").ok();
             worker.swarm("join", "--token", token, address).ok();

@@ -67,7 +67,7 @@ class IdentitySlow {
             clone.start("--hostname", "clone");
             Lab.await("the clone is refused",
                     () -> TestCluster.info(clone).str("Error").contains("has pinned volumes"));
-            assertTrue(clone.swarm("status").err().contains("swarm leave --force"));
+            assertTrue(clone.swarm("status").out().contains(".jar leave --force"));
 
             clone.swarm("leave").ok();
             clone.swarm("join", "--token", cluster.token("worker"), cluster.address(0)).ok();

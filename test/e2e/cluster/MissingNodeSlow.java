@@ -25,7 +25,7 @@ class MissingNodeSlow {
             assertEquals(2, worker.logText().substring(before).lines()
                     .filter(line -> line.contains("no link to a manager")).count(),
                     worker.logTail());
-            String said = worker.swarm("status").err();
+            String said = worker.swarm("status").out().replaceAll("\\s+", " ");
             for (String words : List.of("no leader answers this node; ",
                     "nothing listens at " + cluster.address(0),
                     "nothing listens at " + cluster.address(1))) {

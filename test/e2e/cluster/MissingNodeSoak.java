@@ -28,7 +28,7 @@ class MissingNodeSoak {
                 String shown = cluster.node(0).swarm("status").out();
                 assertFalse(shown.contains("Start the daemon"), shown);
                 Lab.await("the worker names the clock", () ->
-                        cluster.node(1).swarm("status").err().contains("clock"));
+                        cluster.node(1).swarm("status").out().contains("clock"));
             }
         }
     }

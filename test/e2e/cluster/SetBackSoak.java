@@ -59,6 +59,6 @@ class SetBackSoak {
                 TestCluster.info(manager).str("Error").startsWith("this manager has stopped"));
         CommandResult result = manager.swarm("secret", "ls");
         assertEquals(1, result.status());
-        assertTrue(result.err().contains("`swarm leave --force`"), result.err());
+        assertTrue(result.err().contains(" leave --force`"), result.err());
     }
 }

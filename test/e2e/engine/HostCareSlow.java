@@ -88,7 +88,7 @@ class HostCareSlow {
         awaitStates("greedy", "Failed");
         String status = lab.swarm("status").text().replaceAll("\\s+", " ");
         assertTrue(status.contains("non-zero exit (137), killed for lack of memory"), status);
-        assertTrue(status.contains("--limit-memory SIZE greedy"), status);
+        assertTrue(status.contains("--limit-memory 32M greedy"), status);
     }
 
     /// The program needs longer to close than the ten seconds that an engine gives by default.

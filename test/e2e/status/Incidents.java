@@ -78,7 +78,9 @@ final class Incidents {
     /// Each of these needs a site of its own.
     static final List<Incident> OF_HOSTS = List.of(
             new Incident("lost-quorum", off(2).then(off(3)), Incidents::stillWithoutLeader,
-                    offered("--force-new-cluster").then(swarm("node rm --force node2 node3"))),
+                    offered("--force-new-cluster")
+                            .then(status(1, "node_down", "unheard", "node2, node3 are")::await)
+                            .then(swarm("node rm --force node2 node3"))),
             new Incident("lost-manager", off(3),
                     status(1, "manager_unreachable", "", "node3 Down"),
                     offered("node demote").then(offered("node rm"))),
@@ -101,7 +103,7 @@ final class Incidents {
                 site.cluster.net().renumber(0, "10.77.0.11");
                 site.lab(1).start(site.cluster.net().on(0), "--hostname", "node1",
                         "--listen-addr", "0.0.0.0");
-            }, status(1, "address_lost", "only_manager engine", "node4 Down"),
+            }, status(1, "address_lost", "engine", "node4 Down"),
                     offered("--force-new-cluster").then(Incidents::joinAtNewAddress)),
             new Incident("damaged-tasks", damage(4, "agent.json"),
                     error(4, "daemon", "saved tasks are damaged"),
@@ -113,7 +115,7 @@ final class Incidents {
                     status(1, "engine", "", "Cannot connect"),
                     site -> site.cluster.engine(3).restart()),
             new Incident("restored", Incidents::restore,
-                    status(1, "only_manager", "node_down tasks_fail", "web 4/4"),
+                    status(1, "only_manager", "unheard tasks_fail", "web 4/4"),
                     offered("node promote")),
             new Incident("locked", swarm("update --autolock").then(site -> {
                 site.lab(2).stop();

@@ -10,8 +10,10 @@ import org.junit.jupiter.api.Test;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
 import swarm.core.model.Node;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.json.Json;
@@ -185,6 +187,36 @@ class WaitsTest {
         start(VOLUME + " --label swarm.data=pinned --constraint node.labels.disk==fast");
         run("node update --label-add disk=slow a");
         assertShows("status", "Make a meet the constraints");
+    }
+
+    @Test void globalServiceThatFitsNoNodeNamesItsConstraint() {
+        create("--mode global --constraint node.lables.x==y");
+        assertShows("status", "web has no suitable node; none meets the constraint node.lables.x");
+    }
+
+    @Test void constraintsThatConflictAreAllNamedAndNoneIsToBeDropped() {
+        swarm.join("b");
+        run("node update --label-add x=y b");
+        create("--constraint node.labels.x==y --constraint node.hostname==a");
+        assertFalse(assertShows("status", "node.labels.x==y", "node.hostname==a", "at once")
+                .contains("--constraint-rm"));
+    }
+
+    @Test void programThatNeverStartedHasNoLogsToRead() {
+        start("");
+        TaskStatus status = newest().status().withState(world.now(), TaskState.FAILED, "")
+                .withContainer(new TaskStatus.ContainerStatus("c", 0, 127));
+        leader.write(new Change.TaskUpdate(newest().withStatus(status.withStartError("no file"))));
+        assertShows("status", "no file", "`swarm service ps --no-trunc web`");
+    }
+
+    @Test void taskThatItsHostHasEndedAddsNothingToTheWaitForData() {
+        start(VOLUME + " --label swarm.data=pinned");
+        run("node update --availability pause a");
+        leader.write(new Change.TaskUpdate(newest().withStatus(newest().status()
+                .withState(world.now(), TaskState.FAILED, "")
+                .withProblem(Problem.Kind.INTERRUPTED.of("reboot")))));
+        assertShows("status", "1 problem ! web.1: waiting for data");
     }
 
     @Test void removedHomeIsNotToBeMadeAvailable() {

@@ -79,7 +79,8 @@ public final class CommandContext {
         if (answer.status() < 200 || answer.status() > 299) {
             byte[] bytes = answer.bytes();
             String said = Json.parseOrNull(bytes).asObj().str("message");
-            throw CommandException.answered(answer.status(), !said.isEmpty() ? said : "status "
+            throw CommandException.answered(answer.status(), !said.isEmpty()
+                    ? Text.withProgram(said, environment.program()) : "status "
                     + answer.status() + " " + new String(bytes, StandardCharsets.UTF_8).strip());
         }
         return answer;

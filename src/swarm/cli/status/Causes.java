@@ -19,7 +19,7 @@ final class Causes {
 
     private static final List<Row> TABLE = List.of(
             new Row(Kind.ADDRESS_LOST, Scope.SWARM, Kind.NO_LEADER, Kind.NO_MANAGER,
-                    Kind.MANAGER_UNREACHABLE, Kind.NODE_DOWN, Kind.TUNNEL),
+                    Kind.MANAGER_UNREACHABLE, Kind.NODE_DOWN, Kind.UNHEARD, Kind.TUNNEL),
             new Row(Kind.SPLIT, Scope.SWARM, Kind.NO_MANAGER, Kind.TUNNEL),
             new Row(Kind.COPY, Scope.NODE, Kind.REFUSED, Kind.NO_LEADER, Kind.NO_MANAGER,
                     Kind.MANAGER_UNREACHABLE, Kind.TUNNEL),
@@ -34,7 +34,8 @@ final class Causes {
             new Row(Kind.ROLE, Scope.NODE, Kind.MANAGER_UNREACHABLE),
             new Row(Kind.MANAGER_UNREACHABLE, Scope.SWARM, Kind.EVEN_MANAGERS),
             new Row(Kind.MANAGER_UNREACHABLE, Scope.NODE, Kind.NODE_DOWN, Kind.NODE_LEFT,
-                    Kind.DAEMON_STOPPED, Kind.UNSTABLE, Kind.FLAPPING, Kind.TUNNEL),
+                    Kind.DAEMON_STOPPED, Kind.UNSTABLE, Kind.FLAPPING, Kind.UNHEARD, Kind.TUNNEL),
+            new Row(Kind.UNHEARD, Scope.SWARM, Kind.ONLY_MANAGER, Kind.TUNNEL),
             new Row(Kind.NODE_DOWN, Scope.NODE, Kind.TUNNEL),
             new Row(Kind.ADDRESS_TAKEN, Scope.NODE, Kind.TUNNEL),
             new Row(Kind.ENGINE, Scope.NODE, Kind.VOLUMES, Kind.TUNNEL),

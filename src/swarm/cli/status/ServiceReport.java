@@ -60,7 +60,8 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
 
     private Optional<Problem> ofTasks(boolean waitsForData) {
         String name = service.name();
-        Optional<TaskError> last = service.tasks().stream().filter(this::hasFailed).max(BY_TIME);
+        Optional<TaskError> last = service.tasks().stream()
+                .filter(task -> hasFailed(task, waitsForData)).max(BY_TIME);
         Optional<String> reason = last.map(this::reason);
         List<String> causes = lacksTasks() ? causes() : List.of();
         String running = !lacksTasks() ? ""
@@ -103,10 +104,10 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
     }
 
     /// Returns whether the task says why it does not run, and this still matters. A task that a
-    /// reboot has ended is no problem once it is replaced.
-    private boolean hasFailed(TaskError task) {
-        boolean wasReplaced =
-                task.has(Kind.INTERRUPTED) && !lacksTasks() && service.jobStatus().isEmpty();
+    /// reboot has ended is no problem once it is replaced, or its successor waits for data.
+    private boolean hasFailed(TaskError task, boolean waitsForData) {
+        boolean wasReplaced = task.has(Kind.INTERRUPTED) && (waitsForData || !lacksTasks())
+                && service.jobStatus().isEmpty();
         boolean concernsData = task.problem().filter(Problem::concernsData).isPresent();
         if (wasReplaced || concernsData || task.status().err().isEmpty()) {
             return false;
@@ -180,7 +181,8 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
         if (task.nodeId().isEmpty()) {
             return "inspect --pretty";
         }
-        return task.exitedWithError() && !wasInterrupted(task) ? "logs --tail 20" : "ps --no-trunc";
+        boolean hasRun = task.exitedWithError() && !task.has(Kind.START_FAILED);
+        return hasRun && !wasInterrupted(task) ? "logs --tail 20" : "ps --no-trunc";
     }
 
     private static boolean hasCompleted(TaskError task) {

@@ -13,12 +13,15 @@ import swarm.core.model.Problem;
 final class ContainerWarnings {
     /// Part of the engine's warning on a host without the memory controller.
     private static final String NO_MEMORY_LIMIT = "does not support memory limit";
+    /// The node reports this itself, and only while it lasts.
+    private static final String NO_FORWARDING = "IPv4 forwarding is disabled";
 
     private ContainerWarnings() { }
 
     static List<Problem> of(List<Mount> mounts, EngineAnswer.Created created) {
         List<Problem> warnings = new ArrayList<>();
-        created.warnings().forEach(text -> warnings.add(ofEngine(text)));
+        created.warnings().stream().filter(text -> !text.contains(NO_FORWARDING))
+                .forEach(text -> warnings.add(ofEngine(text)));
         missedVolume(mounts, created.imageVolumes()).ifPresent(warnings::add);
         warnings.addAll(created.problems());
         return warnings;

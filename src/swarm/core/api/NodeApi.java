@@ -82,7 +82,7 @@ final class NodeApi {
             all.add(Problem.Kind.CLOCK.about(node.description().hostname(), "its clock is "
                     + Math.abs(aheadS) + " seconds " + (aheadS > 0 ? "ahead" : "behind")));
         }
-        Optional.ofNullable(quorum.flapping().get(node.id())).ifPresent(all::add);
+        Optional.ofNullable(quorum.unsteady().get(node.id())).ifPresent(all::add);
         return all;
     }
 

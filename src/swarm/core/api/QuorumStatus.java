@@ -13,11 +13,11 @@ import swarm.core.model.Problem;
 /// empty if nothing prevents one. The store is known to have been current at `asOf`. `versions`
 /// has the nodes whose version of this program is known, and is empty unless they differ.
 /// `wrongClocks` has the nodes whose clocks differ from the others, with the seconds ahead.
-/// `flapping` has the nodes that were down repeatedly.
+/// `unsteady` has the nodes that were down repeatedly, or that the leader has not heard yet.
 public record QuorumStatus(NodeId self, Optional<NodeId> leader,
         SortedMap<NodeId, Boolean> reachable, Optional<Problem> problem, Instant asOf,
         SortedMap<NodeId, String> versions, SortedMap<NodeId, Long> wrongClocks,
-        SortedMap<NodeId, Problem> flapping) {
+        SortedMap<NodeId, Problem> unsteady) {
     /// A status without the parts that only a leader knows.
     public QuorumStatus(NodeId self, Optional<NodeId> leader, SortedMap<NodeId, Boolean> reachable,
             Optional<Problem> problem, Instant asOf) {
@@ -28,7 +28,7 @@ public record QuorumStatus(NodeId self, Optional<NodeId> leader,
     /// Returns a copy with these versions.
     public QuorumStatus withVersions(SortedMap<NodeId, String> versions) {
         return new QuorumStatus(self, leader, reachable, problem, asOf, versions, wrongClocks,
-                flapping);
+                unsteady);
     }
 
     /// Returns the warning that is sent with a view that may be out of date.

@@ -60,8 +60,10 @@ final class TaskSummary {
     private ServiceSummary of(Service service, List<Task> tasks) {
         Optional<UpdateStatus> update = service.updateStatus().map(status -> new UpdateStatus(
                 status.state(), Optional.empty(), Optional.empty(), status.message()));
+        List<Problem> problems = new ArrayList<>(ServiceProblems.of(service, tasks, view));
+        demands.of(service).ifPresent(problems::add);
         ServiceSummary.Counts counts = ServiceApi.status(view, service, tasks)
-                .withProblems(ServiceProblems.of(service, tasks, view));
+                .withProblems(problems);
         Predicate<Task> isLost = task ->
                 service.isGlobal() && view.nodeOf(task).filter(Node::reports).isEmpty();
         List<Task> lost = tasks.stream().filter(isLost).toList();

@@ -15,6 +15,7 @@ import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
@@ -119,8 +120,16 @@ public final class Dispatcher implements ControlLoop {
         return volumes;
     }
 
-    public FlapDamping damping() {
-        return damping;
+    /// Returns the problems of nodes that only this leader, on the node `self`, knows.
+    public SortedMap<NodeId, Problem> problems(NodeId self, View view, long now) {
+        SortedMap<NodeId, Problem> problems = damping.problems(view, now);
+        liveness.unheard().stream().filter(id -> !id.equals(self))
+                .flatMap(id -> view.node(id).stream())
+                .filter(node -> node.status().state() == Node.State.READY)
+                .forEach(node -> problems.put(node.id(), Problem.Kind.UNHEARD.about(
+                        node.description().hostname(),
+                        "not heard by the new leader yet, so the state and tasks shown are old")));
+        return problems;
     }
 
     /// Takes the time of the former leader's last message to raft. Its silence counts from then.

@@ -14,7 +14,7 @@ import swarm.core.store.View;
 /// disconnection. After its first loss a node gets tasks as soon as it returns. From the second
 /// loss on there is a delay, and each further loss doubles it. Only the leader has this state, and
 /// a new leader starts without it. (After the route flap damping of RFC 2439)
-public final class FlapDamping {
+final class FlapDamping {
     /// A loss this long after the previous one counts as the first.
     private static final long MEMORY_MS = 5 * 60_000;
     /// The delay after the second loss, and its maximum: users do not wait longer than that
@@ -52,7 +52,7 @@ public final class FlapDamping {
     }
 
     /// Returns a problem for each node that is back after repeated recent losses.
-    public SortedMap<NodeId, Problem> problems(View view, long now) {
+    SortedMap<NodeId, Problem> problems(View view, long now) {
         SortedMap<NodeId, Problem> problems = new TreeMap<>();
         losses.forEach((id, lost) -> {
             if (lost.count() > 1 && now - lost.lostAt() <= MEMORY_MS) {

@@ -80,6 +80,10 @@ final class Liveness {
         return !unheard.isEmpty();
     }
 
+    List<NodeId> unheard() {
+        return List.copyOf(unheard);
+    }
+
     void heard(NodeId node, long now, long periodMs) {
         await(node, now, periodMs);
         orphans.remove(node);

@@ -11,7 +11,6 @@ import swarm.core.model.FileReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.NodeProblems;
-import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -186,7 +185,7 @@ final class NodeSession {
         untold = false;
         Node wanted = stored.withDescription(description.orLastKnown(stored.description()))
                 .withStatus(new Node.Status(state(),
-                        Problem.causes(NodeProblems.of(description, suppressed)), addr));
+                        NodeProblems.message(description, suppressed), addr));
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
     }
 

@@ -53,7 +53,7 @@ record PendingRegistration(AgentId agent, String addr, AgentMessage.Register req
                 ? "still has a connection from " + holder + ": after a reboot, that ends by "
                         + "itself; otherwise another machine there has a copy of its state"
                 : "is in use by another machine, at " + holder + ", and this one has a copy of "
-                        + "its state";
+                        + "its state: run `swarm leave --force` here, and join as a new node";
     }
 
     private Optional<AgentMessage.ToAgent> refused(String why, boolean again) {

@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import swarm.core.api.Messages;
 import swarm.core.api.QuorumStatus;
 import swarm.core.dispatcher.Dispatcher;
-import swarm.core.dispatcher.FlapDamping;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
@@ -54,8 +53,8 @@ final class QuorumMonitor {
     private Optional<MemberId> formerLeader = Optional.empty();
     /// The members that have refused a dial since their last message.
     private final TreeSet<MemberId> stopped = new TreeSet<>();
-    /// The losses of nodes under this manager's last leadership.
-    private FlapDamping losses = new FlapDamping();
+    /// The dispatcher of this manager; empty unless it leads.
+    private Optional<Dispatcher> dispatching = Optional.empty();
     /// Since when all members have been asked and no leader was known, in monotonic ms; empty
     /// while a leader is known.
     private Optional<Long> asking = Optional.empty();
@@ -96,7 +95,7 @@ final class QuorumMonitor {
     /// Passes the dispatcher of a new leadership the last contact with the former leader.
     void onLeading(Dispatcher dispatcher, View view) {
         clocks.onLeading();
-        losses = dispatcher.damping();
+        dispatching = Optional.of(dispatcher);
         formerLeader.ifPresent(member -> node(view, member).ifPresent(
                 node -> dispatcher.onFormerLeader(node, heardAt(member))));
     }
@@ -148,6 +147,7 @@ final class QuorumMonitor {
 
     /// Updates the last contact after a step of raft.
     void afterStep(Moment moment) {
+        dispatching = dispatching.filter(_ -> raft.isLeader());
         raft.leader().ifPresent(leader -> {
             asking = Optional.empty();
             ledTerm = raft.term();
@@ -273,7 +273,8 @@ final class QuorumMonitor {
         return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
                 raft.isLeader() ? moment.wallClock() : asOf(view), new TreeMap<>(),
                 raft.isLeader() ? clocks.wrong(view) : new TreeMap<>(),
-                raft.isLeader() ? losses.problems(view, moment.nowMs()) : new TreeMap<>());
+                dispatching.map(own -> own.problems(self.node(), view, moment.nowMs()))
+                        .orElseGet(TreeMap::new));
     }
 
     /// Returns up to when the view is current: the last contact with a leader, or the last change

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.runtime.NodeTimeouts;
 
@@ -92,6 +93,14 @@ public final class NodeProblems {
                 .filter(other -> other.unitMs() > present.unitMs() && other.slowSyncMs() > syncMs)
                 .findFirst().map(other -> "run `swarm update --dispatcher-heartbeat "
                         + other.unitMs() / 1_000 + "s`");
+    }
+
+    /// Returns the status message of a node that has a session. Docker's clients show nothing
+    /// else, so the reports of the node's parts come with their remedies.
+    public static String message(Node.Description description, boolean unstable) {
+        return of(description, unstable).stream()
+                .map(found -> description.problems().contains(found) ? found.text() : found.cause())
+                .collect(Collectors.joining("; "));
     }
 
     /// Returns the problems of a node that has a session. It is `unstable` if its heartbeats fail.

@@ -25,7 +25,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         COPY("On a clone, run `swarm leave --force` and join again. To replace the original, "
                 + "start the daemon once with --advertise-addr."),
         /// The managers refuse the node.
-        REFUSED("If that lasts, run `swarm leave --force` here, and join as a new node."),
+        REFUSED,
         NO_LEADER,
         /// The node's own manager does not answer.
         MANAGER_SILENT("If that lasts, look for errors of the disk with `dmesg`."),
@@ -52,6 +52,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         NODE_DOWN("Start the daemon there; if it runs, its own status says more. If the node is "
                 + "lost for good, run `swarm node rm %1$s`."),
         DAEMON_STOPPED("Start the daemon there."),
+        /// The node has not reported to the new leader, and keeps its old state for a while.
+        UNHEARD("Wait until it reports or is down."),
         /// The node's heartbeats fail repeatedly.
         UNSTABLE("Check its network and its load."),
         /// The node is back after repeated losses.
@@ -133,6 +135,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "deploy it again."),
         /// The service has a secret or config that was rotated since.
         OLD_CONTENT,
+        /// A global service has no task, because no node meets its constraints.
+        NO_NODE,
         /// The failed task belongs to an update that was rolled back.
         ROLLED_BACK,
 
@@ -202,8 +206,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public boolean advice() {
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
-                Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.BUILD_DELETED)
-                .anyMatch(this::is);
+                Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.UNHEARD,
+                Kind.NO_NODE).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

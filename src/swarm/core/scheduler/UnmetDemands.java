@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import swarm.core.model.Constraint;
 import swarm.core.model.GenericResource;
@@ -14,7 +13,9 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
+import swarm.core.model.Service;
 import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
 
 /// Says which constraint or reservation keeps a task pending. Docker's error only counts the nodes.
@@ -35,28 +36,42 @@ public final class UnmetDemands {
         if (left.isEmpty()) {
             return Optional.empty();
         }
-        for (String text : task.spec().constraints()) {
-            Predicate<Node> meets = node -> Constraint.allMatch(List.of(text), node);
-            left = left.stream().filter(meets).toList();
-            if (left.isEmpty()) {
-                return Optional.of(unmet(task, text, meets));
-            }
-        }
-        return shortage(task, left);
+        List<Node> allowed = left.stream().filter(node -> meets(node, task.spec())).toList();
+        return allowed.isEmpty() ? Optional.of(unmet(task.serviceName(), task.spec()))
+                : shortage(task, allowed);
     }
 
-    private Problem unmet(Task task, String constraint, Predicate<Node> meets) {
-        String drop = " To drop the constraint, run "
-                + update(task, "--constraint-rm '" + constraint + "'");
-        Optional<String> away =
-                view.nodes().stream().filter(task.spec()::allows).findFirst().map(view::nameOrId);
-        if (away.isPresent()) {
-            return problem("none that is available meets the constraint " + constraint,
-                    "Make " + away.get() + " available." + drop);
+    /// Returns the problem of a global service whose constraints exclude all nodes. It is advice,
+    /// because that is also the usual way to suspend such a service.
+    public Optional<Problem> of(Service service) {
+        TaskSpec spec = service.spec().taskTemplate();
+        if (!service.isGlobal() || view.nodes().stream().anyMatch(node -> meets(node, spec))) {
+            return Optional.empty();
         }
-        String others = view.nodes().stream().anyMatch(meets) ? " and the others too" : "";
-        return problem("none meets the constraint " + constraint + others,
-                "Correct it, or the labels of a node." + drop);
+        Problem unmet = unmet(service.spec().name(), spec);
+        return Optional.of(Problem.Kind.NO_NODE.of(service.spec().name() + " has " + unmet.cause())
+                .withRemedy(unmet.remedy()));
+    }
+
+    private static boolean meets(Node node, TaskSpec spec) {
+        return Constraint.allMatch(spec.constraints(), node);
+    }
+
+    /// Offers to drop only a constraint that no node meets. Another may keep a task with its data.
+    private Problem unmet(String service, TaskSpec spec) {
+        for (String text : spec.constraints()) {
+            if (view.nodes().stream().noneMatch(node -> Constraint.allMatch(List.of(text), node))) {
+                return problem("none meets the constraint " + text, "Correct it, or the labels of "
+                        + "a node. To drop the constraint, run "
+                        + update(service, "--constraint-rm '" + text + "'"));
+            }
+        }
+        String all = String.join(" and ", spec.constraints());
+        return view.nodes().stream().filter(node -> meets(node, spec)).findFirst()
+                .map(away -> problem("none that is available meets " + all,
+                        "Make " + view.nameOrId(away) + " available."))
+                .orElse(problem("none meets " + all + " at once",
+                        "Change these constraints, or a node."));
     }
 
     private Optional<Problem> shortage(Task task, List<Node> nodes) {
@@ -78,7 +93,7 @@ public final class UnmetDemands {
                 return Optional.of(problem("it reserves " + measure.format(needed) + ", and the "
                         + "most that an eligible node has free is " + measure.format(most),
                         "Add a node, or reserve less. To drop the reservation, run "
-                                + update(task, measure.dropFlag)));
+                                + update(task.serviceName(), measure.dropFlag)));
             }
         }
         return Optional.empty();
@@ -88,7 +103,7 @@ public final class UnmetDemands {
     private record Measure(String unit, long perUnit, ToLongFunction<Resources> amount,
             String dropFlag) {
         String format(long value) {
-            return BigDecimal.valueOf(value).divide(BigDecimal.valueOf(perUnit), 2,
+            return BigDecimal.valueOf(value).divide(BigDecimal.valueOf(perUnit), 3,
                     RoundingMode.DOWN).stripTrailingZeros().toPlainString() + " " + unit;
         }
     }
@@ -105,7 +120,7 @@ public final class UnmetDemands {
         return Problem.Kind.TASKS_FAIL.of("no suitable node; " + cause).withRemedy(remedy);
     }
 
-    private static String update(Task task, String flag) {
-        return "`swarm service update " + flag + " " + task.serviceName() + "`.";
+    private static String update(String service, String flag) {
+        return "`swarm service update " + flag + " " + service + "`.";
     }
 }

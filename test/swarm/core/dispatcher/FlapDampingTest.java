@@ -36,14 +36,14 @@ class FlapDampingTest extends DispatcherFixture {
         register();
         lose();
         register();
-        assertEquals(0, dispatcher.damping().problems(latestView, now).size());
+        assertEquals(0, dispatcher.problems(N1, latestView, now).size());
         lose();
         String session = register();
         heartbeatFor(session, 60);
-        assertTrue(dispatcher.damping().problems(latestView, now).get(N1).remedy()
+        assertTrue(dispatcher.problems(N1, latestView, now).get(N1).remedy()
                 .contains("swarm update --dispatcher-heartbeat 4s"));
         heartbeatFor(session, 241);
-        assertEquals(0, dispatcher.damping().problems(latestView, now).size());
+        assertEquals(0, dispatcher.problems(N1, latestView, now).size());
     }
 
     @Test
