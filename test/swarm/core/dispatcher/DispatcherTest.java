@@ -149,13 +149,13 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void unavailablePortsAreShownAndDoNotAffectPlacement() {
         String session = register();
+        Problem ports = Problem.Kind.PORTS.of("no port 80").withRemedy("Free it.");
         receive(N1, new AgentMessage.UpdateDescription(session,
                 new Node.Description(DESCRIPTION.hostname(),
                         DESCRIPTION.platform(), DESCRIPTION.resources(), DESCRIPTION.engine(),
-                        DESCRIPTION.tlsInfo(), Problem.Kind.PORTS.ifAny("no port 80"), false,
-                        Optional.empty())));
+                        DESCRIPTION.tlsInfo(), List.of(ports), false, Optional.empty())));
         round();
-        assertEquals(new Node.Status(Node.State.READY, "no port 80", "10.0.0.1"),
+        assertEquals(new Node.Status(Node.State.READY, "no port 80. Free it.", "10.0.0.1"),
                 node(latestView).status());
         assertEquals("", node(latestView).engineError());
     }
