@@ -45,16 +45,19 @@ class RestartSlow {
             lab.docker("service", "update", "-d", "--secret-rm", "old", "--secret-add",
                     "source=new,target=key", "web").ok();
             Lab.await("another secret", () -> seen(lab).equals("word-2of web444 0"));
+            String mount = "/var/lib/swarm-secrets/"
+                    + lab.state().toString().substring(1).replace('/', '-');
             // A secret in a file of the daemon would be in base 64.
-            String find = "grep -rlE 'word-[12]|d29yZC0[xy]' /dev/shm " + lab.dir() + " || true";
+            String find = "grep -rlE 'word-[12]|d29yZC0[xy]' /dev/shm " + mount + " " + lab.dir()
+                    + " || true";
             Lab.await("the old one is gone", () -> lab.shell(find).lines().size() == 1);
             Path file = Path.of(lab.shell(find).text());
-            assertTrue(file.startsWith(lab.state()), file.toString());
+            assertTrue(file.startsWith(mount), file.toString());
             assertEquals("tmpfs", Files.getFileStore(file).type());
             lab.docker("service", "rm", "web").ok();
             Lab.await("nothing is left", () -> lab.shell(find).text().isEmpty());
             Lab.await("no mount is left", () -> !Files.readString(Path.of("/proc/self/mounts"))
-                    .contains(lab.state() + "/"));
+                    .contains(mount));
             lab.docker("secret", "rm", "old", "new").ok();
         }
     }
