@@ -3,7 +3,12 @@ package e2e;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.ServerSocket;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -231,11 +236,25 @@ public final class Lab implements AutoCloseable {
         return docker("info", "--format", "{{.Swarm.NodeID}}").ok().text();
     }
 
-    /// A free loopback port, chosen by the kernel.
+    /// A free loopback port, chosen by the kernel. The socket never listens, because a process that
+    /// another test is starting has a copy of it until its exec.
     public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(0));
             return socket.getLocalPort();
         }
+    }
+
+    /// Waits until a listener that was closed refuses. It may still have a copy, see `freePort`.
+    public static void awaitRefused(SocketAddress listener) throws IOException {
+        await(listener + " refuses", () -> {
+            try (SocketChannel _ = SocketChannel.open(listener)) {
+                return false;
+            } catch (SocketException failed) {
+                return failed instanceof ConnectException;
+            }
+        });
     }
 
     /// Runs a program with this lab's environment.

@@ -5,11 +5,11 @@ import static e2e.http.HttpFixture.SHORT_MS;
 import static e2e.http.HttpFixture.get;
 import static e2e.http.HttpFixture.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -316,7 +316,7 @@ final class HttpSocketTest {
             routes.allowed.countDown();
             assertTrue(busy.hearAll().endsWith("waited"));
             stopping.join();
-            assertThrows(IOException.class, () -> fixture.connect("s"));
+            Lab.awaitRefused(UnixDomainSocketAddress.of(fixture.directory.resolve("s")));
         }
     }
 

@@ -99,9 +99,7 @@ final class DialerTest {
     }
 
     private static String closedPort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
+        return "127.0.0.1:" + Lab.freePort();
     }
 
     /// A listener that accepts no connections drops new ones once its backlog is full.

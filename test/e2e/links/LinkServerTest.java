@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
 import java.io.IOException;
-import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -270,8 +270,7 @@ final class LinkServerTest {
         assertTrue(closing.join(LinkFixture.PATIENCE));
         assertTrue(ended.get());
         assertThrows(IOException.class, link::receive);
-        assertThrows(ConnectException.class,
-                () -> fixture.dial(server, Protocol.AGENT, fixture.tls(WORKER)));
+        Lab.awaitRefused(new InetSocketAddress("127.0.0.1", server.port()));
         assertEquals(List.of(), fixture.errors);
     }
 
