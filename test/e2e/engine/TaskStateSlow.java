@@ -12,9 +12,7 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,23 +21,15 @@ import org.junit.jupiter.api.Test;
 class TaskStateSlow {
     private static final int TASKS = 3;
 
-    private static TestEngine engine;
+    /// Each test has its own, since it may leave it damaged.
+    private TestEngine engine;
     private EngineProxy proxy;
     private Lab lab;
     private SleepService service;
 
-    @BeforeAll static void startEngine() throws IOException {
-        engine = TestEngine.start();
-    }
-
-    @AfterAll static void stopEngine() throws IOException {
-        if (engine != null) {
-            engine.close();
-        }
-    }
-
     @BeforeEach
     void begin() throws IOException {
+        engine = TestEngine.start();
         proxy = new EngineProxy(engine.host());
         lab = Lab.ofContainers(proxy.host()).start();
         service = new SleepService(lab, TASKS);
@@ -54,6 +44,7 @@ class TaskStateSlow {
         }
         if (proxy != null) {
             proxy.close();
+            engine.close();
         }
     }
 
