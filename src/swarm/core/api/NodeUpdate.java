@@ -24,7 +24,7 @@ public record NodeUpdate(String name, Node.Spec spec, Version version) implement
         try {
             Node node = Lookup.node(latestView, name);
             if (spec.role() == Node.Role.WORKER && node.spec().role() == Node.Role.MANAGER) {
-                checkDemotion(latestView, node);
+                checkDemotion(latestView, node, moment);
             }
             GrpcCode.checkSequence(latestView.hadSpecAt(node, version));
             return new WriteResult.Propose(new Change.Update(node.withSpec(spec)), 200);
@@ -34,17 +34,19 @@ public record NodeUpdate(String name, Node.Spec spec, Version version) implement
     }
 
     /// Refuses to demote a manager if the swarm would lose its quorum: a majority of the remaining
-    /// managers must be reachable. Raft has more recent data and would wait for the majority; this
-    /// check gives the client an error at once.
-    private static void checkDemotion(View latestView, Node node) throws ApiException {
+    /// managers must be reachable. One that has just returned is not ready yet, and a new leader
+    /// has not heard all that are ready, so either counts. Raft itself would wait for the majority;
+    /// this check gives the client an error at once.
+    private static void checkDemotion(View latestView, Node node, Moment moment)
+            throws ApiException {
         boolean last = latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
                 && other.spec().role() == Node.Role.MANAGER);
         refuseIf(last, FAILED_PRECONDITION, "attempting to demote the last manager of the swarm");
         List<Node> left = Membership.raftMembers(latestView)
                 .filter(other -> !other.id().equals(node.id())).toList();
-        long ready = left.stream()
-                .filter(other -> other.status().state() == Node.State.READY).count();
-        refuseIf(node.manager().isPresent() && 2 * ready <= left.size(), FAILED_PRECONDITION,
+        long reachable = left.stream().filter(other -> other.status().state() == Node.State.READY
+                || moment.isReachable().test(other.manager().orElseThrow().raftId())).count();
+        refuseIf(node.manager().isPresent() && 2 * reachable <= left.size(), FAILED_PRECONDITION,
                 "can't remove member from the raft: this would result in a loss of quorum");
     }
 

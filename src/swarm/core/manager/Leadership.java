@@ -172,7 +172,8 @@ final class Leadership {
     }
 
     private Moment ofThisLeader(Moment moment) {
-        return new Moment(moment.nowMs(), moment.wallClock(), moment.random(), electedAt);
+        return new Moment(moment.nowMs(), moment.wallClock(), moment.random(), electedAt,
+                moment.isReachable());
     }
 
     private void ask(Moment moment) {

@@ -89,7 +89,8 @@ public final class Manager {
     /// Processes one input. `now` is in monotonic milliseconds, `wallClock` is the time of day.
     public List<ManagerOutput> step(long now, Instant wallClock, ManagerInput input) {
         outputs = new ArrayList<>();
-        Moment moment = new Moment(now, wallClock, random);
+        Moment moment = new Moment(now, wallClock, random, 0,
+                raftId -> quorum.reached(new MemberId(raftId), now));
         quorum.onStep(now);
         applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
         updateTimeouts(moment);

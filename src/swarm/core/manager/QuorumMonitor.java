@@ -292,7 +292,7 @@ final class QuorumMonitor {
 
     /// Whether the member is reachable. A learner is not: its node counts as a
     /// manager only once it votes.
-    private boolean reached(MemberId member, long now) {
+    boolean reached(MemberId member, long now) {
         boolean namedAsMissing = quorumLost(now) && missing(now).contains(member);
         return raft.configuration().isVoter(member) && !namedAsMissing && !stopped.contains(member)
                 && (member.equals(self.member()) || heardAt(member) > now - reachableMs());

@@ -42,7 +42,7 @@ final class RollbackNeedsTest {
         setStatus(UpdateStatus.State.UPDATING);
         Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
         assertTrue(Rollback.user(swarm.file("secret:old"), swarm.view(),
-                new Moment(0, ahead, new Random(1), swarm.view().index()))
+                new Moment(0, ahead, new Random(1), swarm.view().index(), _ -> false))
                 .isPresent());
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
+import swarm.core.api.NodeUpdate;
 import swarm.core.api.QuorumStatus;
 import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
@@ -65,6 +66,27 @@ final class NoQuorumTest {
                 + "`swarm init "
                 + "--force-new-cluster` here: the swarm goes on with this manager alone."),
                 message);
+    }
+
+    /// These managers have no agents, so their nodes are not ready, as just after a reboot.
+    @Test void demotionCountsTheManagersThatRaftHears() {
+        managers.disconnected.add(managers.managers.get(1));
+        managers.run(5_000);
+        assertEquals(400, demote(managers.managers.get(2)));
+        managers.disconnected.clear();
+        managers.run(1_000);
+        assertEquals(200, demote(managers.managers.get(2)));
+    }
+
+    private int demote(TestManager manager) {
+        TestManager leader = managers.leader();
+        Node node = leader.machine.committed().node(manager.node).orElseThrow();
+        Node.Spec worker = new Node.Spec("", node.spec().labels(), Node.Role.WORKER,
+                Node.Availability.ACTIVE);
+        long token = managers.write(leader, "demote" + managers.now,
+                new NodeUpdate(node.key(), worker, node.version()));
+        managers.until(() -> leader.reply(token).isPresent(), "the demotion is answered");
+        return leader.status(token);
     }
 
     @Test void leaderThatLosesItsFollowersNamesThemWithinTwoSeconds() {
