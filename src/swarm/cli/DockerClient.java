@@ -48,7 +48,7 @@ final class DockerClient {
             }));
             return docker.onExit().join().exitValue();
         } catch (IOException missing) {
-            throw CommandException.of("cannot run `swarm " + words.getFirst() + "`: it needs the "
+            throw CommandException.of("cannot run `" + words.getFirst() + "`: it needs the "
                     + "program docker, which is not on the PATH; install Docker's client");
         }
     }

@@ -168,8 +168,8 @@ final class ServiceCommands {
     private static void watch(CommandContext context, List<String> names) throws CommandException {
         if (!context.args.isSet("detach")) {
             context.environment.onInterrupt("Operation continuing in background.\n"
-                    + "Use `swarm service ps " + String.join(" ", names)
-                    + "` to check progress.\n");
+                    + "Use `" + context.environment.program() + " service ps "
+                    + String.join(" ", names) + "` to check progress.\n");
             for (String name : names) {
                 new ServiceProgress(context).watch(name);
             }

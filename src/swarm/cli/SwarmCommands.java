@@ -220,9 +220,9 @@ final class SwarmCommands {
     /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
     private static void offerProcesses(CommandContext context, Json.Obj swarm) {
         if (Phrases.saysNoDocker(swarm.str("Error"))) {
-            context.environment.printError(Text.withProgram("Tasks wait until Docker runs. To run "
+            context.environment.printError("Tasks wait until Docker runs. To run "
                     + "them as plain processes instead, run `swarm daemon --stop`, then `swarm "
-                    + "init --engine process`.\n", context.environment.program()));
+                    + "init --engine process`.\n");
         }
     }
 
@@ -236,7 +236,7 @@ final class SwarmCommands {
                     + (swarm.bool("ControlAvailable") ? "manager" : "worker");
             case "locked" ->
                 "The daemon is started, and this node is back in its swarm, but locked:"
-                        + " run `swarm unlock`";
+                        + " run `" + context.environment.program() + " unlock`";
             default -> throw refused;
         };
     }

@@ -72,7 +72,7 @@ class CommandLineSlow {
                     echo status $?
                     """.formatted(Lab.java(), System.getProperty("swarm.jar")));
             assertEquals("""
-                    cannot run `swarm info`: it needs the program docker, which is not on the \
+                    cannot run `info`: it needs the program docker, which is not on the \
                     PATH; install Docker's client
                     status 1
                     cannot get the login for r.example from docker-credential-own: asked to get \

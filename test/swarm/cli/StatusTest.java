@@ -64,8 +64,8 @@ class StatusTest extends StatusFixture {
     void slotsThatWaitForTheirDataOrHaveLeftItNameItsNode() throws IOException {
         have(3, 1);
         lose(4, "down", "heartbeat failure");
-        String waits = "waiting for data on node4 (volume rows): the node is down; the task moves "
-                + "without its data after 2m, or if the node is drained or removed (label "
+        String waits = "waiting for data on node4 (volume rows): the node is down; the task may "
+                + "move without its data after 2m, or if the node is drained or removed (label "
                 + "swarm.data-wait)";
         int waiting = serve("db", "Replicated", 1, 0);
         fail(waiting, "pending", waits, 0);
@@ -147,6 +147,16 @@ class StatusTest extends StatusFixture {
         world.respondWith("GET /nodes", 503, Json.obj().with("message", "no leader"));
         assertEquals(0, world.run("status"), world.err::toString);
         assertTrue(world.out.toString().contains("\n! no leader\n"), world.out.toString());
+    }
+
+    @Test
+    void managerThatBecomesAWorkerMeanwhileIsShownAsOne() {
+        Json.Obj swarm = Json.obj().with("NodeID", "w").with("LocalNodeState", "active");
+        world.respondWith("GET /info", 200,
+                Json.obj().with("Swarm", swarm.with("ControlAvailable", true)),
+                Json.obj().with("Swarm", swarm));
+        world.respondWith("GET /nodes", 503, Json.obj().with("message", "not a manager"));
+        assertTrue(shown().startsWith("This worker has no problems"), world.out::toString);
     }
 
     @Test

@@ -74,13 +74,12 @@ public final class CommandContext {
     private Environment.Answer checked(Environment.Answer answer) throws CommandException {
         if (!marked && !answer.mark().isEmpty()) {
             marked = true;
-            environment.printError(Text.withProgram(answer.mark(), environment.program()) + "\n");
+            environment.printError(answer.mark() + "\n");
         }
         if (answer.status() < 200 || answer.status() > 299) {
             byte[] bytes = answer.bytes();
             String said = Json.parseOrNull(bytes).asObj().str("message");
-            throw CommandException.answered(answer.status(), !said.isEmpty()
-                    ? Text.withProgram(said, environment.program()) : "status "
+            throw CommandException.answered(answer.status(), !said.isEmpty() ? said : "status "
                     + answer.status() + " " + new String(bytes, StandardCharsets.UTF_8).strip());
         }
         return answer;

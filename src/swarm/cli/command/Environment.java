@@ -39,9 +39,11 @@ public interface Environment extends Api {
         write(false, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Prints a message without control characters, since it may quote what others wrote.
+    /// Prints a message without control characters, since it may quote what others wrote. Its
+    /// commands get this program's name.
     default void printError(String text) {
-        write(true, Text.printable(text).getBytes(StandardCharsets.UTF_8));
+        write(true, Text.printable(Text.withProgram(text, program()))
+                .getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns whether standard output is a terminal.

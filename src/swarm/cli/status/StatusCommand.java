@@ -84,8 +84,8 @@ public final class StatusCommand {
             try {
                 screen = text(context.args, read(context), rows);
             } catch (CommandException problem) {
-                screen = (json ? Json.obj().with("Error", problem.getMessage()).text()
-                        : Text.printable(problem.getMessage())) + "\n";
+                String why = Text.withProgram(problem.getMessage(), environment.program());
+                screen = (json ? Json.obj().with("Error", why).text() : Text.printable(why)) + "\n";
             }
             tookMs = environment.now().toEpochMilli() - start;
         }
@@ -94,16 +94,6 @@ public final class StatusCommand {
     /// Asks the daemon. Without a leader, shows the copy of the manager that answers.
     private static SwarmState read(CommandContext context) throws CommandException {
         Json.Obj info = context.get("/info");
-        Json.Obj swarm = info.obj("Swarm");
-        if (!swarm.bool("ControlAvailable")) {
-            String program = context.environment.program();
-            if (swarm.str("NodeID").isEmpty()) {
-                throw CommandException.of(
-                        "cannot show the status: " + Text.withProgram(whyNot(swarm), program));
-            }
-            return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
-                    context.environment.now(), program);
-        }
         try {
             return lists(context, info, ReportedProblems.ofInfo(info));
         } catch (CommandException refused) {
@@ -133,8 +123,17 @@ public final class StatusCommand {
         };
     }
 
+    /// A node that is no manager, or has just stopped being one, has no lists.
     private static SwarmState lists(CommandContext context, Json.Obj info, List<Problem> problems)
             throws CommandException {
+        Json.Obj swarm = info.obj("Swarm");
+        if (!swarm.bool("ControlAvailable")) {
+            if (swarm.str("NodeID").isEmpty()) {
+                throw CommandException.of("cannot show the status: " + whyNot(swarm));
+            }
+            return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
+                    context.environment.now(), context.environment.program());
+        }
         boolean stale = Problem.Kind.NO_LEADER.isIn(problems);
         List<Json.Obj> nodes = context.list("/nodes" + (stale ? "?stale=1" : ""));
         List<ServiceSummary> items =

@@ -159,7 +159,7 @@ final class Replacements {
         if (slot.isServed()) {
             return "the old task stays until the node can take this one, or is drained";
         }
-        return "the task moves without its data "
+        return "the task may move without its data "
                 + DataWait.of(slot.service().spec(), Storage.LOCAL).until();
     }
 

@@ -41,8 +41,8 @@ final class DataWaitTest {
 
     @Test void slotWaitsTwoMinutesAndSaysForWhat() {
         DataFixture db = lost("", "");
-        assertEquals("waiting for data on n9 (volume rows1): the node is down; the task moves "
-                + "without its data after 2m, or if the node is drained or removed (label "
+        assertEquals("waiting for data on n9 (volume rows1): the node is down; the task may "
+                + "move without its data after 2m, or if the node is drained or removed (label "
                 + "swarm.data-wait)", db.pending().status().err());
         assertMovesAfter(db, 120_000);
         db.run(PROVED_MS);
