@@ -58,7 +58,7 @@ final class AgentLoop implements AutoCloseable {
     /// Whether the agent has a session with a manager, as of its last event.
     private volatile boolean inSession;
     /// Why the managers refuse this node, as of the agent's last step; empty if they do not.
-    private volatile Optional<String> refusal = Optional.empty();
+    private volatile Optional<Problem> refusal = Optional.empty();
     /// The node's problems, and whether the engine has yet to answer, as of the agent's last step.
     private volatile List<Problem> current = List.of();
     private volatile boolean awaitsEngine = true;
@@ -100,7 +100,7 @@ final class AgentLoop implements AutoCloseable {
         return inSession;
     }
 
-    Optional<String> refusal() {
+    Optional<Problem> refusal() {
         return refusal;
     }
 

@@ -90,7 +90,8 @@ final class Membership {
     /// or its log has diverged. It keeps its log. Its agent works for the swarm that goes on.
     Optional<Problem> superseded() {
         return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
-                Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch())))
+                Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch()),
+                        state.node()))
                 .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));
     }
 

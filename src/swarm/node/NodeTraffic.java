@@ -45,7 +45,7 @@ final class NodeTraffic implements AutoCloseable {
         file = new RetriedWrite("this node's ports and names cannot be saved", host.log());
         numbers = new RetriedWrite("the ports of this node's tasks cannot be saved", host.log());
         mesh = new Mesh(state.addr(), host.log()::info, problem -> onPorts(node, problem));
-        String missing = missing(host);
+        Optional<Problem> missing = missing(host);
         engineRules = DockerEngine.of(host.engine()).filter(_ -> missing.isEmpty())
                 .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
         overlay = new Overlay(missing, mesh::awaitBound, host.log()::info, node.problems,
@@ -57,15 +57,15 @@ final class NodeTraffic implements AutoCloseable {
                 .reportTo(problem -> node.problems.accept(Problem.Kind.SOCKET.of(problem))));
     }
 
-    private void onPorts(Membership node, String problem) {
-        node.problems.accept(Problem.Kind.PORTS.of(problem));
+    private void onPorts(Membership node, Problem problem) {
+        node.problems.accept(problem);
         overlay.onPortsBound();
     }
 
-    private static String missing(NodeContext host) {
-        return host.engine().local() ? Overlay.missing()
-                : DockerEngine.of(host.engine()).isEmpty() ? "it has no Docker engine"
+    private static Optional<Problem> missing(NodeContext host) {
+        String why = DockerEngine.of(host.engine()).isEmpty() ? "it has no Docker engine"
                 : "the engine runs on another machine";
+        return host.engine().local() ? Overlay.missing() : Optional.of(Overlay.unusable(why));
     }
 
     /// Returns this node's way to the others as it is now; empty if it has none.

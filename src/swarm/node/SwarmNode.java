@@ -148,7 +148,7 @@ public final class SwarmNode implements AutoCloseable {
         return Stream.of(lostAddress().stream(),
                 self.superseded().or(self.credentials.epochs()::conflict).stream(),
                 manager().flatMap(LocalManager::shortage).map(Problem.Kind.DISK_FULL::of).stream(),
-                agent.refusal().map(Problem.Kind.REFUSED::of).stream(),
+                agent.refusal().stream(),
                 self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
                 agent.current().stream().flatMap(this::withFailedDials))

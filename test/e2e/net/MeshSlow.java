@@ -39,7 +39,7 @@ class MeshSlow {
 
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final List<String> shut = new CopyOnWriteArrayList<>();
-    private final Mesh mesh = new Mesh("127.0.0.1", log::add, shut::add);
+    private final Mesh mesh = new Mesh("127.0.0.1", log::add, why -> shut.add(why.cause()));
     private final List<AutoCloseable> open = new ArrayList<>(List.of(mesh));
 
     @AfterEach
@@ -194,7 +194,7 @@ class MeshSlow {
                 "addresses are added in a world of the tests' own (root, unshare)");
         int published = Lab.freePort();
         addAddress("10.78.0.1");
-        Mesh everywhere = new Mesh("10.78.0.1", log::add, shut::add);
+        Mesh everywhere = new Mesh("10.78.0.1", log::add, _ -> { });
         open.add(everywhere);
         set(everywhere, List.of(backend("a", "udp", echo(), published)));
         awaitEcho("10.78.0.1", published);

@@ -53,7 +53,8 @@ class OverlayKernelSlow {
     private Overlay overlay = overlay();
 
     private static Overlay overlay() {
-        return new Overlay("", () -> Set.of("8082/udp"), _ -> { }, _ -> { }, _ -> { });
+        return new Overlay(Optional.empty(), () -> Set.of("8082/udp"),
+                _ -> { }, _ -> { }, _ -> { });
     }
 
     @BeforeEach void makeBridges() throws IOException {

@@ -229,7 +229,8 @@ class ProxySlow {
         }
         proxy(Optional.of(LOOPBACK), TINY_HEAP, 8).set(ports);
         awaitBound(3);
-        assertTrue(reported.getLast().problem().endsWith("raise its limit (ulimit -n); nor 2 more"),
+        assertTrue(reported.getLast().problem().orElseThrow().text()
+                .contains("too few files; nor 2 more. Raise its limit (ulimit -n)"),
                 reported.toString());
     }
 
@@ -249,7 +250,8 @@ class ProxySlow {
         proxy.set(List.of(all));
         awaitBound(1);
         keep(new Socket("127.0.0.2", all.number()));
-        assertEquals(new Proxy.Status(Set.of(all.number() + "/tcp"), ""), reported.getLast());
+        assertEquals(new Proxy.Status(Set.of(all.number() + "/tcp"), Optional.empty()),
+                reported.getLast());
         assertEquals(List.of(), log);
     }
 }

@@ -144,7 +144,7 @@ public final class Agent {
     }
 
     /// Returns why the managers refuse this node; empty if they do not.
-    public Optional<String> refusal() {
+    public Optional<Problem> refusal() {
         return session.refusal();
     }
 
@@ -238,10 +238,11 @@ public final class Agent {
             }
             case AgentMessage.SessionRefused sessionRefused when session.asked(
                     sessionRefused.session()) -> {
-                session.refused(sessionRefused.reason(), sessionRefused.again(), now);
+                Problem why = Problem.Kind.REFUSED.of(sessionRefused.reason())
+                        .withRemedy(sessionRefused.remedy());
+                session.refused(why, sessionRefused.again(), now);
                 out.add(new AgentOutput.Event(
-                        new AgentEvent.SessionRefused(sessionRefused.reason(),
-                        sessionRefused.again())));
+                        new AgentEvent.SessionRefused(why.text(), sessionRefused.again())));
             }
             case AgentMessage.NotLeader not when session.asked(not.session()) ->
                 session.notLeading(not.leader(), now, out);

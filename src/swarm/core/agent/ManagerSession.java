@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Node;
+import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.runtime.Backoff;
 import swarm.runtime.NodeTimeouts;
@@ -109,7 +110,7 @@ final class ManagerSession {
 
     /// Why a manager refused to grant a session; empty if none did. The node is then rejected, not
     /// disconnected, and must not restart tasks by itself. The mere end of a session is no refusal.
-    private Optional<String> refusal = Optional.empty();
+    private Optional<Problem> refusal = Optional.empty();
 
     ManagerSession(RandomGenerator random, long now) {
         this.random = random;
@@ -136,7 +137,7 @@ final class ManagerSession {
         return id;
     }
 
-    Optional<String> refusal() {
+    Optional<Problem> refusal() {
         return refusal;
     }
 
@@ -248,7 +249,7 @@ final class ManagerSession {
     /// Handles a refusal: the manager does not have this session, or rejects the node. A node that
     /// had a session requests the next one within one heartbeat, whatever was refused before.
     /// Otherwise it would count as down.
-    void refused(String reason, boolean again, long now) {
+    void refused(Problem reason, boolean again, long now) {
         long waitMs = refusals.nextDelayMs() - RETRY_MS;
         long mostMs = id.isEmpty() ? waitMs : Math.min(waitMs, periodMs);
         refusal = id.isEmpty() || !again ? Optional.of(reason) : Optional.empty();

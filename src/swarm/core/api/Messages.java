@@ -2,6 +2,7 @@ package swarm.core.api;
 
 import java.util.List;
 import java.util.Locale;
+import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 
 /// Docker's messages that are used in more than one place.
@@ -73,9 +74,10 @@ public final class Messages {
 
     /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
     /// cause.
-    public static Problem superseded(String why) {
-        return Problem.Kind.SPLIT.of(why + ", without this manager.")
-                .withRemedy("Promote it on a manager, or run `swarm leave --force` here.");
+    public static Problem superseded(String why, NodeId self) {
+        return Problem.Kind.SPLIT.of(why + ", so this node is no longer a manager.")
+                .withRemedy("Run `swarm node promote " + self + "` on a manager, or "
+                        + "`swarm leave --force` here.");
     }
 
     /// Warns that an even number of managers tolerates no more losses than one manager less.

@@ -12,21 +12,23 @@ import swarm.core.store.View;
 /// Two machines may have one node's key. The one that is connected keeps the session, unless it
 /// knows that it is a copy. Departs: in swarmkit they take the session from each other in turn.
 record PendingRegistration(AgentId agent, String addr, AgentMessage.Register request) {
+    private static final String JOIN_AGAIN = "Run `swarm leave --force` here, and join again.";
+
     /// Returns the refusal; empty if a session is granted. `present` is the node's session. The
     /// deletion of the node may not be committed and can still be lost, so the agent may try again.
     Optional<AgentMessage.ToAgent> refusal(View latestView, Optional<NodeSession> present) {
         Optional<Node> node = latestView.node(agent.node());
         if (node.isEmpty()) {
-            return refused("is not a member of this swarm", true);
+            return refused("is not a member of this swarm", true, "");
         }
         if (node.get().left()) {
-            return refused("has left this swarm; it must join again", false);
+            return refused("has left this swarm", false, JOIN_AGAIN);
         }
         if (present.filter(this::isKeptOutBy).isPresent()) {
-            return refused(inUse(present.get().addr()), true);
+            return inUse(present.get().addr());
         }
         if (isCopy(request.description()) && hasPinnedData(latestView)) {
-            return refused("has pinned volumes, so a copy of it gets no tasks", true);
+            return refused("has pinned volumes, so a copy of it gets no tasks", true, JOIN_AGAIN);
         }
         return Optional.empty();
     }
@@ -48,16 +50,16 @@ record PendingRegistration(AgentId agent, String addr, AgentMessage.Register req
     }
 
     /// A host that has lost power has not closed its connection.
-    private String inUse(String holder) {
+    private Optional<AgentMessage.ToAgent> inUse(String holder) {
         return holder.equals(addr)
-                ? "still has a connection from " + holder + ": after a reboot, that ends by "
-                        + "itself; otherwise another machine there has a copy of its state"
-                : "is in use by another machine, at " + holder + ", and this one has a copy of "
-                        + "its state: run `swarm leave --force` here, and join as a new node";
+                ? refused("still has a connection from " + holder, true, "After a reboot, wait "
+                        + "for it to end. Otherwise look for a copy of this node at that address.")
+                : refused("is in use by another machine, at " + holder + ", and this one has a "
+                        + "copy of its state", true, JOIN_AGAIN);
     }
 
-    private Optional<AgentMessage.ToAgent> refused(String why, boolean again) {
-        return Optional.of(
-                new AgentMessage.SessionRefused("", "node " + agent.node() + " " + why, again));
+    private Optional<AgentMessage.ToAgent> refused(String why, boolean again, String remedy) {
+        return Optional.of(new AgentMessage.SessionRefused("", "node " + agent.node() + " " + why,
+                again, remedy));
     }
 }

@@ -124,8 +124,12 @@ public sealed interface AgentMessage {
             implements ToAgent { }
 
     /// Refuses or ends a session. `again` means that the agent may register again.
-    @JsonName("Refused") record SessionRefused(String session, String reason, boolean again)
-            implements ToAgent { }
+    @JsonName("Refused") record SessionRefused(String session, String reason, boolean again,
+            @Since(8) String remedy) implements ToAgent {
+        public SessionRefused(String session, String reason, boolean again) {
+            this(session, reason, again, "");
+        }
+    }
 
     /// This manager is not the leader, so it neither grants nor ends sessions. `leader` is the
     /// address of the leader, or empty if it is unknown.

@@ -29,7 +29,7 @@ public final class Overlay implements AutoCloseable {
     private static final int NET_ADMIN = 12;
 
     /// Why this process cannot configure networks; empty if it can.
-    private final String missing;
+    private final Optional<Problem> missing;
     private final Kernel kernel;
     private final Consumer<Problem> changed;
     private final Thread thread = Thread.ofPlatform().name("networks").unstarted(this::run);
@@ -50,7 +50,7 @@ public final class Overlay implements AutoCloseable {
     /// `missing` tells why this process cannot configure networks, and is empty if it can.
     /// `bound` gives the published ports that the daemon has bound. `changed` is called when
     /// [#problem] has changed, and `onCheck` with the output of `iptables-save` at each check.
-    public Overlay(String missing, Supplier<Set<String>> bound, Consumer<String> log,
+    public Overlay(Optional<Problem> missing, Supplier<Set<String>> bound, Consumer<String> log,
             Consumer<Problem> changed, Consumer<String> onCheck) {
         this.missing = missing;
         this.kernel = new Kernel(bound, log, onCheck);
@@ -59,12 +59,18 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns what this process lacks to configure networks; empty if it can. Without that, tasks
     /// find only those on their own node.
-    public static String missing() {
-        Optional<String> program = Stream.of("ip", "bridge", "iptables")
-                .filter(name -> Subprocess.find(name).isEmpty()).findFirst();
-        return !isNetAdmin() ? "this daemon does not run as root"
-                : program.map(name -> "the program " + name + " is missing; install the package "
-                        + (name.equals("iptables") ? name : "iproute2")).orElse("");
+    public static Optional<Problem> missing() {
+        if (!isNetAdmin()) {
+            return Optional.of(unusable("this daemon does not run as root"));
+        }
+        return Stream.of("ip", "bridge", "iptables").filter(name -> Subprocess.find(name).isEmpty())
+                .findFirst().map(name -> unusable("the program " + name + " is missing").withRemedy(
+                        "Install the packages iproute2 and iptables, and restart the daemon."));
+    }
+
+    /// Returns the problem of a node that cannot configure networks.
+    public static Problem unusable(String why) {
+        return Problem.Kind.NETWORKS.of("tasks reach only those on this node, because " + why);
     }
 
     private static boolean isNetAdmin() {
@@ -208,8 +214,7 @@ public final class Overlay implements AutoCloseable {
         if (usable()) {
             return kernel.apply(wanted, anew);
         }
-        return Problem.Kind.NETWORKS.of(wanted.networks().isEmpty() ? ""
-                : "tasks reach only those on this node, because " + missing);
+        return wanted.networks().isEmpty() ? Netfilter.NONE : missing.orElseThrow();
     }
 
     /// Waits for the next request or for the time to try again; empty after `close`.

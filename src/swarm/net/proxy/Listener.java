@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import swarm.core.model.Problem;
 
 /// The sockets at which one published port is bound.
 ///
@@ -33,7 +34,7 @@ final class Listener {
     /// The argument of the last `set`.
     private volatile PublishedPort port;
     /// Why the last `bind` failed. Empty if it did not.
-    private String problem = "";
+    private Optional<Problem> problem = Optional.empty();
     /// Whether a datagram has arrived. Never unset.
     private boolean used;
 
@@ -52,7 +53,7 @@ final class Listener {
         return port;
     }
 
-    String problem() {
+    Optional<Problem> problem() {
         return problem;
     }
 
@@ -88,7 +89,7 @@ final class Listener {
     /// Opens the sockets that are missing. Unless `eager`, extra sockets wait for the port's
     /// first datagram.
     void bind(boolean eager) {
-        problem = "";
+        problem = Optional.empty();
         for (InetAddress address : proxy.addresses.required(port.subnet())) {
             if (sockets.containsKey(address)) {
                 // Resumes a socket that `TcpProxy.accept` has paused.
@@ -97,7 +98,8 @@ final class Listener {
             } else if (proxy.budget.takeListener()) {
                 open(address);
             } else {
-                problem = "the daemon may open too few files; raise its limit (ulimit -n)";
+                problem = Optional.of(unbound("the daemon may open too few files")
+                        .withRemedy("Raise its limit (ulimit -n), and restart it."));
             }
         }
         if (eager || used) {
@@ -105,12 +107,17 @@ final class Listener {
         }
     }
 
+    private Problem unbound(String why) {
+        return Problem.Kind.PORTS.of(
+                "cannot bind published port " + port.name() + " on this node: " + why);
+    }
+
     private void open(InetAddress address) {
         try {
             sockets.put(address, port.udp() ? openUdp(address, false) : openTcp(address));
         } catch (IOException e) {
             proxy.budget.releaseListener();
-            problem = String.valueOf(e.getMessage());
+            problem = Optional.of(unbound(e.getMessage()));
         }
     }
 

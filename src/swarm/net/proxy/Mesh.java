@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import swarm.core.model.Backend;
 import swarm.core.model.PortConfig;
+import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
 import swarm.core.model.TaskId;
 import swarm.core.store.SharedMap;
@@ -31,11 +32,12 @@ public final class Mesh implements AutoCloseable {
     /// Binds the published ports on all interfaces. If `address` is a loopback address, several
     /// nodes share the machine, and they are bound only there. `shut` is called on the proxy's
     /// thread whenever ports have been bound or closed or have failed, with the ports that cannot
-    /// be bound and why; the text is empty if all are open.
-    public Mesh(String address, Consumer<String> log, Consumer<String> shut) {
+    /// be bound and why; the cause is empty if all are open.
+    public Mesh(String address, Consumer<String> log, Consumer<Problem> shut) {
         this.proxy = new Proxy(
                 Optional.of(InetAddress.ofLiteral(address)).filter(InetAddress::isLoopbackAddress),
-                Budget.ofProcess(), log, status -> shut.accept(status.problem()));
+                Budget.ofProcess(), log,
+                status -> shut.accept(status.problem().orElse(Problem.Kind.PORTS.of(""))));
     }
 
     /// Sets what to do when a client has arrived that the kernel should have forwarded. It is

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import swarm.core.model.Problem;
 import swarm.runtime.Time;
 
 /// Binds published ports and forwards their traffic to tasks. One thread serves all ports and
@@ -35,7 +36,7 @@ public final class Proxy implements AutoCloseable {
     private static final int NAMED_MAX = 3;
 
     /// The names of the ports that are bound (`8080/tcp`), and which ports cannot be bound and why.
-    public record Status(Set<String> bound, String problem) { }
+    public record Status(Set<String> bound, Optional<Problem> problem) { }
 
     /// Called when a socket is ready.
     interface Handler {
@@ -61,7 +62,7 @@ public final class Proxy implements AutoCloseable {
     /// The value of `wanted` that the thread has applied last.
     private Map<String, Listener> applied = Map.of();
     /// The last argument of `changed`.
-    private volatile Status status = new Status(Set.of(), "");
+    private volatile Status status = new Status(Set.of(), Optional.empty());
     /// The ports that `status` is about. Guarded by this.
     private Set<String> tried = Set.of();
     /// Never unset.
@@ -195,18 +196,16 @@ public final class Proxy implements AutoCloseable {
         }
     }
 
-    private static String problem(Collection<Listener> listeners) {
-        List<Listener> failed = listeners.stream().filter(one -> !one.problem().isEmpty()).toList();
-        String named = failed.stream().limit(NAMED_MAX).map(one -> "cannot bind published port "
-                + one.port().name() + " on this node: " + one.problem())
-                .collect(Collectors.joining("; "));
-        return failed.size() <= NAMED_MAX ? named
-                : named + "; nor " + (failed.size() - NAMED_MAX) + " more";
+    private static Optional<Problem> problem(Collection<Listener> listeners) {
+        List<Problem> all = listeners.stream().flatMap(one -> one.problem().stream()).toList();
+        String named = Problem.causes(all.stream().limit(NAMED_MAX).toList());
+        String more = all.size() <= NAMED_MAX ? "" : "; nor " + (all.size() - NAMED_MAX) + " more";
+        return all.stream().findFirst().map(first -> first.withCause(named + more));
     }
 
     private void report(Status now) {
-        if (!now.problem().isEmpty() && !now.problem().equals(status.problem())) {
-            log.accept(now.problem() + "; retrying");
+        if (now.problem().isPresent() && !now.problem().equals(status.problem())) {
+            log.accept(now.problem().get().cause() + "; retrying");
         }
         if (!now.equals(status)) {
             status = now;

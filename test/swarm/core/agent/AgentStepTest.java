@@ -100,7 +100,7 @@ class AgentStepTest extends SteppedAgent {
         step(new AgentInput.FromManager(new AgentMessage.SessionRefused("s", "invalid", true)));
         assertEquals(Optional.empty(), agent.refusal());
         step(new AgentInput.FromManager(new AgentMessage.SessionRefused("", "in use", true)));
-        assertEquals(Optional.of("in use"), agent.refusal());
+        assertEquals(Optional.of("in use"), agent.refusal().map(Problem::cause));
         grant("t");
         assertEquals(Optional.empty(), agent.refusal());
     }

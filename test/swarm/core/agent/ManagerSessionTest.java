@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
@@ -55,13 +56,13 @@ class ManagerSessionTest {
     @Test
     void nodeThatHadASessionAsksForTheNextWithinAHeartbeat() {
         for (int refusal = 0; refusal < 20; refusal++) {
-            session.refused("why", true, now);
+            session.refused(Problem.Kind.REFUSED.of("why"), true, now);
             pass(10_000);
         }
         for (int leader = 0; leader < 20; leader++) {
             grant();
             out.clear();
-            session.refused("why", true, now);
+            session.refused(Problem.Kind.REFUSED.of("why"), true, now);
             pass(1_000);
             assertEquals(1, sent(AgentMessage.Register.class));
         }
@@ -182,10 +183,10 @@ class ManagerSessionTest {
         session.linkDown(now);
         pass(0);
         session.linkUp(now);
-        session.refused("why", true, now);
+        session.refused(Problem.Kind.REFUSED.of("why"), true, now);
         pass(0);
         assertEquals(1, sent(AgentMessage.Register.class));
-        session.refused("why", true, now);
+        session.refused(Problem.Kind.REFUSED.of("why"), true, now);
         pass(0);
         assertEquals(1, sent(AgentMessage.Register.class), "and then less and less often");
         pass(101);
@@ -198,10 +199,10 @@ class ManagerSessionTest {
             if (sent(AgentMessage.Register.class) > 0) {
                 out.removeIf(AgentOutput.ToManager.class::isInstance);
                 grant();
-                session.refused("why", true, now);
+                session.refused(Problem.Kind.REFUSED.of("why"), true, now);
                 out.add(new AgentOutput.Save(new byte[0]));
             } else if (ms == 0) {
-                session.refused("why", true, now);
+                session.refused(Problem.Kind.REFUSED.of("why"), true, now);
             }
             pass(1);
         }
@@ -224,7 +225,7 @@ class ManagerSessionTest {
 
     @Test
     void finalRefusalIsRespected() {
-        session.refused("why", false, now);
+        session.refused(Problem.Kind.REFUSED.of("why"), false, now);
         session.notLeading("b:2377", now, out);
         session.linkDown(now);
         pass(100_000);

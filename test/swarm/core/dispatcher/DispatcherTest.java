@@ -426,8 +426,8 @@ class DispatcherTest extends DispatcherFixture {
         assertEquals(left, node(latestView).status());
         receive(N1, new AgentMessage.Register(DESCRIPTION));
         assertEquals(
-                List.of(new AgentMessage.SessionRefused("", "node n1 has left this swarm; it must "
-                        + "join again", false)), settle());
+                List.of(new AgentMessage.SessionRefused("", "node n1 has left this swarm", false,
+                        "Run `swarm leave --force` here, and join again.")), settle());
         assertEquals(left, node(latestView).status());
         change(new Change.Update(node(latestView).withStatus(
                 new Node.Status(Node.State.UNKNOWN, "", "10.0.0.1"))));
