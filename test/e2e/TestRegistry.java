@@ -1,11 +1,10 @@
 package e2e;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
@@ -30,15 +29,20 @@ public final class TestRegistry implements AutoCloseable {
 
     /// Starts a registry that requires the password.
     public static TestRegistry start() throws IOException {
-        return start(true);
+        return start(List.of());
+    }
+
+    /// The same under another program, such as one that enters a host.
+    public static TestRegistry start(List<String> under) throws IOException {
+        return start(under, true);
     }
 
     /// Starts a registry that serves everybody.
     public static TestRegistry open() throws IOException {
-        return start(false);
+        return start(List.of(), false);
     }
 
-    private static TestRegistry start(boolean password) throws IOException {
+    private static TestRegistry start(List<String> under, boolean password) throws IOException {
         TestEngine.need(CommandResult.run("sh", "-c", "command -v docker-registry").status() == 0,
                 "no docker-registry");
         Path dir = TempDirectory.make("swg");
@@ -48,7 +52,9 @@ public final class TestRegistry implements AutoCloseable {
                 "storage: {filesystem: {rootdirectory: " + dir + "/data}}",
                 "http: {addr: \"127.0.0.1:" + port + "\"}",
                 password ? "auth: {htpasswd: {realm: test, path: " + dir + "/htpasswd}}" : "")));
-        Process process = new ProcessBuilder("docker-registry", "serve", dir + "/config.yml")
+        List<String> command = new ArrayList<>(under);
+        command.addAll(List.of("docker-registry", "serve", dir + "/config.yml"));
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true).redirectOutput(dir.resolve("log").toFile()).start();
         TestRegistry registry = new TestRegistry(dir, port, process);
         Lab.await("the registry listens", registry::listens);
@@ -70,11 +76,7 @@ public final class TestRegistry implements AutoCloseable {
         TempDirectory.remove(dir);
     }
 
-    private boolean listens() {
-        try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
+    private boolean listens() throws IOException {
+        return Files.readString(dir.resolve("log")).contains("listening on");
     }
 }

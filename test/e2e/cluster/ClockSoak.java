@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Nodes whose clocks are set through a file by `libfaketime`. One has a wrong clock when it joins;
 /// for others months pass within a test, so that certificates age and expire.
-class ClockSoak {
+public final class ClockSoak {
     private static final List<Path> LIBRARIES = List.of(
             Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"),
             Path.of("/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1"));
@@ -38,7 +38,7 @@ class ClockSoak {
     }
 
     /// Returns the command that runs a daemon with this setting of the library.
-    static List<String> withClock(String setting) {
+    public static List<String> withClock(String setting) {
         Path library = LIBRARIES.stream().filter(Files::exists).findFirst().orElseThrow();
         return List.of("env", "LD_PRELOAD=" + library, setting, "FAKETIME_CACHE_DURATION=1",
                 // Without the last setting each timed wait of the JVM keeps a processor busy.

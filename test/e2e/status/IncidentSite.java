@@ -1,10 +1,12 @@
 package e2e.status;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
+import e2e.TestRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import run.Recording;
@@ -30,6 +33,7 @@ final class IncidentSite implements AutoCloseable {
     private final StringBuilder transcript = new StringBuilder();
     /// The screen of its symptom.
     private String screen = "";
+    private Optional<TestRegistry> registry = Optional.empty();
 
     IncidentSite() throws IOException {
         cluster = TestCluster.onEngines(3, 1);
@@ -69,7 +73,8 @@ final class IncidentSite implements AutoCloseable {
     }
 
     /// Waits until a node shows problems of these `kinds`, in this order, and this text. Any kind
-    /// that is neither among them nor `passing` is a false alarm, however short.
+    /// that is neither among them nor `passing` is a false alarm, however short. No cause has a
+    /// command.
     String awaitStatus(int node, List<String> kinds, List<String> passing, String text)
             throws IOException {
         Lab.await("the status shows " + kinds + ", and: " + text, () -> {
@@ -80,6 +85,8 @@ final class IncidentSite implements AutoCloseable {
                     status.arr("Problems").stream().map(one -> one.asObj().str("Kind")).toList();
             assertTrue(shown.stream().allMatch(one -> kinds.contains(one) || passing.contains(one)),
                     status.arr("Problems")::toString);
+            status.arr("Problems").forEach(one -> assertFalse(
+                    COMMAND.matcher(one.asObj().str("Cause")).find(), one::toString));
             CommandResult result = swarm(node, "status").ok();
             screen = result.err() + result.out();
             return screen.equals(before) && shown.equals(kinds) && unwrapped(screen).contains(text);
@@ -108,10 +115,15 @@ final class IncidentSite implements AutoCloseable {
 
     /// Runs a script on a node's host, in the directory of the jar.
     void shell(int node, String script) throws IOException {
+        attempt(node, script).ok();
+    }
+
+    /// Like `shell`, but the script may fail.
+    CommandResult attempt(int node, String script) throws IOException {
         List<String> words = new ArrayList<>(cluster.net().on(node - 1));
         words.addAll(List.of("sh", "-ec", "PATH=$1:$PATH; cd \"$2\"; " + script, "sh",
                 Path.of(Lab.java()).getParent().toString(), JAR.getParent().toString()));
-        lab(node).with(words.toArray(String[]::new)).ok();
+        return lab(node).with(words.toArray(String[]::new));
     }
 
     /// Runs a command, in whose words `~` stands for a space.
@@ -125,11 +137,19 @@ final class IncidentSite implements AutoCloseable {
                 "swarm.jar"), words, System::nanoTime);
     }
 
+    /// Returns a registry with a password, on the loopback of node4.
+    TestRegistry registry() throws IOException {
+        if (registry.isEmpty()) {
+            registry = Optional.of(TestRegistry.start(cluster.net().on(3)));
+        }
+        return registry.get();
+    }
+
     Lab lab(int node) {
         return cluster.node(node - 1);
     }
 
-    private static String prompt(int node, String command) {
+    static String prompt(int node, String command) {
         return "node" + node + "$ " + command + "\n";
     }
 
@@ -140,7 +160,9 @@ final class IncidentSite implements AutoCloseable {
             masked = masked.replace(lab.dir().toString(), "DIR");
         }
         return masked.replaceAll("SWMTKN-\\S{50,}", "TOKEN").replaceAll("unix://\\S+", "SOCKET")
-                .replaceAll("(?s)(/absent:1\\s+\\().*?\\);", "$1ERROR OF THE PULL);")
+                .replaceAll("(?s)(/(?:absent|private):1\\s+\\().*?\\);", "$1ERROR OF THE PULL);")
+                .replaceAll("(whole swarm:)(,?\\s+[\\d.]+:2377)+", "$1 ADDRESSES")
+                .replaceAll(":\\d+/private", ":PORT/private")
                 .replaceAll("\\b[0-9a-z]{25}\\b", "ID")
                 .replaceAll("\\d{4}-\\S+Z", "TIME").replaceAll("(free\\s+is\\s+)[\\d.]+", "$1N")
                 .replaceAll("(process |log-|byte )\\w+", "$1N");
@@ -157,6 +179,9 @@ final class IncidentSite implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
+        if (registry.isPresent()) {
+            registry.get().close();
+        }
         cluster.close();
     }
 }

@@ -1,10 +1,14 @@
 package e2e.status;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestCluster;
+import e2e.TestRegistry;
+import e2e.cluster.ClockSoak;
 import e2e.status.Incident.Step;
 import e2e.status.Incident.Symptom;
 import java.io.IOException;
@@ -14,6 +18,7 @@ import java.util.stream.Stream;
 
 /// The table of incidents. A repair runs the command that the screen offers, where there is one.
 final class Incidents {
+    private static final String ON_1 = "--constraint node.hostname==node1 ";
     private static final String ON_4 = "--constraint node.hostname==node4 ";
     /// A long delay keeps the screen still after the first failure.
     private static final String ONCE = ON_4 + "--restart-delay 1h ";
@@ -21,6 +26,15 @@ final class Incidents {
     private static final String VOLUME = "--mount src=rows,dst=/rows ";
     private static final String SILENT = "no answer from 10.77.0.%d:2377: the machine is off, or "
             + "a firewall drops the connection";
+    private static final String PING = "ping -q -c 1 -W 2 tasks.app";
+    private static final String LARGE_PING = PING + " -s 1400";
+    private static final String IN_WEB = "docker exec $(docker ps -qf name=web) ";
+    private static final String TO_NARROW =
+            "service update -d --update-parallelism 0 --network-rm back --network-add narrow ";
+    /// The launcher's search, with a JAVA_HOME, on a host whose only JDK is in /mnt.
+    private static final String HIDDEN_JDK = "unshare -m sh -ec 'mount --bind "
+            + System.getProperty("java.home") + " /mnt; for dir in /usr/lib/jvm /opt; do "
+            + "mount -t tmpfs none $dir; done; PATH=/bin HOME=/ JAVA_HOME=%s sh src/install/jdk.sh'";
     private static final Step NOTHING = _ -> { };
 
     /// These leave the hosts as they were, so that they can share a site.
@@ -59,6 +73,20 @@ final class Incidents {
                     status("tasks_fail", "No such image"),
                     swarm("service update -d --no-resolve-image --image busybox:lab "
                             + "--args sleep~1d app")),
+            new Incident("private-image", Incidents::createPrivate,
+                    status("tasks_fail", "no basic auth credentials"), site -> site.shell(1,
+                            "DOCKER_CONFIG=" + site.registry().config() + " java -jar swarm.jar "
+                            + "service update -d --force --with-registry-auth app")),
+            new Incident("out-of-memory", create(ONCE + "--limit-memory 32M busybox:lab sh -ec "
+                    + "dd~if=/dev/zero~of=/dev/null~bs=40M~count=1;exec~sleep~1d"),
+                    status("tasks_fail", "lack of memory; app.1 waits for its restart delay"),
+                    offered("service update")),
+            new Incident("name-not-found", create(ON_1 + SLEEP).then(Incidents::awaitApp),
+                    failsInWeb(PING), swarm("service update --network-add back app")
+                            .then(worksInWeb(PING))),
+            new Incident("no-jdk", NOTHING, site -> IncidentSite.prompt(4, "swarm daemon")
+                    + site.attempt(4, HIDDEN_JDK.formatted("")).err(),
+                    shell(4, HIDDEN_JDK.formatted("/mnt"))),
             new Incident("tunnel-port",
                     shell(3, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP"),
                     status("tunnel", "node1, node2, node4 cannot reach the containers on node3"),
@@ -123,6 +151,20 @@ final class Incidents {
             }), error(2, "status", "locked"), site -> site.shell(2, "echo "
                     + site.swarm(1, "unlock-key -q").ok().text()
                     + " | java -jar swarm.jar unlock")),
+            new Incident("returned-manager", Incidents::returnAfterForcing,
+                    status(2, "split", "no_leader", "no longer a manager"),
+                    swarm("node rm --force node3").then(offered("node promote"))
+                            .then(status(2, "even_managers", "split no_leader", "")::await)),
+            new Incident("wrong-clock", restartWithClock("+3m"),
+                    status(1, "clock", "daemon_stopped", "180 seconds ahead"),
+                    offered("date").then(restartWithClock("+0"))),
+            new Incident("narrow-path", create(ON_1 + "--network back" + SLEEP)
+                    .then(shell(4, "iptables -t raw -I PREROUTING -p udp -m length --length 1401: "
+                            + "-j DROP")).then(worksInWeb(PING)), failsInWeb(LARGE_PING),
+                    shell(1, "java -jar swarm.jar network create -d overlay "
+                            + "--opt com.docker.network.driver.mtu=1400 narrow")
+                            .then(swarm(TO_NARROW + "app")).then(swarm(TO_NARROW + "web"))
+                            .then(worksInWeb(LARGE_PING))),
             new Incident("failed-joins", site -> site.swarm(4, "leave").ok(),
                     Incidents::joinWrongly,
                     site -> site.cluster.join(3, site.cluster.token("worker")).ok()));
@@ -150,6 +192,46 @@ final class Incidents {
         for (int number = 1; number <= 7; number++) {
             create("--reserve-cpu 5000 --name app" + number + SLEEP).run(site);
         }
+    }
+
+    private static void createPrivate(IncidentSite site) throws IOException {
+        TestRegistry registry = site.registry();
+        String image = registry.address() + "/private:1";
+        site.shell(4, ("export DOCKER_CONFIG=%s; docker login -u swarm -p secret %s; "
+                + "docker tag busybox:lab %s; docker push %<s; docker rmi %<s")
+                .formatted(registry.config(), registry.address(), image));
+        create(ON_4 + "--restart-condition none " + image + " sleep 1d").run(site);
+    }
+
+    /// A command fails in the task of web on node4, for a reason that the status cannot show.
+    private static Symptom failsInWeb(String command) {
+        return site -> {
+            CommandResult result = site.attempt(4, IN_WEB + command);
+            assertNotEquals(0, result.status());
+            return IncidentSite.prompt(4, IN_WEB + command) + result.err()
+                    + result.out().replaceFirst("(?s).*---\n", "")
+                    + status("", "no problems").await(site);
+        };
+    }
+
+    private static Step worksInWeb(String command) {
+        return site -> Lab.await(command, () -> site.attempt(4, IN_WEB + command).status() == 0);
+    }
+
+    /// Starts the daemon of node4 again, with this offset of its clock.
+    private static Step restartWithClock(String offset) {
+        return site -> {
+            site.lab(4).stop();
+            site.cluster.start(3, ClockSoak.withClock("FAKETIME=" + offset));
+        };
+    }
+
+    private static void returnAfterForcing(IncidentSite site) throws IOException {
+        site.lab(2).kill();
+        site.lab(3).kill();
+        Lab.await("node1 goes on alone",
+                () -> site.swarm(1, "init --force-new-cluster").status() == 0);
+        site.cluster.start(1);
     }
 
     /// Starts a task with this kind of data on node4.
@@ -237,6 +319,12 @@ final class Incidents {
         String join = "join --token " + site.cluster.token("worker");
         String screens = site.awaitError(4, join + " 10.77.0.1:2378", "nothing listens at")
                 + site.awaitError(4, "join --token SWMTKN-1-cut 10.77.0.1", "invalid join token");
+        site.shell(1, "iptables -t raw -I PREROUTING -s 10.77.0.4 -p tcp --dport 2377 -j DROP");
+        screens += site.awaitError(4, join + " 10.77.0.1", "a firewall drops the connection");
+        site.shell(1, "iptables -t raw -D PREROUTING -s 10.77.0.4 -p tcp --dport 2377 -j DROP");
+        restartWithClock("+2h").run(site);
+        screens += site.awaitError(4, join + " 10.77.0.1", "the clocks differ");
+        restartWithClock("+0").run(site);
         site.swarm(1, "join-token --rotate worker").ok();
         return screens + site.awaitError(4, join + " 10.77.0.1", "valid join token is necessary");
     }
