@@ -10,21 +10,12 @@ import swarm.core.store.SharedMap;
 
 /// The endpoints of a network, in groups by the keys that a function gives for each. It is
 /// immutable, and a changed index has the same objects for all groups that have not changed.
-public final class EndpointIndex {
-    private final Function<NetworkEndpoint, List<String>> keys;
-
-    /// By key. No group is empty.
-    private final SharedMap<String, SharedMap<TaskId, NetworkEndpoint>> groups;
-
+/// No group is empty.
+public record EndpointIndex(Function<NetworkEndpoint, List<String>> keys,
+        SharedMap<String, SharedMap<TaskId, NetworkEndpoint>> groups) {
     /// Creates an empty index.
     public EndpointIndex(Function<NetworkEndpoint, List<String>> keys) {
         this(keys, SharedMap.empty());
-    }
-
-    private EndpointIndex(Function<NetworkEndpoint, List<String>> keys,
-            SharedMap<String, SharedMap<TaskId, NetworkEndpoint>> groups) {
-        this.keys = keys;
-        this.groups = groups;
     }
 
     /// Returns the index after these changes.
@@ -45,10 +36,6 @@ public final class EndpointIndex {
             }
         }
         return new EndpointIndex(keys, now);
-    }
-
-    public SharedMap<String, SharedMap<TaskId, NetworkEndpoint>> groups() {
-        return groups;
     }
 
     /// Returns the endpoints with a key, in the order of their tasks.

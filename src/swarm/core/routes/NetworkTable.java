@@ -11,43 +11,26 @@ import swarm.core.store.SharedMap;
 
 /// A network and all tasks on it, on whatever node they are. It is immutable. Its indexes follow
 /// each change, so that no user has to walk a large network for one task.
-public final class NetworkTable {
-    private final Network network;
-    private final SharedMap<TaskId, NetworkEndpoint> endpoints;
-    private final EndpointIndex addresses;
-    private final EndpointIndex places;
-    private final EndpointIndex virtualIps;
-    private final EndpointIndex blocks;
-
-    /// The users' containers by node.
-    private final EndpointIndex attached;
-
-    private NetworkTable(Network network) {
-        this.network = network;
-        endpoints = SharedMap.empty();
-        addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
-        places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
-        virtualIps = new EndpointIndex(endpoint ->
-                serves(endpoint) ? List.of(endpoint.virtualIp()) : List.of());
-        blocks = new EndpointIndex(
-                endpoint -> serves(endpoint) ? List.of(block(endpoint.virtualIp())) : List.of());
-        attached = new EndpointIndex(
-                endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
-    }
-
-    private NetworkTable(NetworkTable before, SharedMap<TaskId, NetworkEndpoint> now) {
-        List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(before.endpoints);
-        network = before.network;
-        endpoints = now;
-        addresses = before.addresses.with(changes);
-        places = before.places.with(changes);
-        virtualIps = before.virtualIps.with(changes);
-        blocks = before.blocks.with(changes);
-        attached = before.attached.with(changes);
-    }
-
+///
+/// - `addresses`: the endpoints by their address.
+/// - `places`: the endpoints by [#place].
+/// - `virtualIps`: the tasks that get clients, by virtual IP.
+/// - `blocks`: the same tasks, by the first address in the /24 of their virtual IP.
+/// - `attached`: the users' containers by node.
+public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,
+        EndpointIndex addresses, EndpointIndex places, EndpointIndex virtualIps,
+        EndpointIndex blocks, EndpointIndex attached) {
     public static NetworkTable of(Network network, List<NetworkEndpoint> endpoints) {
-        return new NetworkTable(network).with(endpoints, List.of());
+        EndpointIndex addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
+        EndpointIndex places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
+        EndpointIndex virtualIps = new EndpointIndex(
+                endpoint -> serves(endpoint) ? List.of(endpoint.virtualIp()) : List.of());
+        EndpointIndex blocks = new EndpointIndex(
+                endpoint -> serves(endpoint) ? List.of(block(endpoint.virtualIp())) : List.of());
+        EndpointIndex attached = new EndpointIndex(
+                endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
+        return new NetworkTable(network, SharedMap.empty(), addresses, places, virtualIps, blocks,
+                attached).with(endpoints, List.of());
     }
 
     /// Returns the table after a change.
@@ -59,15 +42,9 @@ public final class NetworkTable {
         for (NetworkEndpoint endpoint : changed) {
             now = now.with(endpoint.task(), endpoint);
         }
-        return new NetworkTable(this, now);
-    }
-
-    public Network network() {
-        return network;
-    }
-
-    public SharedMap<TaskId, NetworkEndpoint> endpoints() {
-        return endpoints;
+        List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(endpoints);
+        return new NetworkTable(network, now, addresses.with(changes), places.with(changes),
+                virtualIps.with(changes), blocks.with(changes), attached.with(changes));
     }
 
     /// Returns the users' containers on a node.
@@ -87,19 +64,9 @@ public final class NetworkTable {
         return at(endpoint.address()).equals(Optional.of(endpoint));
     }
 
-    /// Returns the endpoints by [#place].
-    public EndpointIndex places() {
-        return places;
-    }
-
     /// Returns a key that the endpoints with the same node and host share.
     public static String place(NetworkEndpoint endpoint) {
         return endpoint.host() + " " + endpoint.node();
-    }
-
-    /// Returns the running tasks behind virtual addresses, by the first address of their /24.
-    public EndpointIndex blocks() {
-        return blocks;
     }
 
     private static String block(String address) {
