@@ -14,7 +14,12 @@ import swarm.json.Json;
 /// ids of the swarm's networks.
 ///
 /// Source: moby daemon/events/filter.go.
-public final class EventFilter {
+///
+/// - `since`: empty means now, or the whole past if the range has an end.
+/// - `until`: empty means that the stream ends when the client closes it.
+/// - `target`: the request for the engine, without times.
+public record EventFilter(Filters filters, Optional<Instant> since, Optional<Instant> until,
+        String target) {
     /// Seconds since 1970 with an optional fraction. Longer numbers are not accepted as a time.
     private static final String TIME = "[0-9]{1,12}(\\.[0-9]{1,9})?";
     private static final List<String> TYPES = List.of("config", "node", "secret", "service");
@@ -23,26 +28,16 @@ public final class EventFilter {
     private static final List<String> NAMES = List.of("config", "container", "daemon", "network",
             "node", "plugin", "secret", "service", "volume");
 
-    private final Filters filters;
-    private final Optional<Instant> since;
-    private final Optional<Instant> until;
-    /// The request for the engine, without times.
-    private final String target;
-
-    private EventFilter(ApiRequest request, Filters filters) {
-        this.filters = filters;
-        this.since = time(request.value("since"));
-        this.until = time(request.value("until"));
-        String all = request.value("filters");
-        this.target = request.path() + "?filters=" + URLEncoder.encode(
-                filters.of("network").isEmpty() ? all
-                : Json.parseOrNull(all.getBytes(StandardCharsets.UTF_8)).asObj().without("network")
-                        .text(), StandardCharsets.UTF_8);
-    }
-
     static Route route(ApiRequest request) throws ApiException {
         request.checkTimes(TIME, 400);
-        EventFilter query = new EventFilter(request, Filters.parse(request));
+        Filters filters = Filters.parse(request);
+        String all = request.value("filters");
+        String forEngine = filters.of("network").isEmpty() ? all
+                : Json.parseOrNull(all.getBytes(StandardCharsets.UTF_8)).asObj().without("network")
+                        .text();
+        EventFilter query = new EventFilter(filters, time(request.value("since")),
+                time(request.value("until")), request.path() + "?filters="
+                        + URLEncoder.encode(forEngine, StandardCharsets.UTF_8));
         refuseIf(query.since.orElse(Instant.MIN).isAfter(query.until.orElse(Instant.MAX)), 400,
                 "`since` time (" + request.value("since") + ") cannot be after `until` time ("
                 + request.value("until") + ")");
@@ -82,16 +77,6 @@ public final class EventFilter {
     /// Whether the client asks for past events.
     public boolean past() {
         return since.isPresent() || until.isPresent();
-    }
-
-    /// The start of the time range. Empty means now, or the whole past if the range has an end.
-    public Optional<Instant> since() {
-        return since;
-    }
-
-    /// The time when the stream ends. Empty means that it ends when the client closes it.
-    public Optional<Instant> until() {
-        return until;
     }
 
     /// Whether the engine can have matching events. It is not in a swarm of its own, so it has no
