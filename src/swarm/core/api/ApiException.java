@@ -1,6 +1,6 @@
 package swarm.core.api;
 
-/// Refuses a request with an error for the client. [ApiRouter#route], [Route#read] and
+/// Refuses a request with an error for the client. [ApiRouter#route], [Query#answer] and
 /// [WriteOperation#of] turn it into a result. It is checked, so it cannot reach a machine.
 public final class ApiException extends Exception {
     private static final long serialVersionUID = 1;

@@ -25,9 +25,9 @@ record Filters(SortedMap<String, List<String>> values) {
 
     /// Returns the route of a list request that supports only the filters in `known`.
     static Route list(ApiRequest request, List<String> known,
-            Function<Filters, Query.Handler> query) throws ApiException {
+            Function<Filters, Query> query) throws ApiException {
         Filters filters = parse(request);
-        return Route.read((view, quorum) -> {
+        return new Route.Read((view, quorum) -> {
             filters.checkNames(known);
             return query.apply(filters).answer(view, quorum);
         });

@@ -30,7 +30,7 @@ final class NetworkApi {
     private NetworkApi() { }
 
     static Route inspect(String id) {
-        return Route.read((view, _) -> {
+        return new Route.Read((view, _) -> {
             try {
                 Network network = Lookup.network(view, id);
                 return ApiResponse.json(200, json(network, peers(network, view)));

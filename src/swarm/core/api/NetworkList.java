@@ -13,14 +13,10 @@ public record NetworkList(Filters filters) implements Query {
             List.of("dangling", "driver", "id", "label", "name", "scope", "type");
     private static final List<String> BOOLEANS = List.of("true", "1", "false", "0");
 
-    @Override public ApiResponse answer(View view, QuorumStatus quorum) {
-        try {
-            filters.checkNames(FILTERS);
-            filters.checkValues("dangling", BOOLEANS);
-            return ApiResponse.list(() -> selected(all(view)));
-        } catch (ApiException refused) {
-            return refused.answer();
-        }
+    @Override public ApiResponse read(View view, QuorumStatus quorum) throws ApiException {
+        filters.checkNames(FILTERS);
+        filters.checkValues("dangling", BOOLEANS);
+        return ApiResponse.list(() -> selected(all(view)));
     }
 
     private Stream<Json.Obj> all(View view) {

@@ -44,7 +44,7 @@ final class NodeApi {
     }
 
     static Route inspect(String id) {
-        return Route.read((view, quorum) ->
+        return new Route.Read((view, quorum) ->
                 ApiResponse.json(200, json(Lookup.node(view, id), quorum)));
     }
 

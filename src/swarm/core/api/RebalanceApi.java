@@ -30,7 +30,7 @@ final class RebalanceApi {
     }
 
     static Route plan(ApiRequest request) {
-        return Route.read((view, _) -> {
+        return new Route.Read((view, _) -> {
             List<Service> named = new ArrayList<>();
             for (String name : request.query().getOrDefault("service", List.of())) {
                 named.add(Lookup.service(view, name));

@@ -12,17 +12,6 @@ import swarm.json.Unsigned;
 /// The destination of a request, chosen without looking at any state. All checks that
 /// need no view have been made.
 public sealed interface Route {
-    /// Returns the route of a read that may be refused.
-    static Route read(Query.Handler handler) {
-        return new Read((view, quorum) -> {
-            try {
-                return handler.answer(view, quorum);
-            } catch (ApiException refused) {
-                return refused.answer();
-            }
-        });
-    }
-
     static Route write(WriteOperation.Handler handler) {
         return new Write(WriteOperation.of(handler));
     }

@@ -63,7 +63,7 @@ enum SecretConfigApi {
     }
 
     Route inspect(String id) {
-        return Route.read((view, _) ->
+        return new Route.Read((view, _) ->
                 ApiResponse.json(200, json(Lookup.dependency(view, kind, id))));
     }
 

@@ -90,7 +90,7 @@ final class ServiceApi {
     }
 
     static Route inspect(String id, boolean defaults) {
-        return Route.read((view, _) -> ApiResponse.json(200,
+        return new Route.Read((view, _) -> ApiResponse.json(200,
                 json(IngressNetwork.shown(view, Lookup.service(view, id)), defaults)));
     }
 

@@ -34,7 +34,7 @@ final class SlotApi {
     /// `GET /nodes/ID/slots`: the slots that have a task and their data on the node. With `all=1`
     /// also those whose data is elsewhere. The planner tells what a drain would do.
     static Route list(String id, boolean all) {
-        return Route.read((view, _) -> {
+        return new Route.Read((view, _) -> {
             Node node = Lookup.node(view, id);
             View drained = afterDrain(node, view);
             return ApiResponse.records(() -> view.tasksOn(node.id()).stream()

@@ -89,7 +89,8 @@ final class TaskApi {
     }
 
     static Route inspect(String id) {
-        return Route.read((view, _) -> ApiResponse.json(200, json(view, Lookup.task(view, id))));
+        return new Route.Read((view, _) ->
+                ApiResponse.json(200, json(view, Lookup.task(view, id))));
     }
 
     static Optional<Problem> problem(View view, Task task) {
