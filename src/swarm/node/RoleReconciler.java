@@ -36,6 +36,7 @@ import swarm.node.membership.Credentials;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.IoAction;
+import swarm.runtime.IoSupplier;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
@@ -67,11 +68,6 @@ final class RoleReconciler implements AutoCloseable {
 
     /// Set once: the thread must stop.
     private volatile boolean closed;
-
-    /// A request to other nodes.
-    private interface Request {
-        RoleInput send() throws IOException;
-    }
 
     /// The calls to the rest of the node. `inSession` tells whether the agent has a session. The
     /// others report a new certificate or root certificate, a new epoch, and the node's removal
@@ -240,10 +236,10 @@ final class RoleReconciler implements AutoCloseable {
     }
 
     /// Runs a request on a thread of its own, and passes its result to the machine.
-    private void send(Request request) {
+    private void send(IoSupplier<RoleInput> request) {
         requests.execute(() -> {
             try {
-                put(request.send());
+                put(request.get());
             } catch (IOException e) {
                 put(new RoleInput.Failed(String.valueOf(e.getMessage())));
             } catch (Error | RuntimeException e) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import swarm.json.Content;
+import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// Sends the body of a response in parts while it is made, to a client or to another manager. A
@@ -19,20 +20,15 @@ public final class BodyParts extends OutputStream {
 
     /// The receiver of a long body.
     public interface Receiver {
-        /// Sends the response's head, and returns the destination of the parts.
-        Parts begin() throws IOException;
-    }
-
-    /// Takes the parts of a body, none of which is empty.
-    public interface Parts {
-        void send(byte[] part) throws IOException;
+        /// Sends the response's head, and returns the destination of the parts. None is empty.
+        IoConsumer<byte[]> begin() throws IOException;
     }
 
     private final Receiver receiver;
     /// The bytes that have not been sent yet.
     private final ByteArrayOutputStream part = new ByteArrayOutputStream();
     /// Present once the head was sent.
-    private Optional<Parts> parts = Optional.empty();
+    private Optional<IoConsumer<byte[]>> parts = Optional.empty();
     /// The number of parts that were sent.
     private long sent;
 
@@ -72,7 +68,7 @@ public final class BodyParts extends OutputStream {
         if (parts.isEmpty()) {
             parts = Optional.of(receiver.begin());
         }
-        parts.get().send(part.toByteArray());
+        parts.get().accept(part.toByteArray());
         part.reset();
         if (++sent % BURST_PARTS == 0) {
             Time.pause(1);

@@ -10,6 +10,7 @@ import swarm.http.HttpException;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
+import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// Sends a request to managers until the leader has performed it; [LeaderSearch] decides which one
@@ -63,18 +64,15 @@ public record LeaderRpc(Transport transport, long deadline) {
         return new FromLeader<>(search.leader(), expected.cast(reply));
     }
 
-    /// Makes one attempt, and passes its outcome to the search. An exception ends the search.
-    public interface Caller {
-        void call(LeaderSearch.Attempt attempt) throws IOException;
-    }
-
-    /// Makes the attempts of a search until it has ended.
-    public static void run(LeaderSearch search, Caller caller) throws IOException {
+    /// Makes the attempts of a search until it has ended. `caller` makes one, and passes its
+    /// outcome to the search. An exception ends the search.
+    public static void run(LeaderSearch search, IoConsumer<LeaderSearch.Attempt> caller)
+            throws IOException {
         for (var next = search.next(Time.now()); next.isPresent(); next = search.next(Time.now())) {
             if (next.get().pauseMs() > 0) {
                 Time.pause(next.get().pauseMs());
             }
-            caller.call(next.get());
+            caller.accept(next.get());
         }
     }
 }

@@ -28,6 +28,7 @@ import swarm.io.engine.docker.JsonLines;
 import swarm.io.engine.docker.NetworkIds;
 import swarm.io.engine.process.ProcessEngine;
 import swarm.json.Json;
+import swarm.runtime.IoConsumer;
 
 /// The engine as clients of the API see it: forwards their requests, and returns the
 /// engine's version, information and events. On a node without a Docker engine,
@@ -169,13 +170,8 @@ public final class EngineGateway implements AutoCloseable {
         return EngineNetworks.isOwn(name, ask("GET", "/networks/" + Request.escaped(name)));
     }
 
-    /// Receives the engine's events.
-    interface EventSink {
-        void put(Json.Obj event) throws IOException;
-    }
-
     /// Passes each event of the engine at `target` to the sink, until the engine ends the stream.
-    void events(String target, Timeouts patience, EventSink sink) throws IOException {
+    void events(String target, Timeouts patience, IoConsumer<Json.Obj> sink) throws IOException {
         if (api.isEmpty()) {
             return;
         }
@@ -185,7 +181,7 @@ public final class EngineGateway implements AutoCloseable {
             }
             JsonLines lines = new JsonLines(call.body());
             for (Optional<Json.Obj> event = lines.next(); event.isPresent(); event = lines.next()) {
-                sink.put(networkIds().translated(event.get()));
+                sink.accept(networkIds().translated(event.get()));
             }
         }
     }

@@ -19,6 +19,7 @@ import swarm.core.api.SwarmEvent;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 import swarm.node.EventBuffer;
+import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// A client's stream of events on a node: those of the swarm, mixed with those of the node's
@@ -142,11 +143,11 @@ final class EventStream {
     /// Passes the engine's events to the sink, from where its last stream
     /// stopped, until the stream ends.
     private void hearEngine(Optional<Instant> until, Timeouts patience,
-            EngineGateway.EventSink sink) {
+            IoConsumer<Json.Obj> sink) {
         try {
             engine.events(query.target(engineSince, until), patience, event -> {
                 if (query.admits(event)) {
-                    sink.put(event);
+                    sink.accept(event);
                 }
                 engineSince = Optional.of(Instant.ofEpochSecond(0, event.num("timeNano") + 1));
             });

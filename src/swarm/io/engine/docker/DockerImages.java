@@ -21,6 +21,7 @@ import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
+import swarm.runtime.IoConsumer;
 
 /// The images of a Docker engine, and how they get from one node to another. The digest in a name
 /// like `app:1@sha256:…` is the one that a registry has given the image or, for an image that no
@@ -52,11 +53,6 @@ public final class DockerImages {
         default Optional<TaggedImage> latest(String name) throws IOException {
             return Optional.empty();
         }
-    }
-
-    /// Receives an image.
-    public interface Sink {
-        void put(byte[] part) throws IOException;
     }
 
     private final DockerApi api;
@@ -240,18 +236,18 @@ public final class DockerImages {
 
     /// Copies an offered image to the sink, as `docker save` writes it. `image` is the offered
     /// digest, or a name with it: the classic store finds a registry's digest only by that.
-    public void save(String image, Sink sink) throws IOException {
+    public void save(String image, IoConsumer<byte[]> sink) throws IOException {
         String digest = digestOrWhole(image);
         String id = (hasDigest(image) ? find(image) : withDigest(digest)).object("Id").str("Id");
         byte[] chain = chain(digest, id)
                 .orElseThrow(() -> new IOException("the manifest of " + image + " is gone"));
         if (chain.length > 0) {
-            sink.put(chain);
+            sink.accept(chain);
         }
         try (ClientResponse call = api.open(TRANSFER, path(id) + "/get")) {
             for (byte[] part = call.body().readNBytes(PART_BYTES); part.length > 0;
                     part = call.body().readNBytes(PART_BYTES)) {
-                sink.put(part);
+                sink.accept(part);
             }
         }
     }

@@ -19,6 +19,8 @@ import swarm.core.model.TaskNetwork;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
+import swarm.runtime.IoAction;
+import swarm.runtime.IoSupplier;
 
 /// The networks of the swarm in a Docker engine: each is an ordinary network of the same name,
 /// made with the first container that needs it and removed after the last. That of an overlay
@@ -78,16 +80,11 @@ public final class DockerNetworks implements AutoCloseable {
         resolvers.close();
     }
 
-    /// Creates a container.
-    public interface Creation<T> {
-        T run() throws IOException;
-    }
-
     /// Runs the creation of a container. Meanwhile no network is removed.
-    public <T> T create(Creation<T> container) throws IOException {
+    public <T> T create(IoSupplier<T> container) throws IOException {
         lock.readLock().lock();
         try {
-            return container.run();
+            return container.get();
         } finally {
             lock.readLock().unlock();
         }
@@ -273,13 +270,8 @@ public final class DockerNetworks implements AutoCloseable {
                 : withMac ? at.with("MacAddress", TaskNetwork.macAddress(address)) : at;
     }
 
-    /// What may not happen while a container is created.
-    public interface Cleaning {
-        void run() throws IOException;
-    }
-
     /// Cleans up, unless containers are being created, or others clean up, for all of `waitMs`.
-    public void clean(long waitMs, Cleaning cleaning) throws IOException {
+    public void clean(long waitMs, IoAction cleaning) throws IOException {
         try {
             if (!lock.writeLock().tryLock(waitMs, TimeUnit.MILLISECONDS)) {
                 return;

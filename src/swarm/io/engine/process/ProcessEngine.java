@@ -42,6 +42,7 @@ import swarm.io.engine.TmpfsFiles;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.runtime.IoSupplier;
 import swarm.runtime.Time;
 
 /// An engine whose containers are plain child processes, for labs and machines without Docker. The
@@ -371,14 +372,9 @@ public final class ProcessEngine implements Engine {
         return new EngineAnswer.Done();
     }
 
-    /// A condition that is checked repeatedly.
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    private static boolean await(long ms, Condition condition) throws IOException {
+    private static boolean await(long ms, IoSupplier<Boolean> condition) throws IOException {
         long deadline = Time.now() + ms;
-        while (!condition.holds()) {
+        while (!condition.get()) {
             if (Time.now() > deadline) {
                 return false;
             }
