@@ -81,16 +81,12 @@ final class SecretCommands {
         Json.Obj whole = spec;
         for (String kind : List.of("Secret", "Config")) {
             String path = "TaskTemplate.ContainerSpec." + kind + "s";
-            ArrayList<Json> references = new ArrayList<>();
-            for (Json item : SpecPatch.at(spec, path).asArr()) {
-                Json.Obj reference = item.asObj();
-                references.add(reference.find(kind + "ID").isPresent() ? reference
-                        : reference.with(kind
-                        + "ID", context.get("/" + kind.toLowerCase(Locale.ROOT)
-                                + "s/", reference.str(kind + "Name")).str("ID")));
-            }
-            whole = references.isEmpty() ? whole
-                    : SpecPatch.put(whole, path, new Json.Arr(references));
+            String route = "/" + kind.toLowerCase(Locale.ROOT) + "s/";
+            whole = SpecPatch.map(whole, path, item -> {
+                Json.Obj file = item.asObj();
+                return file.find(kind + "ID").isPresent() ? file : file.with(kind + "ID",
+                        context.get(route, file.str(kind + "Name")).str("ID"));
+            });
         }
         return whole;
     }

@@ -57,6 +57,21 @@ public final class SpecPatch {
         return spec.with(first, put(inner, path.substring(dot + 1), value));
     }
 
+    /// Gives the replacement for an item of a list.
+    public interface Translation {
+        Json of(Json item) throws CommandException;
+    }
+
+    /// Returns the spec with each item of the list at a path replaced. An absent list stays absent.
+    public static Json.Obj map(Json.Obj spec, String path, Translation translation)
+            throws CommandException {
+        List<Json> items = new ArrayList<>();
+        for (Json item : at(spec, path).asArr()) {
+            items.add(translation.of(item));
+        }
+        return items.isEmpty() ? spec : put(spec, path, new Json.Arr(items));
+    }
+
     /// Returns the values that Docker's client adds when only one field of the object is set.
     private static Json.Obj defaults(String object) {
         return switch (object) {

@@ -232,16 +232,14 @@ public final class Export {
 
     /// Returns a spec with the names of the networks at `path`.
     private Json.Obj named(Json.Obj spec, String path) throws CommandException {
-        List<Json> networks = new ArrayList<>();
-        for (Json network : SpecPatch.at(spec, path).asArr()) {
+        return SpecPatch.map(spec, path, network -> {
             String target = network.asObj().str("Target");
             if (state.isEmpty() && !networkNames.containsKey(target)) {
                 // Docker has ids for `host` and `bridge` that it does not list.
                 networkNames.put(target, context.get("/networks/", target).str("Name"));
             }
-            networks.add(network.asObj().with("Target", networkNames.getOrDefault(target, target)));
-        }
-        return networks.isEmpty() ? spec : SpecPatch.put(spec, path, new Json.Arr(networks));
+            return network.asObj().with("Target", networkNames.getOrDefault(target, target));
+        });
     }
 
     private Json configs() throws CommandException {

@@ -51,14 +51,14 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
     private Json.Obj translated(Json.Obj old) throws CommandException {
         Json.Obj spec = old;
         for (String path : List.of(Export.NETWORKS, "Networks")) {
-            spec = each(spec, path, this::network);
+            spec = SpecPatch.map(spec, path, this::network);
         }
         for (String kind : List.of("secret", "config")) {
             String word = HumanFormat.capital(kind);
-            spec = each(spec, CONTAINER + word + "s", file -> file.asObj()
+            spec = SpecPatch.map(spec, CONTAINER + word + "s", file -> file.asObj()
                     .with(word + "ID", id(kind, file.asObj().str(word + "Name"))));
         }
-        return each(spec, CONSTRAINTS, this::constraint);
+        return SpecPatch.map(spec, CONSTRAINTS, this::constraint);
     }
 
     /// A network that the file lacks is one that each node has by itself.
@@ -169,19 +169,5 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
             throw CommandException.answered(Import.INVALID, "it needs " + kind + " " + name);
         }
         return ids.get(kind + " " + name);
-    }
-
-    /// The translation of one item of a list.
-    private interface Translation {
-        Json of(Json item) throws CommandException;
-    }
-
-    private static Json.Obj each(Json.Obj spec, String path, Translation translation)
-            throws CommandException {
-        List<Json> items = new ArrayList<>();
-        for (Json item : SpecPatch.at(spec, path).asArr()) {
-            items.add(translation.of(item));
-        }
-        return items.isEmpty() ? spec : SpecPatch.put(spec, path, new Json.Arr(items));
     }
 }

@@ -1,10 +1,10 @@
 package swarm.cli.export;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import swarm.cli.command.CommandException;
 import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Dependency;
@@ -28,12 +28,11 @@ final class SupersededFiles {
     }
 
     /// Returns a service's spec with the new names.
-    Json.Obj renamed(Json.Obj spec, List<String> warnings) {
+    Json.Obj renamed(Json.Obj spec, List<String> warnings) throws CommandException {
         Json.Obj whole = spec;
         for (String kind : List.of("Secret", "Config")) {
             String path = "TaskTemplate.ContainerSpec." + kind + "s";
-            List<Json> files = new ArrayList<>(SpecPatch.at(spec, path).asArr());
-            files.replaceAll(file -> state
+            whole = SpecPatch.map(whole, path, file -> state
                     .flatMap(view -> view.dependency(file.asObj().str(kind + "ID")))
                     .filter(Dependency::superseded).<Json>map(old -> {
                         used.put(old.id(), old);
@@ -41,7 +40,6 @@ final class SupersededFiles {
                                 + old.spec().name() + ", as " + name(old));
                         return file.asObj().with(kind + "Name", name(old));
                     }).orElse(file));
-            whole = files.isEmpty() ? whole : SpecPatch.put(whole, path, new Json.Arr(files));
         }
         return whole;
     }
