@@ -22,9 +22,9 @@ import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
-import swarm.cli.command.Rows;
 import swarm.cli.command.Text;
 import swarm.cli.command.ValueParser;
+import swarm.core.model.Ids;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.io.engine.LogFrame;
@@ -141,7 +141,7 @@ final class LogCommand {
                 names.putAll(TaskCommands.names(context));
             }
             titles.put(id, TaskCommands.name(task, names) + (args.isSet("no-task-ids") ? ""
-                    : "." + (args.isSet("no-trunc") ? id : Rows.shortId(id))) + "@"
+                    : "." + (args.isSet("no-trunc") ? id : Ids.shortId(id))) + "@"
                     + Text.line(names.get(node)));
         }
         return titles.get(id);

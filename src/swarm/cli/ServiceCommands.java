@@ -17,6 +17,7 @@ import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
 import swarm.cli.command.ValueParser;
 import swarm.cli.command.ValueType;
+import swarm.core.model.Ids;
 import swarm.json.Json;
 
 /// `swarm service …`: services and their tasks.
@@ -65,7 +66,7 @@ final class ServiceCommands {
         for (Json.Obj service : KIND.find(context, counts ? "status=true" : "")) {
             Json.Obj spec = service.obj("Spec");
             String mode = String.join("", spec.obj("Mode").members().keySet());
-            rows.add(Json.obj().with("ID", Rows.shortId(service.str("ID")))
+            rows.add(Json.obj().with("ID", Ids.shortId(service.str("ID")))
                     .with("Image", TaskCommands.tagged(spec.obj("TaskTemplate")))
                     .with("Mode", mode.replace("Job", " job").toLowerCase(Locale.ROOT))
                     .with("Name", spec.str("Name"))

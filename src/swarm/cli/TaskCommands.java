@@ -14,9 +14,9 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.HumanFormat;
 import swarm.cli.command.ListFormatter;
-import swarm.cli.command.Rows;
 import swarm.cli.status.ReportedProblems;
 import swarm.cli.status.SwarmState;
+import swarm.core.model.Ids;
 import swarm.core.model.ImageReference;
 import swarm.core.model.Problem;
 import swarm.json.Json;
@@ -98,7 +98,7 @@ final class TaskCommands {
                         + HumanFormat.ago(now, status.str("Timestamp")))
                 .with("DesiredState", HumanFormat.capital(task.str("DesiredState")))
                 .with("Error", error.isEmpty() ? "" : "\"" + error + "\"")
-                .with("ID", full ? task.str("ID") : Rows.shortId(task.str("ID")))
+                .with("ID", full ? task.str("ID") : Ids.shortId(task.str("ID")))
                 .with("Image", full ? task.obj("Spec").obj("ContainerSpec").str("Image")
                         : tagged(task.obj("Spec")))
                 .with("Name", "").with("Node", "")

@@ -4,8 +4,6 @@ import swarm.json.Json;
 
 /// The rows and cells that several commands show.
 public final class Rows {
-    private static final int ID_SHOWN = 12;
-
     private Rows() {
     }
 
@@ -47,9 +45,5 @@ public final class Rows {
                 + (spec.obj("Mode").members().keySet().toString().contains("Job")
                 ? " (" + completed + "/" + total + " completed)"
                 : most > 0 ? " (max " + most + " per node)" : "");
-    }
-
-    public static String shortId(String id) {
-        return id.substring(0, Math.min(id.length(), ID_SHOWN));
     }
 }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.cli.command.CommandException;
-import swarm.cli.command.Rows;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Dependency;
+import swarm.core.model.Ids;
 import swarm.core.model.StoredObject;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -55,6 +55,6 @@ final class SupersededFiles {
     private static String name(Dependency old) {
         String name = old.spec().name();
         return name.substring(0, Math.min(name.length(), NAME_CHARS)) + "-"
-                + Rows.shortId(old.id());
+                + Ids.shortId(old.id());
     }
 }

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
-import swarm.core.model.TaskStatus;
 
 /// Releases the addresses of users' containers on the swarm's networks once the containers are
 /// removed. Only the engine's list proves a removal: an event may be lost, or be that of a
@@ -105,7 +105,7 @@ final class AttachedAddresses {
         boolean aboutToRun = container.state() == Container.State.CREATED
                 && !isAddressInUse(container, all);
         return new Network.AttachmentStatus(container.attachment(), container.name(),
-                TaskStatus.ContainerStatus.shortId(container.id()),
+                Ids.shortId(container.id()),
                 !container.alive() && !aboutToRun);
     }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
+import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -28,7 +29,6 @@ import swarm.core.store.View;
 /// Many changes have only an id, so the changes must be passed in the order of the log. An object
 /// that is older than the log is named by the view, and by its id if it is no longer there.
 final class ChangeText {
-    private static final int SHORT_ID_LENGTH = 12;
     /// So much of a task's id tells it from the others of its slot.
     private static final int TASK_ID_LENGTH = 4;
 
@@ -85,7 +85,7 @@ final class ChangeText {
     private String name(StoredObject.Kind kind, String id) {
         return Optional.ofNullable(names.get(id))
                 .or(() -> view.find(kind, id).map(ChangeText::name).filter(name -> !name.isEmpty()))
-                .orElse(id.substring(0, Math.min(SHORT_ID_LENGTH, id.length())));
+                .orElse(Ids.shortId(id));
     }
 
     /// Returns an object's name; empty if it has none, like a node that has not reported yet.

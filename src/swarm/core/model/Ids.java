@@ -10,12 +10,19 @@ public final class Ids {
     private static final int DIGITS = 25;
     private static final int BYTES = 16;
     private static final int RADIX = 36;
+    private static final int SHORT_DIGITS = 12;
 
     private Ids() { }
 
     /// Whether a text has the form of an id.
     public static boolean isId(String text) {
         return text.matches("[0-9a-z]{" + DIGITS + "}");
+    }
+
+    /// Returns the beginning of an id, as Docker shows it for all kinds of object. That of a
+    /// container is its default host name.
+    public static String shortId(String id) {
+        return id.substring(0, Math.min(SHORT_DIGITS, id.length()));
     }
 
     /// Returns a new id.

@@ -27,14 +27,7 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
 
     /// The container of a task.
     public record ContainerStatus(@WriteEmpty @JsonName("ContainerID") String containerId,
-            @WriteEmpty @JsonName("PID") long pid, @WriteEmpty long exitCode) {
-        private static final int SHORT_ID_LENGTH = 12;
-
-        /// Returns the beginning of a container's id, which is its default host name.
-        public static String shortId(String id) {
-            return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
-        }
-    }
+            @WriteEmpty @JsonName("PID") long pid, @WriteEmpty long exitCode) { }
 
     /// The host ports of a container. `ports` are those that it asked for. Through the ports in
     /// `inner`, at the node's `address`, the other nodes reach the ports that the whole swarm

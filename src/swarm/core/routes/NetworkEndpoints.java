@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.Ids;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.NetworkEndpoint;
@@ -206,7 +207,7 @@ final class NetworkEndpoints {
             names.add(spec.hostname());
         }
         task.status().containerStatus().map(TaskStatus.ContainerStatus::containerId)
-                .filter(id -> !id.isEmpty()).map(TaskStatus.ContainerStatus::shortId)
+                .filter(id -> !id.isEmpty()).map(Ids::shortId)
                 .ifPresent(names::add);
         return List.copyOf(names);
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import swarm.core.model.Ids;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
@@ -20,7 +21,6 @@ import swarm.json.Json;
 /// So the earlier time is recorded for [ImageOrigins#own].
 public final class ImageHolds {
     private static final String REPOSITORY = "swarm-held";
-    private static final int SHORT_ID_LENGTH = 12;
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
 
     private final DockerApi api;
@@ -87,7 +87,6 @@ public final class ImageHolds {
     }
 
     private static String tag(String id) {
-        String digits = id.substring(id.indexOf(':') + 1);
-        return digits.substring(0, Math.min(SHORT_ID_LENGTH, digits.length()));
+        return Ids.shortId(id.substring(id.indexOf(':') + 1));
     }
 }
