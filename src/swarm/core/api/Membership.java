@@ -126,7 +126,7 @@ public final class Membership {
             if (node.filter(stored -> stored.joinedMs() <= requester.joinedMs()).isEmpty()) {
                 return new WriteResult.Propose(List.of(), ApiResponse.empty(200));
             }
-            Node worker = withRole(node.get(), Node.Role.WORKER);
+            Node worker = node.get().withRole(Node.Role.WORKER);
             if (node.get().manager().isEmpty()) {
                 List<Change> changes = NetworkAttachments.detachAll(latestView, id);
                 changes.add(put(worker.withStatus(new Node.Status(Node.State.DOWN, Phrases.LEFT,
@@ -186,20 +186,13 @@ public final class Membership {
     /// agent may register again.
     private static Node nodeRecord(Node node, Node.Role role, Node.Availability availability,
             String addr) {
-        Node.Spec spec = node.spec();
-        return node.withSpec(new Node.Spec(spec.name(), spec.labels(), role, availability))
+        return node.withRole(role).withAvailability(availability)
                 .withStatus(node.left() ? new Node.Status(Node.State.UNKNOWN, "", addr)
                         : new Node.Status(node.status().state(), node.status().message(), addr));
     }
 
     private static Node withoutRaft(Node node) {
-        return withRole(node.withManager(Optional.empty()), Node.Role.WORKER);
-    }
-
-    private static Node withRole(Node node, Node.Role role) {
-        Node.Spec spec = node.spec();
-        return node.withSpec(new Node.Spec(spec.name(), spec.labels(), role,
-                spec.availability()));
+        return node.withManager(Optional.empty()).withRole(Node.Role.WORKER);
     }
 
     private static String host(String addr) {

@@ -45,9 +45,7 @@ final class SlotApi {
 
     /// Returns a view that is not stored.
     private static View afterDrain(Node node, View view) {
-        Node.Spec spec = node.spec();
-        Transaction drain = Transaction.update(node.withSpec(
-                new Node.Spec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN)));
+        Transaction drain = Transaction.update(node.withAvailability(Node.Availability.DRAIN));
         return Store.apply(view, view.index() + 1, new Command(node.updatedAt(), List.of(drain)))
                 .view();
     }

@@ -135,6 +135,14 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
                 joinedMs, number, listsVolumes);
     }
 
+    public Node withRole(Role role) {
+        return withSpec(new Spec(spec.name(), spec.labels(), role, spec.availability()));
+    }
+
+    public Node withAvailability(Availability availability) {
+        return withSpec(new Spec(spec.name(), spec.labels(), spec.role(), availability));
+    }
+
     /// Returns a copy with another description.
     public Node withDescription(Description description) {
         return new Node(id, version, createdAt, updatedAt, spec, description, status, manager,

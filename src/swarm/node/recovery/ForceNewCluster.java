@@ -109,11 +109,9 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
     /// Docker's client always sends an availability, `active` by default. That does not end a
     /// pause.
     private Node changed(Node node, Survivor self) {
-        Node.Spec spec = node.spec();
-        return node.withManager(Optional.of(self.member()))
-                .withSpec(new Node.Spec(spec.name(), spec.labels(), Node.Role.MANAGER,
-                        wanted.availability().filter(a -> a != Node.Availability.ACTIVE)
-                        .orElse(spec.availability())));
+        return node.withManager(Optional.of(self.member())).withRole(Node.Role.MANAGER)
+                .withAvailability(wanted.availability().filter(a -> a != Node.Availability.ACTIVE)
+                        .orElse(node.spec().availability()));
     }
 
     private Cluster changed(Cluster cluster, Epoch next) {
