@@ -18,7 +18,6 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
-import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Volume;
@@ -146,30 +145,24 @@ public final class Dispatcher implements ControlLoop {
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
-        switch (event.object()) {
-            case Node node -> {
-                switch (event) {
-                    case StoreEvent.Created _ -> fresh.add(node.id());
-                    case StoreEvent.Deleted _ -> {
-                        liveness.forget(node.id());
-                        damping.forget(node.id());
-                    }
-                    case StoreEvent.Updated updated -> follow(node, updated.before());
-                }
+        switch (event) {
+            case StoreEvent.Created(Node node) -> fresh.add(node.id());
+            case StoreEvent.Updated(Node before, Node node) -> follow(node, before);
+            case StoreEvent.Deleted(Node node) -> {
+                liveness.forget(node.id());
+                damping.forget(node.id());
             }
-            case Cluster _, Service _, Task _, Dependency _, Network _, SlotRecord _,
-                    Volume _ -> { }
+            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
     }
 
     /// Ends the session of a node that leaves: it is down at once, and its silence is not a
     /// failure. If it joins again, it gets the deadline of a new node.
-    private void follow(Node node, StoredObject before) {
-        boolean away = before instanceof Node was && was.left();
+    private void follow(Node node, Node before) {
         if (node.left()) {
             endSession(node.id());
             liveness.left(node.id());
-        } else if (away) {
+        } else if (before.left()) {
             liveness.forget(node.id());
             fresh.add(node.id());
         }
