@@ -232,31 +232,7 @@ final class ServiceFlags {
             both(flag("with-registry-auth", SWITCH,
                     "Send the nodes your credentials for the registry")),
             both(flag('w', "workdir", STRING, "Working directory in the container")
-                    .sets(CONTAINER + "Dir")),
-            both(flag("update-delay", DURATION, "Time between two tasks")
-                    .sets("UpdateConfig.Delay")),
-            both(flag("update-failure-action", STRING, "\"pause\", \"continue\" or \"rollback\"")
-                    .sets("UpdateConfig.FailureAction")),
-            both(flag("update-max-failure-ratio", FLOAT, "Tolerated failures, 0 to 1")
-                    .sets("UpdateConfig.MaxFailureRatio")),
-            both(flag("update-monitor", DURATION, "Monitoring time after each new task")
-                    .sets("UpdateConfig.Monitor")),
-            both(flag("update-order", STRING, "\"start-first\" or \"stop-first\"")
-                    .sets("UpdateConfig.Order")),
-            both(flag("update-parallelism", UINT, "Tasks at once, 0 for all")
-                    .sets("UpdateConfig.Parallelism")),
-            both(flag("rollback-delay", DURATION, "Time between two tasks")
-                    .sets("RollbackConfig.Delay")),
-            both(flag("rollback-failure-action", STRING, "\"pause\", \"continue\" or \"rollback\"")
-                    .sets("RollbackConfig.FailureAction")),
-            both(flag("rollback-max-failure-ratio", FLOAT, "Tolerated failures, 0 to 1")
-                    .sets("RollbackConfig.MaxFailureRatio")),
-            both(flag("rollback-monitor", DURATION, "Monitoring time after each new task")
-                    .sets("RollbackConfig.Monitor")),
-            both(flag("rollback-order", STRING, "\"start-first\" or \"stop-first\"")
-                    .sets("RollbackConfig.Order")),
-            both(flag("rollback-parallelism", UINT, "Tasks at once, 0 for all")
-                    .sets("RollbackConfig.Parallelism")));
+                    .sets(CONTAINER + "Dir")));
 
     /// The command that has a flag.
     enum Scope { CREATE, UPDATE, BOTH }
@@ -274,7 +250,25 @@ final class ServiceFlags {
                 flags.add(row.flag());
             }
         }
+        flags.addAll(ofUpdateConfig("update", "UpdateConfig"));
+        flags.addAll(ofUpdateConfig("rollback", "RollbackConfig"));
         return flags;
+    }
+
+    /// Returns the flags that an update and a rollback both have.
+    private static List<Flag> ofUpdateConfig(String kind, String path) {
+        return List.of(
+                flag(kind + "-delay", DURATION, "Time between two tasks").sets(path + ".Delay"),
+                flag(kind + "-failure-action", STRING, "\"pause\", \"continue\" or \"rollback\"")
+                        .sets(path + ".FailureAction"),
+                flag(kind + "-max-failure-ratio", FLOAT, "Tolerated failures, 0 to 1")
+                        .sets(path + ".MaxFailureRatio"),
+                flag(kind + "-monitor", DURATION, "Monitoring time after each new task")
+                        .sets(path + ".Monitor"),
+                flag(kind + "-order", STRING, "\"start-first\" or \"stop-first\"")
+                        .sets(path + ".Order"),
+                flag(kind + "-parallelism", UINT, "Tasks at once, 0 for all")
+                        .sets(path + ".Parallelism"));
     }
 
     private static Row create(Flag flag) {
