@@ -1,6 +1,5 @@
 package sim;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.engine.Container;
@@ -24,7 +23,6 @@ public final class SimContainer {
     Container.State state = Container.State.CREATED;
     long restarts;
     long exitCode;
-    long startedAt;
     long exitAt = Long.MAX_VALUE;
     long exitWith;
     int startBoot;
@@ -103,7 +101,6 @@ public final class SimContainer {
                 state,
                 alive() ? 100 + restarts : 0, exitCode,
                 finished && request.spec().args().contains("greedy"), "",
-                Optional.of(Instant.EPOCH).filter(_ -> startedAt > 0), Optional.empty(),
                 health, request.hostPorts().stream()
                         .map(this::bound).toList(),
                 Optional.of(new PortAddresses(request.address(), id))

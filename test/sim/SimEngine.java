@@ -461,7 +461,6 @@ public final class SimEngine {
         }
         starts.merge(container.request.name(), 1, Integer::sum);
         begin(container, now);
-        container.startedAt = now;
         container.startBoot = boots;
         container.planProgram(now);
         if (Math.min(container.exitAt, container.healthAt) < Long.MAX_VALUE) {

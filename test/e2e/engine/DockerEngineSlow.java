@@ -105,7 +105,7 @@ class DockerEngineSlow {
         done(new EngineCall.Start(id));
         Container runs = inspected(id);
         assertEquals(Container.State.RUNNING, runs.state());
-        assertTrue(runs.pid() > 0 && runs.startedAt().isPresent());
+        assertTrue(runs.pid() > 0);
         assertEquals("us", runs.labels().get(Specs.LABEL));
         assertEquals(List.of("one"), listed().stream().map(Container::name).toList());
         done(new EngineCall.Stop(id, 0));
@@ -113,7 +113,6 @@ class DockerEngineSlow {
         Container ended = inspected(id);
         assertEquals(Container.State.EXITED, ended.state());
         assertEquals(137, ended.exitCode());
-        assertTrue(ended.finishedAt().isPresent());
         done(new EngineCall.Remove(id));
         done(new EngineCall.Remove(id));
         assertEquals(EngineAnswer.Cause.NOT_FOUND,

@@ -73,7 +73,6 @@ class ProcessEngineSlow {
         Container ended = ended(id);
         assertEquals(7, ended.exitCode());
         assertEquals("", ended.error());
-        assertTrue(ended.startedAt().isPresent() && ended.finishedAt().isPresent());
     }
 
     @Test

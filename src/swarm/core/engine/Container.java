@@ -1,6 +1,5 @@
 package swarm.core.engine;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,16 +12,16 @@ import swarm.core.model.PortConfig;
 /// are the names and host paths of the data that it can write to. `healthOutput` is the end of
 /// what its last failed health check has printed, on one line.
 public record Container(String id, String name, SortedMap<String, String> labels, State state,
-        long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
-        Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports,
+        long pid, long exitCode, boolean oomKilled, String error,
+        Optional<Health> health, List<PortConfig> ports,
         Optional<PortAddresses> addresses, List<String> volumes, String healthOutput) {
 
     /// A container without addresses and volumes.
     public Container(String id, String name, SortedMap<String, String> labels, State state,
-            long pid, long exitCode, boolean oomKilled, String error, Optional<Instant> startedAt,
-            Optional<Instant> finishedAt, Optional<Health> health, List<PortConfig> ports) {
-        this(id, name, labels, state, pid, exitCode, oomKilled, error, startedAt, finishedAt,
-                health, ports, Optional.empty(), List.of(), "");
+            long pid, long exitCode, boolean oomKilled, String error,
+            Optional<Health> health, List<PortConfig> ports) {
+        this(id, name, labels, state, pid, exitCode, oomKilled, error, health, ports,
+                Optional.empty(), List.of(), "");
     }
 
     /// Docker's labels with the id of the task, and with the name of its container.

@@ -239,7 +239,7 @@ class AgentStepTest extends SteppedAgent {
         now += 10_000;
         Container known = container("t1");
         Container unhealthy = new Container(known.id(), known.name(), known.labels(),
-                known.state(), 1, 0, false, "", Optional.empty(), Optional.empty(),
+                known.state(), 1, 0, false, "",
                 Optional.of(Container.Health.UNHEALTHY), List.of());
         List<AgentOutput> seen = answer(step(new AgentInput.Tick()),
                 EngineCall.ListContainers.class, new EngineAnswer.Listed(List.of(unhealthy)));

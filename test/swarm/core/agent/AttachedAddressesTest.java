@@ -126,6 +126,6 @@ final class AttachedAddressesTest {
         TreeMap<String, String> labels = new TreeMap<>();
         labels.put(Container.ATTACHMENT, id);
         return new Container(id, id, labels, state, 1, 0, false, "",
-                Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+                Optional.empty(), List.of());
     }
 }

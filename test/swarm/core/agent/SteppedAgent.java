@@ -113,6 +113,6 @@ abstract class SteppedAgent {
         labels.put(Container.TASK, task);
         labels.put(Container.TASK_NAME, "web.1." + task);
         return new Container("id-" + task, "web.1." + task, labels, Container.State.RUNNING, 1, 0,
-                false, "", Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+                false, "", Optional.empty(), List.of());
     }
 }

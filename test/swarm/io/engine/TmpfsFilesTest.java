@@ -42,7 +42,7 @@ class TmpfsFilesTest {
         Path dir = directory("web.1.a~1234");
         Path secret = Files.createFile(dir.resolve("key"));
         sweep(new Container("id", "web.1.a", new TreeMap<>(), Container.State.RUNNING, 1, 0, false,
-                "", Optional.empty(), Optional.empty(), Optional.empty(), List.of()));
+                "", Optional.empty(), List.of()));
         assertTrue(Files.exists(secret));
         sweep();
         assertFalse(Files.exists(dir));

@@ -142,8 +142,7 @@ final class ContainerJson {
         return new Container(said.str("Id"), name(said.str("Name")),
                 said.obj("Config").textsByKey("Labels"), state(state.str("Status")),
                 state.num("Pid"), state.num("ExitCode"), state.bool("OOMKilled"),
-                state.str("Error"), time(state.str("StartedAt")), time(state.str("FinishedAt")),
-                ContainerHealth.of(said),
+                state.str("Error"), ContainerHealth.of(said),
                 ports(said.obj("NetworkSettings").obj("Ports"),
                         said.obj("HostConfig").obj("PortBindings")), addresses(said),
                 volumes(said), ContainerHealth.output(state));
@@ -154,7 +153,7 @@ final class ContainerJson {
         Json.Obj said = actor.obj("Attributes");
         return new Container(actor.str("ID"), said.str("name"), actor.textsByKey("Attributes"),
                 Container.State.EXITED, 0, HttpReader.number(said.str("exitCode"), 10), false, "",
-                Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+                Optional.empty(), List.of());
     }
 
     private static List<String> volumes(Json.Obj said) {
@@ -181,7 +180,7 @@ final class ContainerJson {
         List<Json> names = said.arr("Names");
         return new Container(said.str("Id"), names.isEmpty() ? "" : name(names.getFirst().asStr()),
                 said.textsByKey("Labels"), state(said.str("State")), 0, 0, false, "",
-                Optional.empty(), Optional.empty(), said.str("Status").contains("(unhealthy)")
+                said.str("Status").contains("(unhealthy)")
                 ? Optional.of(Container.Health.UNHEALTHY) : Optional.empty(), List.of(),
                 Optional.empty(), volumes(said), "");
     }

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -147,11 +146,9 @@ final class ProcessContainer {
                 : inspect(Container.State.EXITED, 0, UNSEEN_CODE, UNSEEN);
     }
 
-    private Container inspect(Container.State state, long pid, long exitCode, String error)
-            throws IOException {
+    private Container inspect(Container.State state, long pid, long exitCode, String error) {
         return new Container(id, spec.name(), spec.labels(), state, pid, exitCode, false, error,
-                written("pid"), pid > 0 ? Optional.empty() : written("exit"), Optional.empty(),
-                pid > 0 ? spec.ports() : List.of());
+                Optional.empty(), pid > 0 ? spec.ports() : List.of());
     }
 
     /// Starts the script. It does not depend on the daemon, which may die at any time.
@@ -216,12 +213,6 @@ final class ProcessContainer {
     /// Returns the exit code, or -1 if it is not recorded yet.
     private long exitCode() throws IOException {
         return HttpReader.number(read("exit").orElse(""), 10);
-    }
-
-    private Optional<Instant> written(String name) throws IOException {
-        Path file = dir.resolve(name);
-        return Files.exists(file) ? Optional.of(Files.getLastModifiedTime(file).toInstant())
-                : Optional.empty();
     }
 
     private Optional<String> read(String name) throws IOException {

@@ -94,8 +94,8 @@ class ContainerJsonTest {
         assertEquals(4711, container.pid());
         assertEquals(Optional.of(Container.Health.STARTING), container.health());
         assertEquals(Optional.of(Instant.parse("2026-11-22T20:36:36.386084378Z")),
-                container.startedAt());
-        assertEquals(Optional.empty(), container.finishedAt());
+                ContainerJson.time("2026-11-22T20:36:36.386084378Z"));
+        assertEquals(Optional.empty(), ContainerJson.time("0001-01-01T00:00:00Z"));
         assertEquals("{a=1, com.docker.swarm.task=}", container.labels().toString());
         assertEquals(List.of(port("tcp", 80, 32768), port("tcp", 80, 8080)), container.ports());
     }
