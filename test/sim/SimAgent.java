@@ -183,10 +183,10 @@ public final class SimAgent {
                 askLeader(new RpcRequest.DetachContainers(ids, ""), () -> { });
             case AgentOutput.ReportAttached(var statuses) ->
                 askLeader(new RpcRequest.UpdateContainers(statuses), () -> { });
-            case AgentOutput.Traffic(RouteOutput.SetPorts set) -> backends = set.backends();
+            case AgentOutput.Traffic(RouteOutput.SetPorts set) -> backends = set.byTask().values();
             case AgentOutput.Traffic(RouteOutput.SetRoutes set) -> {
                 tables = Optional.of(set.tables());
-                host.savedRoutes = Optional.of(set.saved());
+                host.savedRoutes = Optional.of(set.known().saved());
                 host.world.ports.onRoutes(host.savedRoutes.get());
             }
             case AgentOutput.Traffic(RouteOutput.SaveNumbers save) ->

@@ -10,18 +10,11 @@ import swarm.core.store.SharedMap;
 public sealed interface RouteOutput {
     /// Open exactly the published ports of these tasks, and have the proxy forward them there.
     /// With `kernelOnly` it refuses the clients that the kernel is to forward.
-    record SetPorts(SharedMap<TaskId, Backend> byTask, boolean kernelOnly) implements RouteOutput {
-        public List<Backend> backends() {
-            return byTask.values();
-        }
-    }
+    record SetPorts(SharedMap<TaskId, Backend> byTask, boolean kernelOnly)
+            implements RouteOutput { }
 
     /// Configure the kernel according to these tables, and then save `known`.
-    record SetRoutes(RouteTables tables, KnownRoutes known) implements RouteOutput {
-        public SavedRoutes saved() {
-            return known.saved();
-        }
-    }
+    record SetRoutes(RouteTables tables, KnownRoutes known) implements RouteOutput { }
 
     /// Save the owners of this node's ports, before a container gets one.
     record SaveNumbers(PortNumbers.Saved saved) implements RouteOutput { }

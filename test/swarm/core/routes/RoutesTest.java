@@ -69,7 +69,7 @@ class RoutesTest {
             routes.tick(now, out);
             for (RouteOutput output : out) {
                 switch (output) {
-                    case RouteOutput.SetPorts ports -> proxied = ports.backends();
+                    case RouteOutput.SetPorts ports -> proxied = ports.byTask().values();
                     case RouteOutput.SetRoutes tables -> set = Optional.of(tables);
                     case RouteOutput.Probe probe -> routes.onProbed(probe.peers().stream()
                             .map(Peer::node).filter(List.of(answering)::contains).toList(),
@@ -205,7 +205,7 @@ class RoutesTest {
         List<RouteOutput> out = new ArrayList<>();
         routes.tick(now, out);
         assertEquals(List.of(), out, "without tables the kernel is left alone");
-        routes.restore(SavedRoutes.fromBytes(before.saved().toBytes()), Set.of());
+        routes.restore(SavedRoutes.fromBytes(before.known().saved().toBytes()), Set.of());
         routes.tick(now, out);
         assertTrue(out.contains(before), out.toString());
     }
@@ -254,7 +254,7 @@ class RoutesTest {
         sendNetwork();
         pass(1);
         routes = routes();
-        routes.restore(set.orElseThrow().saved(), Set.of(task.id()));
+        routes.restore(set.orElseThrow().known().saved(), Set.of(task.id()));
         assertEquals(RouteTables.Probes.AS_BEFORE, probes());
         routes.observe(task, TaskState.FAILED, Optional.empty());
         assertEquals(RouteTables.Probes.IGNORE, probes());

@@ -64,7 +64,8 @@ class SiteRulesTest {
         void apply() {
             for (RouteOutput output : routes.tick(0)) {
                 last = output instanceof RouteOutput.SetRoutes set ? Optional.of(set) : last;
-                proxied = output instanceof RouteOutput.SetPorts set ? set.backends() : proxied;
+                proxied = output instanceof RouteOutput.SetPorts set ? set.byTask().values()
+                        : proxied;
             }
             RouteTables tables = last.orElseThrow().tables();
             NetworkTable table = tables.networks().getFirst();
@@ -97,7 +98,7 @@ class SiteRulesTest {
         Node changed = node(1_000);
         changed.replaceTask();
         changed.replaceTask();
-        Node fresh = new Node(changed.site, changed.last.orElseThrow().saved());
+        Node fresh = new Node(changed.site, changed.last.orElseThrow().known().saved());
         assertEquals(fresh.last, changed.last);
         assertEquals(fresh.proxied, changed.proxied);
         assertEquals("", changed.ports.changes(fresh.ports, 1));
