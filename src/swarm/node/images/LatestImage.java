@@ -44,10 +44,7 @@ record LatestImage(StreamBroker streams, View view) {
     /// Returns the manager's image, if it has one. A manager of an earlier release sends no time,
     /// and may send the id of a copy.
     private List<ImageChoice.Candidate> ask(Node manager, String name, long linkMs) {
-        long deadline = Time.now() + linkMs;
-        while (!streams.reaches(manager.id()) && Time.now() < deadline) {
-            Time.pause(POLL_MS);
-        }
+        Time.poll(Time.now() + linkMs, POLL_MS, () -> streams.reaches(manager.id()));
         List<ImageChoice.Candidate> found = new ArrayList<>();
         StreamBroker.Handler reader = link -> {
             String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");
