@@ -34,7 +34,8 @@ final class Incidents {
     /// The launcher's search, with a JAVA_HOME, on a host whose only JDK is in /mnt.
     private static final String HIDDEN_JDK = "unshare -m sh -ec 'mount --bind "
             + System.getProperty("java.home") + " /mnt; for dir in /usr/lib/jvm /opt; do "
-            + "mount -t tmpfs none $dir; done; PATH=/bin HOME=/ JAVA_HOME=%s sh src/install/jdk.sh'";
+            + "mount -t tmpfs none $dir; done; "
+            + "PATH=/bin HOME=/ JAVA_HOME=%s sh src/install/jdk.sh'";
     private static final Step NOTHING = _ -> { };
 
     /// These leave the hosts as they were, so that they can share a site.
