@@ -70,7 +70,8 @@ public final class Cli {
     /// Halts instead of exiting. Nothing is left to do, and the hooks and
     /// logging of `exit` take 10 ms.
     public static void main(String[] args) {
-        if (args.length > 0 && !args[0].equals("daemon")) {
+        // The warmup's kind of reflection would slow a daemon's codecs. Options may come first.
+        if (args.length > 0 && !Arrays.asList(args).contains("daemon")) {
             new SocketWarmup().start();
         }
         if (Boolean.getBoolean("swarm.training")) {
