@@ -108,7 +108,8 @@ final class Incidents {
     static final List<Incident> OF_HOSTS = List.of(
             new Incident("lost-quorum", off(2).then(off(3)), Incidents::stillWithoutLeader,
                     offered("--force-new-cluster")
-                            .then(status(1, "node_down", "unheard", "node2, node3 are")::await)
+                            .then(status(1, "node_down node_down", "unheard",
+                                    "node2, node3 are down")::await)
                             .then(swarm("node rm --force node2 node3"))),
             new Incident("lost-manager", off(3),
                     status(1, "manager_unreachable", "", "node3 Down"),
