@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import swarm.Program;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
@@ -54,8 +55,16 @@ public final class SystemInfo {
                     : swarm.with("PortForwarding", "proxy");
         }
         return withProblems(warned(described(engineInfo, view.node(quorum.self())), swarm,
-                Messages.evenManagers(managers.size())),
-                quorum.problem().stream().toList());
+                warnings(managers)), quorum.problem().stream().toList());
+    }
+
+    private static List<Problem> warnings(List<Node> managers) {
+        Stream<Problem> demotions = managers.stream()
+                .filter(node -> node.spec().role() == Node.Role.WORKER)
+                .map(node -> node.description().hostname())
+                .map(name -> Problem.Kind.DEMOTION.about(name,
+                        name + " is demoted, but still counts for the quorum"));
+        return Stream.concat(demotions, Messages.evenManagers(managers.size()).stream()).toList();
     }
 
     /// Returns `/info` with these problems before those that it has. `Error` has all their texts.

@@ -33,6 +33,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         DISK_FULL("Make room on that disk, but delete nothing in the state directory. The daemon "
                 + "continues by itself."),
         EVEN_MANAGERS("Use an odd number."),
+        /// The subject is to be a worker, but raft has not removed it yet.
+        DEMOTION("Keep it running, and start or demote the managers that are unreachable."),
         /// No leader answers the worker.
         NO_MANAGER("Run `swarm status` on a manager, and check that this node reaches it."),
         /// A certificate is not valid by the clock of this node or of the subject.
@@ -53,7 +55,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "lost for good, run `swarm node rm %1$s`."),
         DAEMON_STOPPED("Start the daemon there."),
         /// The node has not reported to the new leader, and keeps its old state for a while.
-        UNHEARD("Wait until it reports or is down."),
+        UNHEARD("Wait for the next heartbeat, or for its timeout."),
         /// The node's heartbeats fail repeatedly.
         UNSTABLE("Check its network and its load."),
         /// The node is back after repeated losses.
@@ -207,7 +209,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
                 Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.UNHEARD,
-                Kind.NO_NODE).anyMatch(this::is);
+                Kind.NO_NODE, Kind.DEMOTION).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

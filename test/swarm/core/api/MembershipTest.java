@@ -13,6 +13,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.store.Change;
+import swarm.json.Json;
 
 /// How joining and leaving change the node records, and who may do it.
 final class MembershipTest {
@@ -268,6 +269,14 @@ final class MembershipTest {
         assertFalse(update.isRolePending(swarm.view(), raftId -> raftId == 9));
         state(HEARD, Node.State.DOWN);
         assertFalse(update.isRolePending(swarm.view(), _ -> false));
+    }
+
+    @Test void demotionThatRaftHasNotFollowedIsAWarning() {
+        done(joinRaft(MANAGER, HEARD, 9, ADDR));
+        assertEquals(200, role(HEARD, "worker").status());
+        Json.Obj info = SystemInfo.manager(Json.obj(), swarm.view(), swarm.quorum(), ADDR);
+        assertTrue(info.obj("Swarm").arr("Warnings").getFirst().asStr()
+                .contains("is demoted, but still counts for the quorum"), info::text);
     }
 
     @Test void demotionThatLeavesNoMajorityOfReachableManagersIsRefused() {

@@ -245,7 +245,8 @@ final class RequestTest {
         assertEquals(4, info.obj("Swarm").num("Nodes"));
         assertEquals("[\"no swap\"]", new Json.Arr(info.arr("Warnings")).text());
         swarm.apply(new Change.Update(swarm.view().node(new NodeId("ih2hagonksxov2p84svgwv925"))
-                .orElseThrow().withManager(Optional.of(new Node.Manager(2, "b:2377")))));
+                .orElseThrow().withRole(Node.Role.MANAGER)
+                .withManager(Optional.of(new Node.Manager(2, "b:2377")))));
         Json.Obj two = SystemInfo.manager(engine, swarm.view(), quorum, "10.78.0.11");
         String warning = "2 managers tolerate no failure, the same as 1. Use an odd number.";
         assertEquals("[\"no swap\",\"" + warning + "\"]",
