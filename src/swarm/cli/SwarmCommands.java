@@ -21,8 +21,10 @@ import swarm.cli.command.SpecPatch;
 import swarm.cli.command.Text;
 import swarm.cli.export.Export;
 import swarm.cli.export.Import;
+import swarm.cli.status.ReportedProblems;
 import swarm.cli.status.StatusCommand;
 import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// `swarm …`: the swarm itself, this node's membership, the tokens, keys and settings.
@@ -230,7 +232,13 @@ final class SwarmCommands {
     /// daemon, for example after a reboot. Otherwise throws the daemon's refusal.
     private static String back(CommandContext context, boolean started, CommandException refused)
             throws CommandException {
-        Json.Obj swarm = started ? context.get("/info").obj("Swarm") : Json.obj();
+        Json.Obj info = started ? context.get("/info") : Json.obj();
+        Json.Obj swarm = info.obj("Swarm");
+        List<Problem> problems = ReportedProblems.ofInfo(info);
+        if (Problem.Kind.SPLIT.isIn(problems) || Problem.Kind.COPY.isIn(problems)) {
+            return "The daemon is started, but this node's membership has a problem: run `"
+                    + context.environment.program() + " status`";
+        }
         return switch (swarm.str("LocalNodeState")) {
             case "active" -> "The daemon is started, and this node is back in its swarm as a "
                     + (swarm.bool("ControlAvailable") ? "manager" : "worker");

@@ -16,6 +16,7 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.ValueParser;
+import swarm.core.model.Problem;
 import swarm.json.Json;
 
 /// The parts of the command line that Docker's client lacks: the options of the program, the
@@ -136,6 +137,16 @@ class CallsTest {
         ScriptedEnvironment other = new ScriptedEnvironment("world.json");
         assertEquals(1, Cli.run(List.of("init", "--availability", "x"), new GlobalFlags(), other));
         assertEquals(List.of(), other.events);
+    }
+
+    @Test
+    void initOnACopyDoesNotSayThatTheNodeIsBack() {
+        world.isDown = true;
+        world.respondWith("POST /swarm/init", 503, Json.obj().with("message", "already part"));
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", StatusFixture.typed(
+                Json.obj().with("LocalNodeState", "active"), Problem.Kind.COPY.of("a copy"))));
+        assertEquals(0, run("init"), world.err.toString());
+        assertTrue(world.out.toString().endsWith("has a problem: run `swarm status`.\n"));
     }
 
     @Test

@@ -13,7 +13,7 @@ public final class ReportedProblems {
     }
 
     /// Returns the problems in `/info`: those of the node that answers, and of the managers.
-    static List<Problem> ofInfo(Json.Obj info) {
+    public static List<Problem> ofInfo(Json.Obj info) {
         Json.Obj swarm = info.obj("Swarm");
         return swarm.arr(PROBLEMS).isEmpty() ? Problem.Kind.OTHER.ifAny(swarm.str("Error"))
                 : typed(swarm);

@@ -24,6 +24,8 @@ import swarm.core.replies.TaskError;
 record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, Instant now) {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
+    private static final String PAST = " No task is missing now; a failure is shown for "
+            + RECENT.toMinutes() + " minutes.";
     private static final int REASON_MAX = 300;
     private static final Comparator<TaskError> BY_TIME =
             Comparator.comparing(task -> task.status().timestamp());
@@ -82,8 +84,11 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
             return reason.map(why -> Kind.ROLLED_BACK.of(name + " was rolled back, after " + why));
         }
         if (last.isPresent() || lacksTasks() && !waitsForData) {
+            boolean isPast = !lacksTasks() && service.jobStatus().isEmpty()
+                    && !last.get().desiredState().before(TaskState.COMPLETE);
             return Optional.of(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
-                    + reason.orElse("No error is reported.")).withRemedy(remedy(last)));
+                    + reason.orElse("No error is reported."))
+                    .withRemedy(remedy(last) + (isPast ? PAST : "")));
         }
         return Optional.empty();
     }

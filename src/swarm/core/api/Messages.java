@@ -76,8 +76,8 @@ public final class Messages {
     /// cause.
     public static Problem superseded(String why, NodeId self) {
         return Problem.Kind.SPLIT.of(why + ", so this node is no longer a manager.")
-                .withRemedy("Run `swarm node promote " + self + "` on a manager, or "
-                        + "`swarm leave --force` here.");
+                .withRemedy("Run `swarm node promote " + self + "` on a manager. To keep it as a "
+                        + "worker, run `swarm leave --force` here, and join again.");
     }
 
     /// Warns that an even number of managers tolerates no more losses than one manager less.

@@ -28,8 +28,10 @@ record VolumeWait(VolumeChoice choice, View view) {
                 + ": " + obstacle + "; the slot is pinned");
         String away = view.otherNodeFor(task.spec(), node.id()).filter(_ -> canBeMoved())
                 .map(this::move).orElse(unpin());
-        return problem.withRemedy("Make " + host(node) + " available. To run elsewhere, without "
-                + "the data, run " + away + ".");
+        String toUse = node.spec().availability() == Node.Availability.ACTIVE ? problem.remedy()
+                : "Run `swarm node update --availability active " + view.nameOrId(node) + "`.";
+        return problem.withRemedy(
+                toUse + " To run elsewhere, without the data, run " + away + ".");
     }
 
     /// Several nodes have the task's volumes, or no free node has them all.

@@ -80,12 +80,13 @@ public final class EpochTracker {
     }
 
     /// The warning for this node's users, if a rival goes on. One without a leader that has not
-    /// decided yet may be about to end.
+    /// decided yet may be about to end, and so may this node's manager while it is paused.
     public synchronized Optional<Problem> conflict() {
         return rivals.entrySet().stream().filter(rival -> rival.getValue().manager()
                 .map(its -> its.leader() != Greeting.Leader.NONE
                         || its.refused().contains(saved.epoch().lineage())).orElse(true))
-                .findFirst().map(rival -> Problem.Kind.SPLIT.of("this swarm has split: this node "
+                .findFirst().filter(_ -> !paused)
+                .map(rival -> Problem.Kind.SPLIT.of("this swarm has split: this node "
                         + "is in epoch " + saved.epoch().number() + ", the manager at "
                         + rival.getKey() + " in epoch " + rival.getValue().epoch().number() + " ("
                         + cause(saved.epoch(), rival.getValue().epoch()) + "). The two sides "

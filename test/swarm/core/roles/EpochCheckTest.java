@@ -94,6 +94,15 @@ class EpochCheckTest {
         return own.epoch();
     }
 
+    @Test void managerThatMayStillFollowReportsNoSplit() throws IOException {
+        isManager(Greeting.Leader.NONE, "w1");
+        Greeting.Manager rival = new Greeting.Manager("third", Greeting.Leader.SELF, List.of());
+        own.onReply("third",
+                Optional.of(new Greeting(TWO, "", Optional.of(rival), Optional.empty())));
+        own.onRound(manager.orElseThrow());
+        assertEquals(Optional.empty(), own.conflict());
+    }
+
     @Test void managerWithoutALeaderFollowsARivalThatHasItsWrites() throws IOException {
         EpochTracker forced = runs("third", TWO, Greeting.Leader.SELF, "w1", "w2");
         isManager(Greeting.Leader.NONE, "w1");
