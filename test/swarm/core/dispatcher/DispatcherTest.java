@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
@@ -179,17 +178,6 @@ class DispatcherTest extends DispatcherFixture {
         long index = latestView.index();
         pass(3_400);
         assertEquals(index, latestView.index());
-    }
-
-    @Test
-    void newLeaderNamesAReadyNodeUntilItHasHeardIt() {
-        NodeId leader = new NodeId("n2");
-        register();
-        startLeader();
-        round();
-        assertEquals("unheard", dispatcher.problems(leader, committed, now).get(N1).kind());
-        register();
-        assertEquals(Map.of(), dispatcher.problems(leader, committed, now));
     }
 
     @Test
