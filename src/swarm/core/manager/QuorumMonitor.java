@@ -229,7 +229,7 @@ final class QuorumMonitor {
                     : " since " + since.truncatedTo(ChronoUnit.SECONDS)));
         }
         int voters = raft.configuration().voters().size();
-        return Messages.noQuorum(named, voters);
+        return Messages.noQuorum(named.stream().sorted().toList(), voters);
     }
 
     private static String name(View view, MemberId member) {
