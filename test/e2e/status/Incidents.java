@@ -156,7 +156,8 @@ final class Incidents {
             new Incident("returned-manager", Incidents::returnAfterForcing,
                     status(2, "split", "no_leader", "no longer a manager"),
                     swarm("node rm --force node3").then(offered("node promote"))
-                            .then(status(2, "even_managers", "split no_leader", "")::await)),
+                            .then(status(2, "even_managers", "split no_leader unheard",
+                                    "")::await)),
             new Incident("wrong-clock", restartWithClock("+3m"),
                     status(1, "clock", "daemon_stopped", "180 seconds ahead"),
                     offered("date").then(restartWithClock("+0"))),
