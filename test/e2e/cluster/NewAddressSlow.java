@@ -57,7 +57,7 @@ class NewAddressSlow {
         manager.kill();
         net.renumber(0, "10.77.0.11");
         assertEquals(1, manager.launch(net.on(0)).waitFor());
-        assertTrue(manager.logText().contains("swarm.jar daemon --advertise-addr 10.77.0.11`"),
+        assertTrue(manager.logText().contains("`swarm daemon --advertise-addr 10.77.0.11`"),
                 manager.logTail());
         manager.start(net.on(0), "--advertise-addr", "10.77.0.11");
         awaitNode(0, "self", "{{.ManagerStatus.Addr}}", "10.77.0.11:2377");
