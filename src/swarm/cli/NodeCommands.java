@@ -61,6 +61,9 @@ final class NodeCommands {
         String node = context.node(context.args.first());
         String warnings = context.args.text("availability").equalsIgnoreCase("drain")
                 ? SlotCommands.drainWarnings(context, node) : "";
+        boolean demotes = context.args.text("role").equalsIgnoreCase("worker")
+                && isManager(context.get("/nodes/", node));
+        long managers = demotes ? countManagers(context) : 0;
         context.update("/nodes/", node, "", spec -> {
             for (Json key : context.args.all("label-rm")) {
                 if (spec.obj("Labels").find(key.asStr()).isEmpty()) {
@@ -72,6 +75,9 @@ final class NodeCommands {
         });
         context.environment.printError(warnings);
         context.print(context.args.first() + "\n");
+        if (demotes) {
+            warn(context, managers - 1);
+        }
     }
 
     private static void list(CommandContext context) throws CommandException {
@@ -89,8 +95,7 @@ final class NodeCommands {
     /// Sets the role of each node. After a promotion waits until the nodes are managers.
     private static void changeRoles(CommandContext context, boolean up) throws CommandException {
         String role = up ? "manager" : "worker";
-        long managers = context.list("/nodes").stream()
-                .filter(node -> node.obj("Spec").str("Role").equals("manager")).count();
+        long managers = countManagers(context);
         List<String> changed = new ArrayList<>();
         for (String name : context.args.positional) {
             Json.Obj node = context.get("/nodes/", context.node(name));
@@ -113,6 +118,14 @@ final class NodeCommands {
         if (!changed.isEmpty()) {
             warn(context, managers + (up ? changed.size() : -changed.size()));
         }
+    }
+
+    private static long countManagers(CommandContext context) throws CommandException {
+        return context.list("/nodes").stream().filter(NodeCommands::isManager).count();
+    }
+
+    private static boolean isManager(Json.Obj node) {
+        return node.obj("Spec").str("Role").equals("manager");
     }
 
     /// Prints the daemon's warnings once it sees the new number of managers. A node that is no
@@ -157,7 +170,7 @@ final class NodeCommands {
 
     private static String whyNone(Json.Obj node) {
         String problem = node.obj("Status").str("Message");
-        return !node.obj("Spec").str("Role").equals("manager") ? "it was demoted"
+        return !isManager(node) ? "it was demoted"
                 : SwarmState.isDown(node) ? "it is down"
                 : !node.obj("ManagerStatus").isEmpty()
                         ? "it is unreachable, or still copying the log"

@@ -78,14 +78,14 @@ class RolesSlow {
         }
     }
 
-    /// `node update --role` stands for Docker's client, which does not wait by itself.
+    /// Docker's client does not wait by itself.
     @Test
     void eachCommandOfAScriptSeesTheEffectOfTheOneBefore() throws IOException {
         try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
             script(cluster, """
                     2 node update --availability drain node3
                     2 node update --role worker node3
-                    3 leave
+                    3 swarm leave
                     2 node rm node3""");
             cluster.join(2, cluster.token("worker")).ok();
             script(cluster, """
@@ -94,7 +94,7 @@ class RolesSlow {
                     3 node update --role manager node2
                     2 node update --availability drain node1
                     1 node update --role worker node1
-                    1 leave
+                    1 swarm leave
                     2 node rm node1
                     3 node update --role worker node3
                     2 node rm --force node3""");
@@ -106,7 +106,7 @@ class RolesSlow {
     private static void script(TestCluster cluster, String lines) throws IOException {
         for (String line : lines.lines().toList()) {
             CommandResult result =
-                    cluster.node(line.charAt(0) - '1').swarm(line.substring(2).split(" "));
+                    cluster.node(line.charAt(0) - '1').docker(line.substring(2).split(" "));
             assertEquals(0, result.status(), line + ": " + result.err() + cluster.logs());
         }
     }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import run.Fuzz;
 import swarm.cli.command.Command;
 import swarm.cli.command.CommandException;
@@ -188,8 +190,9 @@ class CallsTest {
         assertTrue(world.err.toString().endsWith("a worker\n"), world.err.toString());
     }
 
-    @Test
-    void demoteWarnsAboutTheRemainingQuorum() {
+    @ParameterizedTest
+    @ValueSource(strings = {"node demote node3", "node update --role worker node3"})
+    void demotionWarnsAboutTheRemainingQuorum(String command) {
         Json.Obj before = Json.obj().with("ControlAvailable", true).with("Managers", 2);
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", before),
                 Json.obj().with("Swarm", before.with("Managers", 1).with("Warnings",
@@ -197,7 +200,7 @@ class CallsTest {
         Json.Obj manager = Json.obj().with("Spec", Json.obj().with("Role", "manager"));
         world.respondWith("GET /nodes", 200, new Json.Arr(List.of(manager, manager)));
         world.pausesMax = 2;
-        assertEquals(0, run("node", "demote", "node3"), "it ends once the number has changed");
+        assertEquals(0, run(command.split(" ")), "it ends once the number has changed");
         assertEquals("Warning: one is none\n", world.err.toString());
     }
 
