@@ -156,6 +156,15 @@ final class VolumeRemediesTest {
         assertEquals(List.of(), site.problems());
     }
 
+    @Test void newPinnedTaskStartsWhenTheDrainedNodeWithItsVolumeIsActive() {
+        VolumeSite site = new VolumeSite(true);
+        site.createVolume("c", "rows", Map.of());
+        site.type("node update --availability drain c");
+        site.create("db", WRITE);
+        site.follow("Run ");
+        assertEquals("c", site.hosts("db"));
+    }
+
     @Test void pinnedSlotIsMovedWithoutItsData() {
         VolumeSite site = withDatabase(true);
         site.type("node update --availability drain c");

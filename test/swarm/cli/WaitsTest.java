@@ -91,6 +91,15 @@ class WaitsTest {
         assertEquals(List.of(), tasks("desired-state=ready"));
     }
 
+    @Test void failureIsCalledPastOnlyOnceItsTaskIsReplaced() {
+        start("--mode global");
+        fail(newest(), TaskState.FAILED, "no disk");
+        assertFalse(assertShows("status", "no disk").contains("past failure"));
+        leader.pass(10_000);
+        leader.runAgents();
+        assertShows("status", "no disk", "past failure");
+    }
+
     @Test void pullingJobIsDesiredToComplete() {
         create("--mode replicated-job");
         assertEquals("complete", desired());

@@ -24,8 +24,8 @@ import swarm.core.replies.TaskError;
 record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, Instant now) {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
-    private static final String PAST = " No task is missing now; a failure is shown for "
-            + RECENT.toMinutes() + " minutes.";
+    private static final String PAST =
+            " A past failure is shown for " + RECENT.toMinutes() + " minutes.";
     private static final int REASON_MAX = 300;
     private static final Comparator<TaskError> BY_TIME =
             Comparator.comparing(task -> task.status().timestamp());
