@@ -25,7 +25,9 @@ public final class DissertationTest {
     }
 
     private static RaftOutput.Refusal refusal(List<RaftOutput> outputs) {
-        return TestServer.ofType(RaftOutput.Refused.class, outputs).getFirst().reason();
+        List<RaftOutput.Refused> refused = TestServer.ofType(RaftOutput.Refused.class, outputs);
+        assertEquals(1, refused.size(), outputs::toString);
+        return refused.getFirst().reason();
     }
 
     private static List<Long> readyReads(List<RaftOutput> outputs) {
