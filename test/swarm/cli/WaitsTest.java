@@ -241,6 +241,22 @@ class WaitsTest {
         assertShows("service update --force web", "update paused", "on a: no bind source");
     }
 
+    @Test void statusBlamesOnlyAnAutomaticRollbackOnAFailure() {
+        start("--update-failure-action rollback");
+        run("service update -d --env-add V=2 web");
+        fail(newest(), TaskState.REJECTED, "no disk");
+        leader.pass(10_000);
+        assertShows("status", "web was rolled back, after web.1 on a is rejected");
+        for (String change : List.of("update -d --env-add V=3", "rollback -d")) {
+            run("service " + change + " web");
+            leader.runAgents();
+            leader.pass(10_000);
+        }
+        assertShows("service inspect web", "rollback completed");
+        String shown = run("status");
+        assertFalse(shown.contains("rolled back"), shown);
+    }
+
     @Test void rollbackBetweenTwoPollsIsShownWithItsCause() {
         start("--update-failure-action rollback");
         rejectOn("a");

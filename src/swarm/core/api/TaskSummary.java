@@ -160,16 +160,17 @@ final class TaskSummary {
     }
 
     /// Returns a failed task, unless an update has completed that replaces its spec. The failure
-    /// that has led to a rollback stays as advice, because nothing else shows that rollback.
+    /// that has led to an automatic rollback stays as advice, because nothing else shows that.
     private Optional<Task> unlessCorrected(Task failed, Service service) {
         if (!NewTask.isOutdated(failed, service, view)) {
             return Optional.of(failed);
         }
         TaskStatus status = failed.status();
         String cause = status.problem().map(Problem::cause).orElse(status.err());
+        boolean wasRequested = service.previousSpec().isPresent();
         return service.updateStatus().flatMap(update -> switch (update.state()) {
             case COMPLETED -> Optional.empty();
-            case ROLLBACK_COMPLETED -> Optional.of(
+            case ROLLBACK_COMPLETED -> wasRequested ? Optional.empty() : Optional.of(
                     failed.withStatus(status.explainedBy(Problem.Kind.ROLLED_BACK.of(cause))));
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of(failed);
         });
