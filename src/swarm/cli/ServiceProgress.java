@@ -192,7 +192,8 @@ final class ServiceProgress {
         show(headingOfError(task), "task" + (task.num("Slot") > 0 ? " " + task.num("Slot") : "")
                 + node + ": " + status.str("Err"));
         if (status.str("State").equals("failed")) {
-            show("its output", "swarm service logs " + service.obj("Spec").str("Name"));
+            show("its output", context.environment.program() + " service logs "
+                    + service.obj("Spec").str("Name"));
         }
     }
 

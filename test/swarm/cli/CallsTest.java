@@ -18,6 +18,7 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.ValueParser;
+import swarm.core.api.Messages;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
@@ -202,6 +203,15 @@ class CallsTest {
         world.pausesMax = 2;
         assertEquals(0, run(command.split(" ")), "it ends once the number has changed");
         assertEquals("Warning: one is none\n", world.err.toString());
+    }
+
+    @Test
+    void adviceForDockersClientIsRepeatedForThisOne() {
+        world.respondWith("GET /nodes", 503, Json.obj().with("message", Messages.NOT_A_MANAGER));
+        assertEquals(1, run("node", "ls"));
+        assertEquals("Error response from daemon: " + Messages.NOT_A_MANAGER
+                + " With this program, that is `swarm init` or `swarm join`.\n",
+                world.err.toString());
     }
 
     @Test

@@ -1,5 +1,8 @@
 package swarm.core.model;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /// The phrases that are protocol, and the only class that reads them. They must never change.
 ///
 /// Some are Docker's. The others are in stored records.
@@ -36,8 +39,8 @@ public final class Phrases {
         return error.contains(NO_DOCKER);
     }
 
-    /// Returns what to append to those errors of Docker's API that name no remedy. Docker's client,
-    /// too, names the flag for an address that the daemon cannot choose.
+    /// Returns what to append to those errors of Docker's API that lack our remedy. Docker's
+    /// client, too, names the flag for an address that the daemon cannot choose.
     public static String remedy(String error) {
         if (error.startsWith(MANY_ADDRESSES) || error.startsWith(NO_ADDRESS)) {
             return " - specify one with --advertise-addr";
@@ -46,7 +49,15 @@ public final class Phrases {
             case INVALID_TOKEN -> "; a token has 85 characters and begins with SWMTKN-1-; "
                     + "copy it from `swarm join-token` on a manager";
             case INVALID_KEY -> "; an unlock key has 52 characters and begins with SWMKEY-1-";
-            default -> "";
+            default -> ownCommands(error);
         };
+    }
+
+    /// Typed as they stand, the commands in Docker's errors would go to the engine's own swarm.
+    private static String ownCommands(String error) {
+        String commands = Stream.of("swarm init", "swarm join", "swarm leave", "swarm unlock")
+                .filter(command -> error.contains("\"docker " + command + "\""))
+                .collect(Collectors.joining("` or `"));
+        return commands.isEmpty() ? "" : " With this program, that is `" + commands + "`.";
     }
 }
