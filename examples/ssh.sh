@@ -1,5 +1,6 @@
 #!/bin/sh
-# Forms a swarm over ssh. The hosts need Java 25 and a Docker engine, and must admit you as root.
+# Forms a swarm with pinned volumes over ssh. The hosts need Java 25 and a Docker engine, and must
+# admit you as root.
 #
 #     ssh.sh 192.168.1.10 node1 node2 node3 node4
 #
@@ -21,7 +22,7 @@ for host; do
     on "$host" 'cat > swarm.jar.new && mv swarm.jar.new swarm.jar' < "$jar"
     on "$host" "if $member && ! $swarm status >/dev/null 2>&1; then $swarm init; fi"
 done
-on "$first" "$member || $swarm init --advertise-addr $address >/dev/null"
+on "$first" "$member || $swarm init --advertise-addr $address --pin-volumes >/dev/null"
 shift
 role=worker
 [ $# -lt 2 ] || role=manager
