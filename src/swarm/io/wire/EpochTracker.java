@@ -79,13 +79,10 @@ public final class EpochTracker {
                 manager.filter(_ -> paused));
     }
 
-    /// The warning for this node's users, if a rival goes on. One without a leader that has not
-    /// decided yet may be about to end, and so may this node's manager while it is paused.
+    /// The warning for this node's users, if a rival goes on that this node will not follow.
     public synchronized Optional<Problem> conflict() {
-        return rivals.entrySet().stream().filter(rival -> rival.getValue().manager()
-                .map(its -> its.leader() != Greeting.Leader.NONE
-                        || its.refused().contains(saved.epoch().lineage())).orElse(true))
-                .findFirst().filter(_ -> !paused)
+        return rivals.entrySet().stream().filter(rival -> !saved.mayFollow(rival.getValue().epoch())
+                        && continues(rival.getValue())).findFirst()
                 .map(rival -> Problem.Kind.SPLIT.of("this swarm has split: this node "
                         + "is in epoch " + saved.epoch().number() + ", the manager at "
                         + rival.getKey() + " in epoch " + rival.getValue().epoch().number() + " ("
@@ -93,6 +90,12 @@ public final class EpochTracker {
                         + "refuse each other.").withRemedy("To end either one and give up its "
                         + "changes, run `swarm leave --force` on its nodes, then join them to the "
                         + "other."));
+    }
+
+    /// A rival without a leader that has not decided yet may be about to end.
+    private boolean continues(Greeting rival) {
+        return rival.manager().map(its -> its.leader() != Greeting.Leader.NONE
+                || its.refused().contains(saved.epoch().lineage())).orElse(true);
     }
 
     /// Follows the epoch of the node's own log, unless the node follows a newer epoch.

@@ -99,6 +99,7 @@ class EpochCheckTest {
         Greeting.Manager rival = new Greeting.Manager("third", Greeting.Leader.SELF, List.of());
         own.onReply("third",
                 Optional.of(new Greeting(TWO, "", Optional.of(rival), Optional.empty())));
+        assertEquals(Optional.empty(), own.conflict(), "before its next round");
         own.onRound(manager.orElseThrow());
         assertEquals(Optional.empty(), own.conflict());
     }
