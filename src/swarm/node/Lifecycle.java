@@ -217,6 +217,7 @@ public final class Lifecycle implements AutoCloseable {
 
     /// Performs a client's request to change the membership. It waits for the containers of a
     /// leave without the lock, so that the daemon can stop during a long grace period.
+    /// A refused request waits for the engine too: after a reboot, `init` starts the daemon.
     public ApiResponse step(Route.MembershipCommand command) {
         commands.incrementAndGet();
         try {
@@ -225,6 +226,7 @@ public final class Lifecycle implements AutoCloseable {
             if (command instanceof Route.Leave && member.isEmpty()) {
                 leftovers.remove();
             }
+            member.ifPresent(SwarmNode::awaitEngine);
             return response;
         } finally {
             commands.decrementAndGet();

@@ -231,7 +231,6 @@ public final class SwarmNode implements AutoCloseable {
                 return false;
             }
             if (agent.inSession() && manager().map(LocalManager::isVoter).orElse(true)) {
-                awaitEngine();
                 return true;
             }
             Time.pause(RETRY_MS);
@@ -241,7 +240,7 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Waits for the engine's first answer to reach this node's record. On a busy machine the
     /// registration comes first, and the user would be warned of an engine that works.
-    private void awaitEngine() {
+    void awaitEngine() {
         Time.poll(Time.now() + ENGINE_MS, RETRY_MS, () -> !agent.awaitsEngine()
                 && (Problem.Kind.ENGINE.isIn(agent.current())
                 || manager().flatMap(part -> part.view().node(state().node()))

@@ -9,6 +9,7 @@ import e2e.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,19 @@ class EngineSeenSlow {
         be("1.0", "inactive");
         proxy.set(EngineProxy.Condition.WELL);
         awaitWell("1.0");
+    }
+
+    /// The user types `init` after a reboot. The client shows its refusal as the node's return.
+    @Test
+    void initOnAMemberWaitsForAnEngineThatIsOnlySlow() throws IOException {
+        found();
+        awaitWell("1.0");
+        lab.kill();
+        fake.delay = Duration.ofSeconds(3);
+        lab.start();
+        fake.delay = Duration.ZERO;
+        assertTrue(lab.swarm("init").err().contains("already part of a swarm"));
+        assertEquals("", lab.swarm("service", "ls").ok().err());
     }
 
     @Test

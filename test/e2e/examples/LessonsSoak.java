@@ -30,8 +30,6 @@ class LessonsSoak {
     /// Runs a program where no network namespace can be made.
     private static final String BOUNDED = "unshare --map-root-user sh -c"
             + " 'echo 0 > /proc/sys/user/max_net_namespaces; ";
-    /// Printed when the engine of a busy machine answers late.
-    private static final String LATE = "Warning: the engine has not answered yet\n";
     private static final String COMMANDS = """
             $ examples/lab.sh kill 9
             the lab has nodes 1 to 5, not "9"
@@ -149,7 +147,7 @@ class LessonsSoak {
     private static CommandResult run(String command) throws IOException {
         CommandResult result = CommandResult.run(environment,
                 List.of("sh", "-c", "exec 2>&1\ncd '" + ROOT + "'\n" + command));
-        String out = anyLeader(result.out()).replace(LATE, "")
+        String out = anyLeader(result.out())
                 .replace("Picked up JAVA_TOOL_OPTIONS: " + ReadmeSlow.JVM_FLAGS + "\n", "");
         return new CommandResult(result.command(), 0, out, "", result.ms());
     }
