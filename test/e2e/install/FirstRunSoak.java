@@ -41,7 +41,7 @@ class FirstRunSoak {
         }
         node(1).installPackages();
         node(1).installSsh();
-        node(1).sh("apt-get install -y busybox");
+        node(1).sh("apt-get install -y --no-install-recommends busybox curl");
         node(1).stop();
         node(1).copyTo(node(2));
         node(1).copyTo(node(3));
@@ -100,6 +100,8 @@ class FirstRunSoak {
         node(1).sh(form);
         String managers = node(1).sh(list);
         assertEquals(3, managers.lines().count());
+        String settings = node(1).sh("curl -s --unix-socket /run/swarm.sock localhost/swarm");
+        assertTrue(settings.contains("\"PinVolumes\":true"), "the volumes are not pinned");
         assertTrue(node(1).sh(form).startsWith("ID "));
         onAll(SWARM + "daemon --stop");
         node(1).sh(form);
