@@ -32,6 +32,8 @@ class OldStateSlow {
     private static final String ROLES_PASSPHRASE = "grüße aus 0.7.0";
     private static final String PATIENT = "7d905c72-patient";
     private static final String PATIENT_PASSPHRASE = "grüße aus 0.8.0";
+    private static final String ORIGIN = "1b5cece9-origin";
+    private static final String ORIGIN_PASSPHRASE = "grüße aus 0.9.0";
     private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -167,6 +169,21 @@ class OldStateSlow {
     @Test
     void exportOfTheEighthReleaseIsImported() throws IOException {
         assertImported(PATIENT, PATIENT_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheNinthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(ORIGIN);
+    }
+
+    @Test
+    void backupOfTheNinthReleaseIsRestored() throws IOException {
+        assertRestored(ORIGIN, ORIGIN_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheNinthReleaseIsImported() throws IOException {
+        assertImported(ORIGIN, ORIGIN_PASSPHRASE);
     }
 
     private static void assertImported(String recorded, String passphrase) throws IOException {

@@ -12,7 +12,7 @@ import java.nio.file.StandardCopyOption;
 /// commit in the cache that has JUnit.
 public final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
-    public static final String LAST = "7d905c72";
+    public static final String LAST = "1b5cece9";
 
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";
@@ -30,7 +30,7 @@ public final class ReleasedJar {
     private ReleasedJar() { }
 
     /// Returns the path of the jar. The test is skipped if the history lacks the commit.
-    static String of(String commit) throws IOException {
+    public static String of(String commit) throws IOException {
         String named = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         Path cache = Path.of(named.isEmpty() ? System.getenv("HOME") + "/.cache" : named, "swarm");
         Path jar = cache.resolve("released-" + commit + ".jar");
@@ -55,7 +55,7 @@ public final class ReleasedJar {
     }
 
     /// Returns the text of a file of that commit. The test is skipped if the history lacks it.
-    static String source(String commit, String path) throws IOException {
+    public static String source(String commit, String path) throws IOException {
         need(commit);
         return CommandResult.run("sh", "-c", GIT + " show " + commit + ":" + path).ok().out();
     }

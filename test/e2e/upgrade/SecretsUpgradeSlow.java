@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// 0.8.0 in the state directory. The upgrade takes them from there, and their tasks run on.
 class SecretsUpgradeSlow {
     private static final String VERSION_0_7_0 = "763f17f4";
+    private static final String VERSION_0_8_0 = "7d905c72";
     private static final String WORD = "word-of-the-upgrade";
 
     @Test
@@ -26,9 +27,10 @@ class SecretsUpgradeSlow {
             String after = create(lab, "after");
             assertEquals(List.of(), exposed(lab));
             assertHasSecret(lab, before);
-            restartInThisVersion(lab);
+            restart(lab, ReleasedJar.of(VERSION_0_7_0));
             assertHasSecret(lab, before);
             assertHasSecret(lab, after);
+            restartInThisVersion(lab);
             removeServices(lab);
         }
     }
@@ -36,7 +38,7 @@ class SecretsUpgradeSlow {
     @Test
     void secretsLeaveTheStateDirectoryAndTheirTasksKeepThem() throws IOException {
         try (Lab lab = Lab.ofContainers(TestEngine.address())) {
-            startWithSecret(lab, ReleasedJar.LAST);
+            startWithSecret(lab, VERSION_0_8_0);
             String before = create(lab, "before");
             String[] search = {"grep", "-rl", WORD, lab.state().toString()};
             assertEquals(1, lab.with(search).lines().size());
@@ -44,6 +46,9 @@ class SecretsUpgradeSlow {
             String after = create(lab, "after");
             assertEquals("", lab.with(search).text());
             assertFalse(lab.with("mount").ok().out().contains(lab.state() + "/"));
+            restart(lab, ReleasedJar.of(ReleasedJar.LAST));
+            assertHasSecret(lab, before);
+            assertHasSecret(lab, after);
             restartInThisVersion(lab);
             assertHasSecret(lab, before);
             assertHasSecret(lab, after);
@@ -67,8 +72,12 @@ class SecretsUpgradeSlow {
     }
 
     private static void restartInThisVersion(Lab lab) throws IOException {
+        restart(lab, System.getProperty("swarm.jar"));
+    }
+
+    private static void restart(Lab lab, String jar) throws IOException {
         assertEquals(0, lab.stop());
-        lab.install(System.getProperty("swarm.jar"));
+        lab.install(jar);
         lab.start();
     }
 

@@ -21,9 +21,10 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         ADDRESS_LOST,
         /// The swarm goes on in another epoch, or the node has met two epochs.
         SPLIT,
-        /// The node's state directory was copied from another host.
-        COPY("On a clone, run `swarm leave --force` and join again. To replace the original, "
-                + "start the daemon once with --advertise-addr."),
+        /// The node's state directory was copied from a host with another name or address.
+        COPY,
+        /// It is from another machine with the same name and address.
+        MOVED,
         /// The managers refuse the node.
         REFUSED,
         NO_LEADER,
@@ -42,7 +43,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         ROOT_EXPIRY("Run `swarm ca --rotate` before then; afterwards nodes cannot connect."),
 
         /// The subject runs a release that is too old for this one.
-        OUTDATED("Upgrade the swarm to 0.8.0 first, or all hosts together while their containers "
+        OUTDATED("Upgrade the swarm to 0.9.0 first, or all hosts together while their containers "
                 + "keep running (see `man swarm-upgrade`)."),
         /// The node's clock differs from those of the others.
         CLOCK("Compare the clocks with `date -u`, and set the wrong one, for example with "
@@ -54,6 +55,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         NODE_DOWN("Start the daemon there; if it runs, its own status says more. If the node is "
                 + "lost for good, run `swarm node rm %1$s`."),
         DAEMON_STOPPED("Start the daemon there."),
+        /// The subject is a manager that is up, but some nodes cannot dial it.
+        MANAGER_PORT("Its daemon runs, so open that port to all nodes, also in the provider's "
+                + "firewall."),
         /// The node has not reported to the new leader, and keeps its old state for a while.
         UNHEARD("Wait for the next heartbeat, or for its timeout."),
         /// The node's heartbeats fail repeatedly.
@@ -90,6 +94,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         TUNNEL,
         /// The certificate for remote clients, or their CA, is not valid now.
         API_PORT("Renew it, and restart the daemon there."),
+        /// The host has systemd, but no unit starts the daemon.
+        NOT_AT_BOOT,
 
         /// The kernel has killed a process of the task. The cause is Docker's error, which does not
         /// say so.
@@ -192,7 +198,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
 
     /// Returns the problem of a node that runs a release before `Since.OLDEST_PEER`.
     public static Problem outdated(String node) {
-        return Kind.OUTDATED.about(node, node + " runs a version before 0.8.0, which is too old");
+        return Kind.OUTDATED.about(node, node + " runs a version before 0.9.0, which is too old");
     }
 
     public boolean is(Kind other) {
@@ -209,7 +215,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
                 Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.UNHEARD,
-                Kind.NO_NODE, Kind.DEMOTION).anyMatch(this::is);
+                Kind.NO_NODE, Kind.DEMOTION, Kind.NOT_AT_BOOT).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.
