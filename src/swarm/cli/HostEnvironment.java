@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -125,7 +126,8 @@ final class HostEnvironment implements Environment {
                     ? ". Is its certificate valid for this address, and signed by ca.pem?"
                     : ". Is it running with --api-addr?");
         }
-        return failure.getMessage().endsWith("Permission denied")
+        // The JDK reports EACCES as a BindException, also for a connect.
+        return failure.getCause() instanceof BindException
                 ? ": permission denied. Run as root or as a member of the socket's group."
                 : ". Is it running? Start it with '%1$s init' or '%1$s daemon'."
                         .formatted(program())

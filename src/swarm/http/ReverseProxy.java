@@ -1,6 +1,7 @@
 package swarm.http;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -48,7 +49,8 @@ public record ReverseProxy(Endpoint endpoint, UnaryOperator<ErrorResponse> error
     /// Returns Docker's message for an engine that cannot be reached.
     public static String unreachable(Endpoint endpoint, ConnectException e) {
         Throwable cause = e.getCause();
-        if (cause != null && "Permission denied".equals(cause.getMessage())) {
+        // The JDK reports EACCES as a BindException, also for a connect.
+        if (endpoint.unix() && cause instanceof BindException) {
             return "permission denied while trying to connect to the Docker daemon socket at "
                     + endpoint.text() + "; run the swarm daemon as root or as a member of the "
                     + "socket's group";

@@ -27,6 +27,7 @@ import swarm.runtime.Backoff;
 public final class Acceptor implements AutoCloseable {
     /// The kernel lowers it to its own maximum (net.core.somaxconn).
     private static final int BACKLOG = Integer.MAX_VALUE;
+    private static final int UNPRIVILEGED_PORT_MIN = 1_024;
     /// A handshake that takes longer may only occupy a slot and can be dropped for a new
     /// connection. Shorter ones are more likely honest peers that all connect at once.
     private static final long HELD_MS = 1_000;
@@ -129,9 +130,20 @@ public final class Acceptor implements AutoCloseable {
 
     private static IOException explained(InetSocketAddress listen, IOException e) {
         String where = "cannot listen on " + listen.getHostString() + ":" + listen.getPort() + ": ";
-        boolean taken = e instanceof BindException && ("" + e.getMessage()).contains("in use");
+        boolean taken = e instanceof BindException && mayBind(listen);
         return new IOException(where + (taken ? "the address is already in use: end what listens "
                 + "there (`ss -ltnp` names it), or choose another port" : e.getMessage()), e);
+    }
+
+    /// Whether the host has the address, and any user may have the port. The system's message would
+    /// tell, but depends on the locale.
+    private static boolean mayBind(InetSocketAddress listen) {
+        try (Socket probe = new Socket()) {
+            probe.bind(new InetSocketAddress(listen.getAddress(), 0));
+            return listen.getPort() >= UNPRIVILEGED_PORT_MIN;
+        } catch (IOException notHere) {
+            return false;
+        }
     }
 
     public synchronized void start(ArrivalHandler handler) {

@@ -11,14 +11,16 @@ import javax.net.ssl.SSLException;
 import swarm.core.model.Phrases;
 
 /// Explains why a dial failed, in one sentence with the address. The JDK uses different exception
-/// classes for some causes. The others are only recognized by the words in its messages.
+/// classes for some causes. Those of TLS are only recognized by the JDK's own words. The system's
+/// words depend on the locale, so they are only shown.
 final class DialFailure {
     private DialFailure() { }
 
-    /// Explains a failure to connect.
+    /// Explains a failure to connect. The kernel's timeout is a `ConnectException` too, but the
+    /// dial's own comes long before it.
     static IOException connecting(String addr, IOException e) {
         return switch (e) {
-            case ConnectException refused when said(e, "refused") -> with(new ConnectException(
+            case ConnectException refused -> with(new ConnectException(
                     "nothing listens at " + addr + " (connection refused)"), e);
             case SocketTimeoutException silent -> with(new SocketTimeoutException("no answer from "
                     + addr + ": the machine is off, or a firewall drops the connection"), e);
