@@ -41,7 +41,8 @@ class SocketSlow {
         String engine = TestEngine.address();
         Object gid = Files.getAttribute(Path.of(Endpoint.parse(engine).path()), "unix:gid");
         assertNotEquals(0, gid, "the engine's socket has the group docker");
-        try (Lab lab = Lab.ofContainers(engine).start().init()) {
+        List<String> hardened = List.of("sh", "-c", "umask 027; exec \"$@\"", "sh");
+        try (Lab lab = Lab.ofContainers(engine).start(hardened).init()) {
             String member = runAs(lab, "member", "1000:" + gid);
             assertEquals(gid + " writable", access(lab, member));
             assertEquals(gid + " denied", access(lab, runAs(lab, "stranger", "1000:4321")));

@@ -20,10 +20,20 @@ import java.util.UUID;
 public final class Directories {
     public static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    public static final Set<PosixFilePermission> ALL_READ =
+            PosixFilePermissions.fromString("rwxr-xr-x");
     /// The deepest level that a deletion opens. Each level needs stack and file descriptors.
     private static final int DEPTH_MAX = 32;
 
     private Directories() { }
+
+    /// Creates a directory and its missing parents, which all users may read whatever the umask.
+    public static void createReadable(Path dir) throws IOException {
+        if (!Files.isDirectory(dir)) {
+            createReadable(dir.toAbsolutePath().getParent());
+            Files.setPosixFilePermissions(Files.createDirectories(dir), ALL_READ);
+        }
+    }
 
     /// Returns the id of the user who owns a file. A link is not followed.
     public static int owner(Path path) throws IOException {

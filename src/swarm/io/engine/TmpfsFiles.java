@@ -189,7 +189,7 @@ public final class TmpfsFiles {
         try {
             for (ContainerFile file : files) {
                 Path path = at(dir, file);
-                Files.createDirectories(path.getParent());
+                Directories.createReadable(path.getParent());
                 Files.write(path, file.data());
                 own(path, "group", access.rootGroup(), file.gid());
                 own(path, "user", access.rootUser(), file.uid());

@@ -83,7 +83,7 @@ final class SocketFile implements AutoCloseable {
 
     private static SocketFile bound(Path path, Optional<String> group) throws IOException {
         Path parent = path.getParent();
-        Files.createDirectories(parent);
+        Directories.createReadable(parent);
         Path aside = Files.createTempDirectory(parent, ".swarm",
                 Directories.OWNER_ONLY);
         Path made = aside.resolve("s");

@@ -39,6 +39,8 @@ public record SharedSocket(Path socket, String engine) {
     }
 
     private static synchronized void link(Path socket) throws IOException {
+        // Whatever the umask: the socket's own mode decides who may connect.
+        Files.setPosixFilePermissions(directory(socket), Directories.ALL_READ);
         Path aside = directory(socket).resolve("." + NAME);
         Files.deleteIfExists(aside);
         Files.createLink(aside, socket);
