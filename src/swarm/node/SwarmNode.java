@@ -26,7 +26,6 @@ import swarm.json.JsonException;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
-import swarm.node.membership.Origin;
 import swarm.runtime.Mailbox;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
@@ -48,6 +47,7 @@ public final class SwarmNode implements AutoCloseable {
     private final LeaderRouter router;
     private final NodeStreams streams;
     private final BuildSweeps builds;
+    private final CopyMonitor copies;
     private final NodeTraffic traffic;
     private final ManagerLink link;
     private final RoleReconciler roles;
@@ -61,6 +61,7 @@ public final class SwarmNode implements AutoCloseable {
         router = new LeaderRouter(self);
         streams = new NodeStreams(self);
         builds = new BuildSweeps(self, router);
+        copies = new CopyMonitor(self);
         traffic = new NodeTraffic(self);
         link = new ManagerLink(new ManagerLink.Context(Ids.random(host.random()),
                 this::managers, self.credentials::dialer, addr -> manager()
@@ -83,8 +84,9 @@ public final class SwarmNode implements AutoCloseable {
     static SwarmNode start(NodeContext host, NodeState state, Optional<Route.Join> joins,
             Consumer<SwarmNode> removed) throws IOException {
         SwarmNode node = new SwarmNode(host, state, removed);
-        node.report(Problem.Kind.COPY, Origin.problem(host, state));
+        Optional<Problem> copy = node.copies.find();
         node.roles.start(joins);
+        copy.ifPresent(node.copies::start);
         if (node.self.hasMoved()) {
             node.roles.checkNow();
         }
@@ -282,6 +284,7 @@ public final class SwarmNode implements AutoCloseable {
         traffic.close();
         streams.close();
         builds.close();
+        copies.close();
         router.close();
         if (manager().isPresent()) {
             manager().get().close();

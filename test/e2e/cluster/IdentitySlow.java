@@ -59,9 +59,7 @@ class IdentitySlow {
     @Test
     void cloneOfAHostThatIsOffGetsNeitherItsPinnedTaskNorItsIdentity() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 1); Lab clone = Lab.ofProcesses()) {
-            cluster.node(0).swarm("service", "create", "--label", "swarm.data=pinned",
-                    "--update-monitor", "1ms", "--restart-delay", "0s", "--constraint",
-                    "node.role==worker", "busybox:lab", "sleep", "1000001").ok();
+            createPinned(cluster.node(0), "worker");
             cluster.node(1).killWithTasks();
             IdentitySoak.copyState(cluster.node(1), clone);
             clone.start("--hostname", "clone");
@@ -91,6 +89,62 @@ class IdentitySlow {
             cluster.join(1, cluster.token("worker")).ok();
             assertEquals(id, cluster.id(1));
         }
+    }
+
+    @Test
+    void onlyManagerRunsItsPinnedTaskOnAnotherMachine() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start(onMachine("old"), "--hostname", "old").init()) {
+            createPinned(lab, "manager");
+            lab.killWithTasks();
+            lab.start(onMachine("new"), "--hostname", "new");
+            Lab.await("the task runs", () -> lab.taskPids().size() == 1);
+            assertEquals("", TestCluster.info(lab).str("Error"));
+        }
+    }
+
+    @Test
+    void movedWorkerAsksAtOnceAndIsTheOriginalAfterOneCommand() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab manager = cluster.node(0);
+            Lab worker = cluster.node(1);
+            createPinned(manager, "worker");
+            worker.killWithTasks();
+            cluster.start(1, onMachine("new"));
+            Lab.await("the task runs", () -> worker.taskPids().size() == 1);
+            Lab.await("it asks", () -> manager.swarm("status").out().contains("another machine"));
+            runFirstRemedy(worker);
+
+            worker.killWithTasks();
+            worker.start(onMachine("new"), "--hostname", "renamed");
+            Lab.await("the task runs after a rename", () -> worker.taskPids().size() == 1);
+
+            worker.killWithTasks();
+            worker.start(onMachine("third"), "--hostname", "third");
+            Lab.await("it counts as a clone",
+                    () -> TestCluster.info(worker).str("Error").contains("has pinned volumes"));
+            runFirstRemedy(worker);
+            Lab.await("the task runs without a restart", () -> worker.taskPids().size() == 1);
+        }
+    }
+
+    private static void runFirstRemedy(Lab lab) throws IOException {
+        CommandResult status = lab.swarm("status", "--check");
+        assertEquals(1, status.status());
+        lab.shell(status.out().split("`")[1]).ok();
+        Lab.await("the problem ends", () -> lab.swarm("status", "--check").status() == 0);
+    }
+
+    private static void createPinned(Lab manager, String role) throws IOException {
+        manager.swarm("service", "create", "--label", "swarm.data=pinned", "--update-monitor",
+                "1ms", "--restart-delay", "0s", "--constraint", "node.role==" + role,
+                "busybox:lab", "sleep", "1000001").ok();
+    }
+
+    /// Returns the words that run a daemon with this id of the firmware.
+    private static List<String> onMachine(String id) {
+        return List.of("unshare", "--mount", "sh", "-ec", "mount -t tmpfs none /sys/class; "
+                + "mkdir -p /sys/class/dmi/id; echo $0 >/sys/class/dmi/id/product_uuid; "
+                + "exec \"$@\"", id);
     }
 
     /// Without its origin, the copy is like the clone of a disk on a machine with the same UUID.

@@ -49,6 +49,8 @@ class JoinSlow {
             refused(join(cluster, manager, "10.77.0.1", "--advertise-addr", "10.77.0.77"),
                     "a manager must be reached by the others, and this one is not: "
                     + "not at 10.77.0.77:2377: ");
+            refused(join(cluster, manager, "10.77.0.1", "--advertise-addr", "10.77.0.1"),
+                    "cannot advertise 10.77.0.1:2377: that is the address of another manager");
             assertEquals("down", cluster.states(0).get(cluster.id(1)));
 
             cluster.net().blockIncomingConnections(1);

@@ -28,7 +28,8 @@ record PendingRegistration(AgentId agent, String addr, AgentMessage.Register req
             return inUse(present.get().addr());
         }
         if (isCopy(request.description()) && hasPinnedData(latestView)) {
-            return refused("has pinned volumes, so a copy of it gets no tasks", true, JOIN_AGAIN);
+            return refused("has pinned volumes, so a copy of it gets no tasks", true,
+                    "Run `swarm status` here.");
         }
         return Optional.empty();
     }

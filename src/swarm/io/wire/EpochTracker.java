@@ -87,9 +87,9 @@ public final class EpochTracker {
                         + "is in epoch " + saved.epoch().number() + ", the manager at "
                         + rival.getKey() + " in epoch " + rival.getValue().epoch().number() + " ("
                         + cause(saved.epoch(), rival.getValue().epoch()) + "). The two sides "
-                        + "refuse each other.").withRemedy("To end either one and give up its "
-                        + "changes, run `swarm leave --force` on its nodes, then join them to the "
-                        + "other."));
+                        + "refuse each other.").withRemedy("To end either one, keep its changes "
+                        + "with `swarm backup split.backup` on one of its managers. Then run "
+                        + "`swarm leave --force` on its nodes, and join them to the other."));
     }
 
     /// A rival without a leader that has not decided yet may be about to end.

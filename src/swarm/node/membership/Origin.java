@@ -53,6 +53,10 @@ public record Origin(String machine, long inode, String hostname, List<String> a
         }
     }
 
+    public static boolean isSaved(NodeContext host) {
+        return !Files.notExists(host.dir().path(StateDir.ORIGIN));
+    }
+
     public static boolean isCopy(NodeContext host) throws IOException {
         Origin here = here(host);
         return saved(host).filter(made -> made.inode != here.inode
@@ -60,7 +64,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
     }
 
     /// Returns the problem of a copy that has another name or address than the original; empty text
-    /// for others. A copy with both has taken the original's place, as a restored one does.
+    /// for others. A copy with both may have taken the original's place, as a restored one does.
     public static String problem(NodeContext host, NodeState state) throws IOException {
         if (!isCopy(host)) {
             return "";

@@ -10,6 +10,7 @@ import java.util.Optional;
 import swarm.core.model.HostPort;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Problem;
+import swarm.core.model.Subnet;
 import swarm.io.disk.StateDir;
 import swarm.io.wire.Acceptor;
 import swarm.runtime.HostInterface;
@@ -69,26 +70,27 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
 
     /// Returns the problem of the only manager, if it has lost the address.
     public Optional<Problem> ofOnlyManager() {
-        return problem("Run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
+        return problem("run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
                 + "services");
     }
 
     /// The same for one of several managers, or for one whose daemon does not start.
     public Optional<Problem> ofManager() {
-        return problem("Stop the daemon, and start it once with "
+        return problem("stop the daemon, and start it once with "
                 + "`swarm daemon --advertise-addr %s`");
     }
 
     /// The same for a worker that reaches no manager.
     public Optional<Problem> ofWorker() {
-        return problem("If the managers have moved too, run `swarm join-token worker` on one of "
+        return problem("if the managers have moved too, run `swarm join-token worker` on one of "
                 + "them, and its command here");
     }
 
     private Optional<Problem> problem(String remedy) {
         return !isLost() ? Optional.empty() : Optional.of(Problem.Kind.ADDRESS_LOST.of(
                 "this host has lost the address " + advertised.host() + ", which it advertises")
-                .withRemedy(remedy.formatted(suggestion())
+                .withRemedy("If its interface or VPN is down, bring that up. Otherwise, "
+                        + remedy.formatted(suggestion())
                         + " (see NEW ADDRESSES in `man swarm-guide`)."));
     }
 
@@ -96,9 +98,18 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
     private String suggestion() {
         String port = advertised.port() == AdvertiseAddress.PORT ? "" : ":" + advertised.port();
         try {
-            return AdvertiseAddress.chooseForJoin("", "", advertised.text()).host() + port;
-        } catch (IOException noneOrSeveral) {
+            return inSubnetOf(advertised.host(), HostInterface.readAll()).orElse("ADDRESS") + port;
+        } catch (SocketException unreadable) {
             return "ADDRESS" + port;
         }
+    }
+
+    /// Returns an address whose subnet has the lost one. Any other may be closed to the swarm, as
+    /// the public address of a host whose VPN is down.
+    static Optional<String> inSubnetOf(String lost, List<HostInterface> interfaces) {
+        return interfaces.stream().flatMap(link -> link.addresses().stream())
+                .filter(own -> Subnet.parse(own.ip().getHostAddress() + "/" + own.prefixBits())
+                        .filter(subnet -> subnet.hasHost(lost)).isPresent())
+                .map(own -> own.ip().getHostAddress()).findFirst();
     }
 }

@@ -1,13 +1,16 @@
 package swarm.node.membership;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import swarm.ca.SigningKey;
 import swarm.core.api.Route;
 import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
+import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.wire.EpochTracker;
 import swarm.runtime.Time;
@@ -51,6 +54,9 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         }
         client.checkRoot(NodeState.trust(host.files(), joined.root()));
         HostPort addr = advertised(leader.addr());
+        if (joined.role() == Node.Role.MANAGER) {
+            refuseLeadersAddress(addr.text(), leader.addr(), joined.managers());
+        }
         String node = NodeState.certify(host.files(), joined.certificate(), key).node().nodeId();
         RemoteManagers managers = RemoteManagers.open(host.files(), host.log());
         managers.replace(joined.managers());
@@ -63,6 +69,16 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         managers.addReached(leader.addr());
         state.write(host.files());
         return new Joined(state, Optional.empty());
+    }
+
+    /// A node that advertises the leader's address would dial itself. The leader refuses any other
+    /// manager's address, unless that manager is down and this one replaces it.
+    private static void refuseLeadersAddress(String addr, String leader,
+            List<ManagerAddress> managers) throws HttpException {
+        if (addr.equals(leader) || managers.stream().allMatch(only -> only.addr().equals(addr))) {
+            throw new HttpException(400, "cannot advertise " + addr + ": that is the address of "
+                    + "another manager; give this host's own to --advertise-addr, or omit it");
+        }
     }
 
     private SigningKey newKey() throws IOException {

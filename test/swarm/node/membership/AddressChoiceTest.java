@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.DataPath;
 import swarm.runtime.HostInterface;
@@ -42,5 +43,11 @@ class AddressChoiceTest {
                 DataPathAddress.of(links, "192.0.2.1", false, true));
         assertEquals(new DataPath("203.0.113.1", true, outside, 1_420, true),
                 DataPathAddress.of(links, "203.0.113.1", true, true));
+    }
+
+    @Test
+    void lostAddressIsReplacedOnlyFromItsOwnSubnet() {
+        assertEquals(Optional.empty(), OwnAddress.inSubnetOf("10.8.0.7", List.of(LO, ETH)));
+        assertEquals(Optional.of("10.8.0.1"), OwnAddress.inSubnetOf("10.8.0.7", List.of(ETH, VPN)));
     }
 }

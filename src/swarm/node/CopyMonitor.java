@@ -1,0 +1,79 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import swarm.core.model.Problem;
+import swarm.io.disk.StateDir;
+import swarm.node.membership.Origin;
+import swarm.runtime.Time;
+
+/// Reports a state directory from another machine, until the operator confirms that this machine
+/// replaces that one. The confirmation is the removal of `origin.json`, which needs no restart.
+///
+/// | the copy                            | problem | its tasks                           |
+/// |-------------------------------------|---------|-------------------------------------|
+/// | is the only manager                 | none    | run: its store is a copy too        |
+/// | has the original's name and address | MOVED   | run                                 |
+/// | has another name or address         | COPY    | run unless the node has pinned data |
+final class CopyMonitor implements AutoCloseable {
+    private static final long PERIOD_MS = 500;
+
+    private final Membership self;
+    private final ExecutorService thread = Time.threads("copy-");
+
+    CopyMonitor(Membership self) {
+        this.self = self;
+    }
+
+    /// Returns the problem of the state directory; empty unless it is a copy.
+    Optional<Problem> find() throws IOException {
+        if (!Origin.isCopy(self.host)) {
+            return Optional.empty();
+        }
+        String clone = isOnlyManager() ? "" : Origin.problem(self.host, self.state());
+        Problem problem = clone.isEmpty()
+                ? Problem.Kind.MOVED.of("the state directory is from another machine")
+                : Problem.Kind.COPY.of(clone);
+        String file = self.host.dir().path(StateDir.ORIGIN).toAbsolutePath().toString();
+        String word = file.contains(" ") ? "'" + file + "'" : file;
+        return Optional.of(problem.withRemedy("If this host replaces the original, run `rm " + word
+                + "` on it. If it is a clone beside the original, run `swarm leave --force` on it, "
+                + "and join again."));
+    }
+
+    /// Reports the problem, which must precede the agent's first registration, and follows it.
+    void start(Problem problem) {
+        Problem first = unlessOnlyManager(problem);
+        self.problems.accept(first);
+        thread.execute(() -> follow(problem, first));
+    }
+
+    private void follow(Problem problem, Problem first) {
+        Problem reported = first;
+        while (Origin.isSaved(self.host)) {
+            Time.pause(PERIOD_MS);
+            if (thread.isShutdown()) {
+                return;
+            }
+            if (!reported.equals(unlessOnlyManager(problem))) {
+                reported = unlessOnlyManager(problem);
+                self.problems.accept(reported);
+            }
+        }
+        Origin.claim(self.host);
+        self.problems.accept(problem.withCause(""));
+    }
+
+    private Problem unlessOnlyManager(Problem problem) {
+        return isOnlyManager() ? problem.withCause("") : problem;
+    }
+
+    private boolean isOnlyManager() {
+        return self.state().manager() && self.addresses.recorded().size() <= 1;
+    }
+
+    @Override public void close() {
+        thread.close();
+    }
+}
