@@ -29,6 +29,11 @@ public record DataWait(String text, long ms) {
         return Units.nanos(text).map(ns -> new DataWait(text, Duration.ofNanos(ns).toMillis()));
     }
 
+    /// Returns this wait, or a longer one of that length.
+    public DataWait atLeast(long leastMs) {
+        return ms >= leastMs ? this : new DataWait(leastMs / 1_000 + "s", leastMs);
+    }
+
     /// Returns whether the wait has no end.
     public boolean forever() {
         return ms == Long.MAX_VALUE;

@@ -1,5 +1,6 @@
 package swarm.core.slots;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,6 +24,8 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     private static final long SCHEDULE_MS = 10_000;
     /// How long a job waits for a drained node that is lost. The drain may be older than the loss.
     private static final long DRAINED_JOB_MS = 30_000;
+    /// How long a node takes from the announcement of its leave to the stop signals.
+    private static final long LEAVE_MS = 5_000;
     /// How long a lost task with local data delays one that has another node, and other volumes.
     private static final DataWait LOCAL_WRITER = new DataWait("1m", 60_000);
 
@@ -113,6 +116,9 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
     /// A task that is never repeated gets the whole wait. After `service move` there is none for a
     /// node that is down.
     DataWait lostWait(Node node) {
+        if (slot.storage(next) == Storage.SHARED && node.left()) {
+            return DataWait.of(slot.service().spec(), Storage.SHARED).atLeast(stopMs(node));
+        }
         if (slot.storage(next) != Storage.LOCAL) {
             return DataWait.of(slot.service().spec(), Storage.SHARED);
         }
@@ -124,6 +130,14 @@ record NodeStates(SlotState slot, Task next, SlotTimers timers) {
             return new DataWait("0", 0);
         }
         return wait.ms() < LOCAL_WRITER.ms() ? wait : LOCAL_WRITER;
+    }
+
+    /// Returns how long a node that has left may take to stop the slot's tasks.
+    private long stopMs(Node node) {
+        long graceNs = slot.view().tasksWithData(slot.record().key()).stream()
+                .filter(task -> task.isOn(node) && !task.state().terminal())
+                .mapToLong(task -> task.spec().container().graceNs()).max().orElse(0);
+        return Duration.ofNanos(graceNs).toMillis() + LEAVE_MS;
     }
 
     private boolean drainIsOver(Node node) {

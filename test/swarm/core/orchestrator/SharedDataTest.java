@@ -15,10 +15,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
+import swarm.core.model.Phrases;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -50,6 +52,17 @@ final class SharedDataTest {
         assertMovesAfter(spec(1, "i", "", label("none")), 0);
         assertMovesAfter(mounting(NFS, 1, "i", "", label("local")), 120_000);
         assertMovesAfter(mounting("", 1, "i", "", label("local")), 120_000);
+    }
+
+    @Test void nodeThatHasLeftGetsTheGracePeriodOfItsTask() {
+        DataFixture db = new DataFixture(LeaderFixture.replicated("db", 1, "'ContainerSpec':"
+                + "{'Image':'i','StopGracePeriod':90000000000,'Mounts':[" + NFS + "]}", ""));
+        db.leader.apply(new Change.Update(db.leader.view.node(db.home).orElseThrow()
+                .withStatus(new Node.Status(Node.State.DOWN, Phrases.LEFT, ""))));
+        db.run(90_000);
+        assertEquals(List.of(), db.running());
+        db.run(10_000);
+        db.assertRunsOn(db.spare);
     }
 
     @Test void labelAppliesToAWaitInProgress() {
