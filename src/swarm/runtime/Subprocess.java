@@ -1,16 +1,14 @@
 package swarm.runtime;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -19,6 +17,9 @@ import java.util.stream.Stream;
 public final class Subprocess {
     /// Root's PATH lacks these on some systems.
     private static final List<String> SYSTEM_DIRS = List.of("/usr/sbin", "/sbin");
+    /// One thread runs nearly all programs. A caller that finds no idle server starts another, so a
+    /// program that hangs delays no other.
+    private static final Queue<ForkServer> IDLE = new ArrayBlockingQueue<>(1);
 
     private Subprocess() { }
 
@@ -63,45 +64,38 @@ public final class Subprocess {
             throws IOException {
         List<String> words = new ArrayList<>(List.of(file(program)));
         words.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(words).start();
-        Thread.ofVirtual().name("input of " + program).start(() -> write(process, input));
-        FutureTask<String> errors = new FutureTask<>(() -> text(process.getErrorStream()));
-        FutureTask<Result> end = new FutureTask<>(() -> {
-            String output = text(process.getInputStream());
-            return new Result(process.waitFor() == 0, output, errors.get());
-        });
-        Thread.ofPlatform().daemon().name("errors of " + program).start(errors);
-        Thread.ofPlatform().daemon().name("output of " + program).start(end);
+        ForkServer idle = IDLE.poll();
+        Optional<Result> result =
+                idle == null ? Optional.empty() : run(idle, input, timeoutS, words);
+        return result.isPresent() ? result.get() : run(new ForkServer(), input, timeoutS, words)
+                .orElseThrow(() -> new IOException("cannot start " + program + ": sh has ended"));
+    }
+
+    /// Runs a program on a server, which is kept for the next one if it has replied.
+    private static Optional<Result> run(ForkServer server, String input, long timeoutS,
+            List<String> words) throws IOException {
+        Path program = Path.of(words.getFirst()).getFileName();
+        Optional<Result> result = Optional.empty();
         try {
-            return end.get(timeoutS, TimeUnit.SECONDS);
+            result = server.run(input, words).get(timeoutS, TimeUnit.SECONDS);
+            return result;
         } catch (TimeoutException e) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.toHandle().destroyForcibly();
+            server.kill();
             throw new IOException(program + " did not end within " + timeoutS
                     + " s and was killed", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error fatal) {
                 throw fatal;
             }
-            throw new IOException("cannot read the output of " + program, e.getCause());
+            throw new IOException("cannot read the output of " + program + ": "
+                    + e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(program + " was interrupted", e);
-        }
-    }
-
-    private static String text(InputStream from) throws IOException {
-        try (from) {
-            return new String(from.readAllBytes(), StandardCharsets.UTF_8).strip();
-        }
-    }
-
-    /// Writes on a thread of its own, because a program may print much before it has read all.
-    private static void write(Process process, String input) {
-        try (OutputStream to = process.getOutputStream()) {
-            to.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException ended) {
-            // The program has ended early. Its exit status tells why.
+        } finally {
+            if (result.isEmpty() || !IDLE.offer(server)) {
+                server.close();
+            }
         }
     }
 }

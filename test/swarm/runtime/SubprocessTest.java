@@ -1,6 +1,7 @@
 package swarm.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -30,9 +31,36 @@ class SubprocessTest {
         assertEquals("sleep did not end within 1 s and was killed",
                 assertThrows(IOException.class,
                         () -> Subprocess.run("", 1, "sleep", "100")).getMessage());
-        for (ProcessHandle child : ProcessHandle.current().children().filter(each ->
+        for (ProcessHandle child : ProcessHandle.current().descendants().filter(each ->
                 each.info().commandLine().orElse("").endsWith("sleep 100")).toList()) {
             child.onExit().get(60, TimeUnit.SECONDS);
         }
+    }
+
+    @Test void argumentsAndInputAreText() throws IOException {
+        String text = "a 'b' \"c\" $HOME `d` $(e) \\0 \\ %s * ; ) }\n#\tf";
+        assertEquals(text + "||" + text + "|",
+                Subprocess.run("", 60, "printf", "%s|", text, "", text).output());
+        assertEquals(text.repeat(20_000), Subprocess.run(text.repeat(20_000), 60, "cat").output());
+        assertEquals("", Subprocess.run("", 60, "cat").output());
+        assertThrows(IOException.class, () -> Subprocess.run("", 60, "echo", "a\0b"));
+    }
+
+    @Test void programThatIgnoresItsInputKeepsItsStatus() throws IOException {
+        assertEquals(Subprocess.Result.NOTHING, Subprocess.run("x".repeat(200_000), 60, "true"));
+    }
+
+    @Test void shellIsReusedAndReplacedIfItDies() throws Exception {
+        long shell = parent();
+        assertNotEquals(ProcessHandle.current().pid(), shell);
+        assertEquals(shell, parent());
+        ProcessHandle.of(shell).orElseThrow().destroyForcibly();
+        assertNotEquals(shell, parent());
+        assertThrows(IOException.class, () -> Subprocess.run("", 60, "sh", "-c", "kill -9 $PPID"));
+        assertEquals("next", Subprocess.run("", 60, "echo", "next").output());
+    }
+
+    private static long parent() throws IOException {
+        return Long.parseLong(Subprocess.run("", 60, "sh", "-c", "echo $PPID").output());
     }
 }

@@ -19,7 +19,7 @@ import swarm.core.model.IpAddress;
 /// [swarm.runtime.HostInterface] it has links without an address, their bridges, and their tunnels.
 final class Interfaces {
     /// The commands for `ip -d -o` whose output [#parse] reads.
-    static final String SHOW = "link show\naddress show\n";
+    private static final String SHOW = "link show\naddress show\n";
 
     /// The bridges that Docker names, and those of the swarm's networks.
     private static final Pattern ENGINE_BRIDGE = Pattern.compile("br-(vx[0-9]+|[0-9a-f]{12})");

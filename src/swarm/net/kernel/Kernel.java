@@ -96,6 +96,9 @@ final class Kernel implements AutoCloseable {
         failures.clear();
         try {
             Pass pass = begin(tables, look);
+            if (pass.devices() && !pass.networks().isEmpty()) {
+                names.refreshUpstream();
+            }
             writeWays(pass);
             boolean accepted = firewall.commit(failures);
             attract(pass);

@@ -49,11 +49,15 @@ final class NameService implements AutoCloseable {
         this.log = log;
     }
 
+    /// Reads the engine's name servers again if it has restarted.
+    void refreshUpstream() {
+        upstream.refresh();
+    }
+
     /// Lets the servers answer from these tables. The rules of a virtual address must exist first:
     /// a connection that begins before them is never translated, and hangs for minutes.
     void publish(List<NetworkTable> tables, List<NodeId> lostNow) {
         if (!tables.equals(known) || !lostNow.equals(lost)) {
-            upstream.refresh();
             known = tables;
             lost = lostNow;
             names = names.with(tables, lost);
@@ -98,7 +102,6 @@ final class NameService implements AutoCloseable {
                 firewall.write(NameRules.CHAIN, new Ruleset());
             }
         } else if (again || !written) {
-            upstream.refresh();
             Subprocess.Result done = firewall.write(NameRules.CHAIN,
                     NameRules.diverting(names, upstream.forContainers(), local));
             if (!done.succeeded()) {
