@@ -11,8 +11,8 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.json.JsonException;
 
-/// Saves a node's routes. `routes.json` has all of them. On a large site that is megabytes, so
-/// later changes are appended to `routes.log` until that is as large:
+/// Saves a node's routes. `routes.json` has all of them. Each node saves each change of each task,
+/// so changes are appended to `routes.log`, with one sync, until that is as large:
 ///
 /// ```
 /// 5f3a09c1                                       the CRC-32 of routes.json
@@ -24,8 +24,8 @@ import swarm.json.JsonException;
 ///
 /// Used by one thread at a time.
 public final class RouteFiles {
-    /// Smaller routes are always written whole, which takes about as long as a sync.
-    private static final int WHOLE_BYTES_MAX = 64 << 10;
+    /// The log of smaller routes may grow to this size, which is quickly read at a start.
+    private static final int LOG_BYTES_MIN = 64 << 10;
 
     private final StateFiles files;
 
@@ -89,7 +89,7 @@ public final class RouteFiles {
             files.replace(StateDir.ROUTES, whole);
             files.remove(StateDir.ROUTE_CHANGES);
             head = head(whole);
-            room = whole.length > WHOLE_BYTES_MAX ? whole.length : 0;
+            room = Math.max(whole.length, LOG_BYTES_MIN);
         }
         saved = Optional.of(routes);
     }

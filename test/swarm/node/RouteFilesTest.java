@@ -17,7 +17,7 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.json.JsonException;
 
-/// The files with a node's routes, on a site that is large enough for a log of changes.
+/// The files with a node's routes.
 class RouteFilesTest {
     private final StateFiles files = new StateFiles(new SimDisk(1));
     private final RouteFiles writer = new RouteFiles(files);
@@ -66,6 +66,15 @@ class RouteFilesTest {
             assertNotEquals(0, bytes(StateDir.ROUTE_CHANGES).length);
             assertEquals(Optional.of(other.saved()), read());
         }
+    }
+
+    @Test void smallSiteAppendsItsChangesToo() throws IOException, JsonException {
+        writer.save(KnownRoutes.NONE.with(new SiteRoutes(10).all()));
+        byte[] first = bytes(StateDir.ROUTES);
+        KnownRoutes next = KnownRoutes.NONE.with(new SiteRoutes(20).all());
+        writer.save(next);
+        assertTrue(first.length < 64 << 10 && Arrays.equals(first, bytes(StateDir.ROUTES)));
+        assertEquals(Optional.of(next.saved()), read());
     }
 
     @Test void tornLastLineIsIgnored() throws IOException, JsonException {
