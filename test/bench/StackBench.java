@@ -16,6 +16,7 @@ import swarm.runtime.IoAction;
 /// engines show its result. Our swarm, Docker's and the engines alone take turns, on new hosts.
 ///
 /// `N` is the number of rounds. `FORM` selects one side, or `clients` for [LostHostClients].
+/// `hosts-10` and `hosts-20` are [ManyHosts].
 final class StackBench {
     static final String PROGRAM = "trap exit TERM; sleep 1d & wait";
 
@@ -39,19 +40,25 @@ final class StackBench {
     static String run(RunSize size) throws IOException {
         Argument form = new Argument("FORM", System.getProperty("bench.form", ""));
         List<String> forms = form.word().isEmpty() && size == RunSize.FULL ? SIDES
-                : form.among(List.of("swarm", "docker", "engine", "clients"));
+                : form.among(List.of("swarm", "docker", "engine", "clients", "hosts-10",
+                        "hosts-20"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
                 .number(1, 100, size.of(3, 1));
+        if (form.word().startsWith("hosts-")) {
+            return ManyHosts.run(form.word().equals("hosts-10") ? 10 : 20, rounds, size);
+        }
         StackBench bench = new StackBench(size);
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String each : forms) {
-                    bench.measure(each, installed);
+                    if (!each.startsWith("hosts-")) {
+                        bench.measure(each, installed);
+                    }
                 }
             }
         }
         return "on Docker " + bench.version + ", s, medians of " + rounds + " rounds in turn\n"
-                + bench.table();
+                + bench.table() + (size == RunSize.SMOKE ? ManyHosts.run(HOSTS, 1, size) : "");
     }
 
     private void measure(String form, Installation installed) throws IOException {

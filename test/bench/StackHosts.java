@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import run.ProcessorTime;
 import swarm.json.Json;
 
-/// New hosts with engines. With an installation they run our daemons, and otherwise their swarm is
+/// New hosts with engines. With a program they run our daemons, and otherwise their swarm is
 /// Docker's.
 final class StackHosts implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -29,18 +29,27 @@ final class StackHosts implements AutoCloseable {
     final int count;
     /// The settings that differ from the defaults, each after a space.
     String initFlags = "";
-    private final Optional<Installation> ours;
+    /// The command that runs our program; empty for Docker.
+    private final List<String> program;
     private final List<Lab> daemons = new ArrayList<>();
 
     StackHosts(int count, Optional<Installation> ours) throws IOException {
+        this(count, ours.map(Installation::program).stream().toList());
+    }
+
+    StackHosts(int count, List<String> program) throws IOException {
         this.engines = DockerSwarm.unformed(count - 1, DockerSwarm.USUAL_ENGINE);
         this.count = count;
-        this.ours = ours;
+        this.program = program;
+    }
+
+    private boolean isOurs() {
+        return !program.isEmpty();
     }
 
     /// Forms a swarm. The first hosts are its managers.
     void form(int managers) throws IOException {
-        for (int host = 0; ours.isPresent() && host < count; host++) {
+        for (int host = 0; isOurs() && host < count; host++) {
             daemons.add(Lab.ofContainers(engines.host(host)));
             startDaemon(host);
         }
@@ -70,14 +79,14 @@ final class StackHosts implements AutoCloseable {
     /// Kills a host's daemon and its engine.
     void kill(int host) throws IOException {
         ProcessHandle.of(engines.pid(host)).orElseThrow().destroyForcibly();
-        if (ours.isPresent()) {
+        if (isOurs()) {
             daemons.get(host).kill();
         }
     }
 
     /// Kills a host's daemon, and stops its engine with its containers.
     void halt(int host) throws IOException {
-        if (ours.isPresent()) {
+        if (isOurs()) {
             daemons.get(host).kill();
         }
         engines.halt(host, "TERM");
@@ -86,7 +95,7 @@ final class StackHosts implements AutoCloseable {
     /// Starts the engine and then the daemon, as systemd does.
     void boot(int host) throws IOException {
         engines.restart(host);
-        if (ours.isPresent()) {
+        if (isOurs()) {
             startDaemon(host);
         }
     }
@@ -94,8 +103,9 @@ final class StackHosts implements AutoCloseable {
     private void startDaemon(int host) throws IOException {
         List<String> command = new ArrayList<>(engines.net().on(host));
         command.addAll(List.of("env", "_JAVA_OPTIONS="
-                + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", ""),
-                ours.orElseThrow().program(), "daemon"));
+                + System.getenv().getOrDefault("SWARM_TEST_JAVA_OPTIONS", "")));
+        command.addAll(program);
+        command.add("daemon");
         daemons.get(host).startProgram(command);
     }
 
@@ -106,8 +116,9 @@ final class StackHosts implements AutoCloseable {
         long[] ms = new long[3];
         BUSY_FIELDS.forEach(field -> ms[0] += TICK_MS * Long.parseLong(ticks[field]));
         for (Lab daemon : daemons.stream().filter(Lab::alive).toList()) {
-            ms[1] += ProcessorTime.ownMs(Path.of("/proc/" + daemon.pid()));
-            ms[2] += ProcessorTime.childrenMs(Path.of("/proc/" + daemon.pid()));
+            long ownMs = ProcessorTime.ownMs(Path.of("/proc/" + daemon.pid()));
+            ms[1] += ownMs;
+            ms[2] += (long) new HostUsage(List.of(daemon.pid())).processorMs() - ownMs;
         }
         return ms;
     }
@@ -118,7 +129,7 @@ final class StackHosts implements AutoCloseable {
 
     /// Returns the address at which a host serves the swarm's API.
     String api(int host) {
-        return ours.isPresent() ? daemons.get(host).host() : engines.host(host);
+        return isOurs() ? daemons.get(host).host() : engines.host(host);
     }
 
     /// Runs the docker client against a host. A shell reads the arguments.
