@@ -251,7 +251,8 @@ public final class SimAgent {
             Optional.ofNullable(standbyLinks.put(addr, connection))
                     .ifPresent(older -> older.close(true));
             connection.onEndAtDialer = () -> onLinkEnd(connection);
-        }, _ -> { });
+            step(new AgentInput.StandbyDialed(addr, true));
+        }, _ -> step(new AgentInput.StandbyDialed(addr, false)));
     }
 
     private void onLinkEnd(Connection connection) {

@@ -119,7 +119,7 @@ public final class SimManager {
         }
     }
 
-    void ask(LongFunction<ManagerInput> input, Consumer<ManagerOutput.Reply> answer) {
+    public void ask(LongFunction<ManagerInput> input, Consumer<ManagerOutput.Reply> answer) {
         lastToken++;
         pending.put(lastToken, answer);
         put(input.apply(lastToken));

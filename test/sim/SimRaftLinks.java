@@ -95,6 +95,7 @@ public final class SimRaftLinks {
             dialing = false;
             connection = Optional.empty();
             policy.onFailure(false, now());
+            manager.put(new ManagerInput.LinkFailed(to));
             manager.host.later(0, this::dialWhenDue);
         }
 
@@ -122,11 +123,23 @@ public final class SimRaftLinks {
         private void deliver(Connection open, byte[] bytes) {
             if (open.listener.clock.nowMs() >= nextAckAt) {
                 nextAckAt = open.listener.clock.nowMs() + RaftLinkPolicy.ACK_MS;
-                open.send(false, policy::onAcknowledged);
+                open.send(false, this::onAcknowledged);
             }
-            open.listener.manager().ifPresent(other -> other.raftLinks.put(
-                    new RaftInput.Received(manager.member, SimNetwork.decoded(bytes))));
+            open.listener.manager().ifPresent(other ->
+                    other.raftLinks.receive(manager.member, SimNetwork.decoded(bytes)));
         }
+
+        private void onAcknowledged() {
+            policy.onAcknowledged();
+            if (policy.isSilent(now())) {
+                manager.put(new ManagerInput.Acknowledged(to));
+            }
+        }
+    }
+
+    private void receive(MemberId from, Message message) {
+        Optional.ofNullable(links.get(from)).ifPresent(link -> link.policy.onReceived(now()));
+        put(new RaftInput.Received(from, message));
     }
 
     private long now() {

@@ -18,6 +18,8 @@ public final class SimTcpNetwork extends Paths<Integer> {
     private final RandomGenerator random;
 
     private final List<Connection> connections = new ArrayList<>();
+    /// The paths on which a dial gets no answer, although connections from the other end work.
+    private final Paths<Integer> dials = new Paths<>();
 
     /// The share of packets that must be sent again, from 0 to 1, and the maximum delay of packets.
     private double lossRate;
@@ -33,8 +35,19 @@ public final class SimTcpNetwork extends Paths<Integer> {
         delayMaxUs = delayUs;
     }
 
+    /// Closes a host's port to some others, and ends their connections to it.
+    public void closePort(SimHost host, List<SimHost> dialers) {
+        List<Integer> numbers = dialers.stream().filter(other -> other != host)
+                .map(other -> other.number).toList();
+        dials.cut((from, to) -> to == host.number && numbers.contains(from));
+        List.copyOf(connections).stream()
+                .filter(open -> !dials.isOpen(open.dialer.number, open.listener.number))
+                .forEach(open -> open.close(false));
+    }
+
     @Override public void heal() {
         super.heal();
+        dials.heal();
         degrade(0, 0);
     }
 
@@ -65,7 +78,7 @@ public final class SimTcpNetwork extends Paths<Integer> {
         SimHost to = world.hostAt(addr);
         long roundTripUs = delayUs(from, to) + delayUs(to, from);
         boolean reachable = isOpen(from, to) && isOpen(to, from) && to.powered() && !to.paused();
-        if (!reachable) {
+        if (!reachable || !dials.isOpen(from.number, to.number)) {
             from.later(dialTimeoutMs(protocol) * 1000, () -> failed.accept(false));
         } else if (!to.listens(protocol)) {
             from.later(roundTripUs, () -> failed.accept(true));

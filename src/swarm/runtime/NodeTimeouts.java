@@ -13,6 +13,8 @@ public record NodeTimeouts(long unitMs) {
     public static final NodeTimeouts LONGEST = new NodeTimeouts(Long.MAX_VALUE);
     /// Those of a new swarm: a node may be away for 10 s, as in Docker.
     public static final NodeTimeouts STANDARD = new NodeTimeouts(4_000);
+    /// The interval at which an agent checks its standby links to the other managers.
+    public static final long STANDBY_MS = 20_000;
 
     public NodeTimeouts {
         unitMs = Math.clamp(unitMs, 1_000, 10_000);

@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
@@ -128,6 +129,15 @@ class FailedRecoverySlow {
             joinAsWorker(leader, host);
             Lab.await("the other is removed", () -> !runs(host, other));
             Lab.await("the manager reports it", () -> reportsStuckContainer(leader));
+            assertTrue(runs(host, runTask(leader, host, "exit", "10s", host.nodeId())));
+
+            host.stop();
+            engine.answer = new CompletableFuture<>();
+            host.start();
+            assertTrue(runs(host, runTask(leader, host, "exit", "10s", host.nodeId())),
+                    "while the removal hangs");
+            engine.answer.complete(null);
+            Lab.await("the manager reports it again", () -> reportsStuckContainer(leader));
 
             engine.stuck = Optional.empty();
             Lab.await("the problem ends", () -> !reportsStuckContainer(leader));
@@ -192,9 +202,14 @@ class FailedRecoverySlow {
 
     private static String runTask(Lab manager, Lab host, String onStop, String grace)
             throws IOException {
+        return runTask(manager, host, onStop, grace, volume(host));
+    }
+
+    private static String runTask(Lab manager, Lab host, String onStop, String grace, String volume)
+            throws IOException {
         manager.swarm("service", "create", "--quiet", "--no-resolve-image", "--update-monitor",
                 "1ms", "--constraint", "node.id==" + host.nodeId(), "--stop-grace-period", grace,
-                "--mount", "dst=/data,src=" + volume(host), "busybox:lab",
+                "--mount", "dst=/data,src=" + volume, "busybox:lab",
                 "sh", "-c", "trap '" + onStop + "' TERM; while :; do sleep 1d & wait; done").ok();
         return host.with("docker", "ps", "--quiet", "--latest", "--filter",
                 "label=com.docker.swarm.node.id=" + host.nodeId()).ok().text();

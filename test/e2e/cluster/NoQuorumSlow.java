@@ -21,6 +21,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import swarm.runtime.Time;
 
 /// Two of three managers are killed. The remaining manager reports that in every command, shows its
 /// own copy of the state on request, and changes nothing. The worker's tasks continue. When one
@@ -47,8 +48,13 @@ class NoQuorumSlow {
     void socketAnswersOnceTheLeaderIsKnown() throws IOException {
         for (int node = 0; node < 3; node++) {
             shared.node(node).kill();
+            long begun = Time.now();
             shared.start(node);
-            assertEquals("", TestCluster.info(shared.node(node)).str("Error"));
+            // A starved daemon serves without a leader after 5 s.
+            boolean waitIsOver = Time.now() - begun > 5_000;
+            String error = TestCluster.info(shared.node(node)).str("Error");
+            assertTrue(error.isEmpty() || waitIsOver, error);
+            assertFalse(error.contains("--force-new-cluster"), error);
         }
     }
 

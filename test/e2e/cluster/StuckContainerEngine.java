@@ -8,6 +8,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import swarm.http.Endpoint;
 import swarm.http.Exchange;
 import swarm.http.HttpException;
@@ -21,6 +22,8 @@ final class StuckContainerEngine implements AutoCloseable {
 
     /// The id of that container.
     volatile Optional<String> stuck = Optional.empty();
+    /// The failure is sent when this is complete.
+    volatile CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
     private final Path socket = TempDirectory.make("swx").resolve("s");
     private final ReverseProxy engine;
     private final HttpServer server;
@@ -40,12 +43,14 @@ final class StuckContainerEngine implements AutoCloseable {
     private void handle(Exchange exchange) throws IOException {
         boolean reads = exchange.request().method().equals("GET");
         if (!reads && stuck.filter(exchange.request().path()::contains).isPresent()) {
+            answer.join();
             throw new HttpException(500, ERROR);
         }
         engine.handle(exchange);
     }
 
     @Override public void close() throws IOException {
+        answer.complete(null);
         try {
             server.stop(0);
         } catch (InterruptedException e) {

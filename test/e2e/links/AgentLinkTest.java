@@ -90,7 +90,7 @@ class AgentLinkTest {
         agent.link.redial(Optional.empty());
         agent.awaitUp();
         agent.link.openStandbyLinks();
-        Lab.await("a link is in reserve", agent.link::hasStandbyLinks);
+        assertEquals(new AgentInput.StandbyDialed(second.addr(), true), agent.next());
         first.server.close();
         assertInstanceOf(AgentInput.LinkDown.class, agent.next());
         agent.link.redial(Optional.empty());
@@ -99,6 +99,8 @@ class AgentLinkTest {
         assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", new AgentMessage.Heartbeat("s")),
                 second.next(), "and nothing was said before");
         assertEquals(1, second.links());
+        agent.link.openStandbyLinks();
+        assertEquals(new AgentInput.StandbyDialed(first.addr(), false), agent.next());
     }
 
     @Test

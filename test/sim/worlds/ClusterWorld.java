@@ -146,6 +146,9 @@ public final class ClusterWorld extends World {
             changeLeader();
         } while (site.isEmpty() && time.nowUs() < virtualSeconds * SECOND_US);
         users.checkHistories();
+        if (site.isEmpty()) {
+            new ClosedPort(this).play(random);
+        }
     }
 
     private void deploy(Site large) {

@@ -32,6 +32,7 @@ final class Causes {
             new Row(Kind.NO_LEADER, Scope.SWARM, Kind.EVEN_MANAGERS, Kind.DEMOTION, Kind.TUNNEL,
                     Kind.RELAY),
             new Row(Kind.NO_MANAGER, Scope.SWARM, Kind.TUNNEL, Kind.RELAY),
+            new Row(Kind.MANAGER_PORT, Scope.NODE, Kind.MANAGER_UNREACHABLE),
             new Row(Kind.ROLE, Scope.NODE, Kind.MANAGER_UNREACHABLE),
             new Row(Kind.MANAGER_UNREACHABLE, Scope.SWARM, Kind.EVEN_MANAGERS),
             new Row(Kind.MANAGER_UNREACHABLE, Scope.NODE, Kind.NODE_DOWN, Kind.NODE_LEFT,

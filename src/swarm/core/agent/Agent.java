@@ -156,7 +156,7 @@ public final class Agent {
     private List<Problem> ofParts() {
         List<Problem> all = new ArrayList<>(reported.values());
         all.removeIf(problem -> problem.cause().isEmpty());
-        all.addAll(watch.loss().isEmpty() ? unassigned.problems() : List.of());
+        all.addAll(watch.loss().isEmpty() ? unassigned.problems(machines.all()) : List.of());
         all.addAll(volumes.problems());
         all.addAll(routes.tables().problems(session.nodeDownMs()));
         return all;
@@ -167,6 +167,7 @@ public final class Agent {
             case AgentInput.Tick _, AgentInput.Saved _ -> { }
             case AgentInput.LinkUp _ -> onLink(now, out);
             case AgentInput.LinkDown _ -> session.linkDown(now);
+            case AgentInput.StandbyDialed dial -> session.onStandbyDialed(dial);
             case AgentInput.TimeoutsRestored saved -> session.restore(saved.timeouts());
             case AgentInput.FromManager from -> onMessage(from.message(), now, out);
             case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(

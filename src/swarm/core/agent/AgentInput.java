@@ -25,6 +25,9 @@ public sealed interface AgentInput {
     /// The link was closed, or none could be opened.
     record LinkDown(String why) implements AgentInput { }
 
+    /// The standby link to a manager is open, or its dial has failed.
+    record StandbyDialed(String addr, boolean open) implements AgentInput { }
+
     /// The last [AgentOutput.SaveTimeouts] of an earlier daemon.
     record TimeoutsRestored(NodeTimeouts timeouts) implements AgentInput { }
 

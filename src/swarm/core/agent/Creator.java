@@ -19,7 +19,15 @@ public record Creator(String home, String hostname) {
 
     /// Returns whether this daemon has created the container. One of version 0.8.0 names no host.
     public boolean hasCreated(Container container) {
-        return !home.isEmpty() && home.equals(container.labels().get(HOME))
+        return hasHome(container)
                 && hostname.equals(container.labels().getOrDefault(HOST, hostname));
+    }
+
+    boolean differsOnlyInName(Container container) {
+        return hasHome(container) && !hasCreated(container);
+    }
+
+    private boolean hasHome(Container container) {
+        return !home.isEmpty() && home.equals(container.labels().get(HOME));
     }
 }

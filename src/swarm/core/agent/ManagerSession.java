@@ -5,6 +5,7 @@ import static swarm.runtime.Deadline.NEVER;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
@@ -50,10 +51,6 @@ final class ManagerSession {
     private static final long LEADERLESS_MAX_MS = 500;
     private static final long REDIAL_MAX_MS = 500;
     private static final long SPREAD_MS = 200;
-
-    /// Interval between checks of the standby links. The first check comes after a random part of
-    /// it, because all agents come to a new leader at once.
-    private static final long RESERVE_MS = 20_000;
 
     private final RandomGenerator random;
     private final Backoff redial = new Backoff(250, REDIAL_MAX_MS);
@@ -102,8 +99,11 @@ final class ManagerSession {
     /// When the last message of any kind has arrived.
     private long receivedAt = Long.MIN_VALUE;
 
-    /// The standby links are checked with the first heartbeat after this time.
+    /// The standby links are checked with the first heartbeat after this time. The first check
+    /// has a random delay, because all agents come to a new leader at once.
     private long reserveAt;
+    /// The managers to which the last dial of a standby link has failed, in this session.
+    private final TreeSet<String> unreachable = new TreeSet<>();
 
     /// When a manager last answered; at first the time of the agent's start.
     private long heardAt;
@@ -216,6 +216,14 @@ final class ManagerSession {
         }
     }
 
+    void onStandbyDialed(AgentInput.StandbyDialed dial) {
+        if (dial.open()) {
+            unreachable.remove(dial.addr());
+        } else {
+            unreachable.add(dial.addr());
+        }
+    }
+
     /// Starts a session. The description is sent again: the manager may have got several
     /// registrations, over several links and in any order, and the session has the one of the last.
     void granted(AgentMessage.Session session, long now) {
@@ -223,7 +231,8 @@ final class ManagerSession {
         described = Optional.empty();
         refusal = Optional.empty();
         askedAt = NEVER;
-        reserveAt = now + random.nextLong(RESERVE_MS);
+        reserveAt = now + random.nextLong(NodeTimeouts.STANDBY_MS);
+        unreachable.clear();
         answered(session.heartbeatMs(), now);
     }
 
@@ -383,10 +392,10 @@ final class ManagerSession {
         if (now >= beatAt) {
             beatAt = now + periodMs;
             unansweredSince = Math.min(unansweredSince, now);
-            out.add(new AgentOutput.ToManager(
-                    new AgentMessage.Heartbeat(id, Optional.of(wallClock))));
+            out.add(new AgentOutput.ToManager(new AgentMessage.Heartbeat(id, Optional.of(wallClock),
+                    List.copyOf(unreachable))));
             if (now >= reserveAt) {
-                reserveAt = now + RESERVE_MS;
+                reserveAt = now + NodeTimeouts.STANDBY_MS;
                 out.add(new AgentOutput.OpenStandbyLinks());
             }
         }

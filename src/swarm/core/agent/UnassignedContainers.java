@@ -1,10 +1,12 @@
 package swarm.core.agent;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -29,6 +31,10 @@ final class UnassignedContainers {
     /// Those that run, by id, also before the agent may remove any. Empty until the
     /// engine has listed its containers.
     private Optional<SortedMap<String, Writers.Writer>> running = Optional.empty();
+
+    /// The running containers that name this daemon's state directory, but another host. They are
+    /// a former node's if the host was renamed, and otherwise a second daemon's, so they stay.
+    private List<Container> ofOtherName = List.of();
 
     private static final class Removal {
         private final Container container;
@@ -76,6 +82,9 @@ final class UnassignedContainers {
             }
         }
         running = Optional.of(writers);
+        ofOtherName = containers.stream().filter(Container::isTask).filter(Container::alive)
+                .filter(other -> !self.owns(other) && self.creator().differsOnlyInName(other))
+                .toList();
     }
 
     /// Returns those that run; empty while they are unknown.
@@ -146,11 +155,26 @@ final class UnassignedContainers {
         return removals.values().stream().findFirst().map(Removal::failure);
     }
 
-    List<Problem> problems() {
-        return removals.values().stream().filter(Removal::stuck).limit(1)
-                .map(stuck -> Problem.Kind.FORMER_TASKS.of(
-                        "containers of earlier tasks cannot be removed (" + stuck.failure() + ")"))
-                .toList();
+    List<Problem> problems(Collection<TaskMachine> tasks) {
+        Stream<Problem> stuck = removals.values().stream().filter(Removal::stuck).limit(1)
+                .map(first -> Problem.Kind.FORMER_TASKS.of(
+                        "containers of earlier tasks cannot be removed (" + first.failure() + ")"));
+        return Stream.concat(stuck, secondWriters(tasks).stream()).toList();
+    }
+
+    private Optional<Problem> secondWriters(Collection<TaskMachine> tasks) {
+        List<Writers.Writer> writers = ofOtherName.stream().map(Writers.Writer::of)
+                .filter(other -> tasks.stream()
+                        .anyMatch(own -> own.mayRun() && own.writer().sharesWith(other))).toList();
+        if (writers.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> names = writers.stream().map(Writers.Writer::name).sorted().toList();
+        List<String> volumes = writers.stream().flatMap(writer -> writer.volumes().stream())
+                .distinct().sorted().toList();
+        return Optional.of(Problem.Kind.FORMER_TASKS.of("a volume (" + String.join(", ", volumes)
+                + ") has two writers: a task, and a container of a former node of another name")
+                .withRemedy("Run `docker stop " + String.join(" ", names) + "` there."));
     }
 
     long deadline(long now) {

@@ -51,9 +51,9 @@ public final class Messages {
     /// The answer to every request of a manager whose committed log conflicts with the leader's.
     public static final Problem DIVERGED = Problem.Kind.SPLIT.of("this manager has stopped: it "
             + "has committed changes that the leader lacks, because the disks of other managers "
-            + "were set back.").withRemedy("To give these changes up, run `swarm leave --force` "
-            + "here, then join again. To go on with them, run `swarm init --force-new-cluster` "
-            + "here.");
+            + "were set back.").withRemedy("To go on with these changes, run "
+            + "`swarm init --force-new-cluster` here. To give them up, run `swarm leave --force` "
+            + "here, then join again.");
 
     private Messages() { }
 
@@ -63,13 +63,23 @@ public final class Messages {
 
     /// There is no quorum. `missing` names the managers that are down;
     /// `managers` is the number of all.
-    public static Problem noQuorum(List<String> missing, int managers) {
+    public static Problem noQuorum(List<String> missing, int managers, boolean autolock) {
         int needed = managers / 2 + 1;
         int here = managers - missing.size();
         return Problem.Kind.NO_LEADER.of(NO_LEADER + " Missing: " + String.join("; ", missing)
                 + ". " + needed + " of " + managers + " managers are needed, " + here
                 + (here == 1 ? " is" : " are") + " online.").withRemedy("Restart the daemon on at "
-                + "least " + (needed - here) + " of the missing managers; " + ALONE + ".");
+                + "least " + (needed - here) + " of the missing managers"
+                + (autolock ? ", and run `swarm unlock` there; " : "; ") + ALONE + ".");
+    }
+
+    /// This manager has no quorum, although the `running` ones receive its messages. They may well
+    /// have a leader. They reply on links of their own, to `addr`.
+    public static Problem noReplies(List<String> running, String addr) {
+        return Problem.Kind.NO_LEADER.of(NO_LEADER + " This manager reaches "
+                + String.join(", ", running) + ", but gets no reply.").withRemedy("Check that the "
+                + "other managers can connect to this one at " + addr + "/tcp, and run "
+                + "`swarm status` there.");
     }
 
     /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
@@ -108,9 +118,11 @@ public final class Messages {
 
     private static String afterLeaving(int others, long reachable) {
         if (reachable <= others / 2) {
+            boolean hasQuorum = 2 * (reachable + 1) > others + 1;
             return "Of the others only " + reachable + (reachable == 1 ? " is" : " are")
                     + " reachable: without a Raft quorum your swarm will be inaccessible. "
-                    + "Start the daemons of the others first; " + ALONE;
+                    + "Start the daemons of the others first; "
+                    + (hasQuorum ? "if they are lost for good, demote them" : ALONE);
         }
         return "The swarm goes on with " + switch (others) {
             case 1 -> "one manager";

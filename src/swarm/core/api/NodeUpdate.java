@@ -3,6 +3,7 @@ package swarm.core.api;
 import static swarm.core.api.ApiException.refuseIf;
 import static swarm.core.api.GrpcCode.FAILED_PRECONDITION;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -13,6 +14,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
+import swarm.core.store.Reachability;
 import swarm.core.store.View;
 
 /// A client's write of a node's spec. `name` is the node as the client has named it.
@@ -34,20 +36,27 @@ public record NodeUpdate(String name, Node.Spec spec, Version version) implement
     }
 
     /// Refuses to demote a manager if the swarm would lose its quorum: a majority of the remaining
-    /// managers must be reachable. One that has just returned is not ready yet, and a new leader
-    /// has not heard all that are ready, so either counts. Raft itself would wait for the majority;
-    /// this check gives the client an error at once.
+    /// managers must be reachable. Raft itself would wait for that majority; this check gives the
+    /// client an error instead. While the majority is unknown, the request is put off.
     private static void checkDemotion(View latestView, Node node, Moment moment)
             throws ApiException {
         boolean last = latestView.nodes().stream().noneMatch(other -> !other.id().equals(node.id())
                 && other.spec().role() == Node.Role.MANAGER);
         refuseIf(last, FAILED_PRECONDITION, "attempting to demote the last manager of the swarm");
-        List<Node> left = Membership.raftMembers(latestView)
-                .filter(other -> !other.id().equals(node.id())).toList();
-        long reachable = left.stream().filter(other -> other.status().state() == Node.State.READY
-                || moment.isReachable().test(other.manager().orElseThrow().raftId())).count();
-        refuseIf(node.manager().isPresent() && 2 * reachable <= left.size(), FAILED_PRECONDITION,
+        if (node.manager().isEmpty()) {
+            return;
+        }
+        List<Reachability> left = Membership.raftMembers(latestView)
+                .filter(other -> !other.id().equals(node.id()))
+                .map(other -> moment.reachability().apply(other.manager().orElseThrow().raftId()))
+                .toList();
+        boolean losesQuorum =
+                2 * Collections.frequency(left, Reachability.UNREACHABLE) >= left.size();
+        boolean keepsQuorum = 2 * Collections.frequency(left, Reachability.REACHABLE) > left.size();
+        refuseIf(losesQuorum, FAILED_PRECONDITION,
                 "can't remove member from the raft: this would result in a loss of quorum");
+        refuseIf(!keepsQuorum, ApiResponse.NOT_YET, "cannot demote node " + node.key()
+                + ": too few other managers are ready for a quorum; see `swarm status`");
     }
 
     /// Whether the manager `self`, which has this view before the write, delays its answer. It does

@@ -13,7 +13,8 @@ import swarm.core.model.Problem;
 /// empty if nothing prevents one. The store is known to have been current at `asOf`. `versions`
 /// has the nodes whose version of this program is known, and is empty unless they differ.
 /// `wrongClocks` has the nodes whose clocks differ from the others, with the seconds ahead.
-/// `unsteady` has the nodes that were down repeatedly, or that the leader has not heard yet.
+/// `unsteady` has the nodes that were down repeatedly, that the leader has not heard yet, or
+/// that others cannot dial.
 public record QuorumStatus(NodeId self, Optional<NodeId> leader,
         SortedMap<NodeId, Boolean> reachable, Optional<Problem> problem, Instant asOf,
         SortedMap<NodeId, String> versions, SortedMap<NodeId, Long> wrongClocks,

@@ -113,9 +113,10 @@ public final class ManagerLinkPolicy {
         active = Optional.empty();
     }
 
-    /// Returns the managers to open standby links to: those that the agent does not use now.
+    /// Returns the managers to open standby links to: those that the agent does not use now. The
+    /// node's own manager has the empty address, and needs no link.
     public List<String> standbyAddresses(List<String> managers) {
         String used = active.map(Active::addr).orElse("");
-        return managers.stream().filter(addr -> !addr.equals(used)).toList();
+        return managers.stream().filter(addr -> !addr.isEmpty() && !addr.equals(used)).toList();
     }
 }

@@ -59,6 +59,8 @@ public final class RaftLinkPolicy {
     private long caller;
     /// Whether the member may have restarted since the link was opened or acknowledged.
     private boolean outdated;
+    /// When the member's last message has arrived, on its own link, in monotonic ms.
+    private long receivedAt = Long.MIN_VALUE;
 
     public RaftLinkPolicy(Supplier<NodeTimeouts> settings) {
         this.settings = settings;
@@ -134,6 +136,16 @@ public final class RaftLinkPolicy {
     public void onAcknowledged() {
         outdated = false;
         unacknowledgedSince = NEVER;
+    }
+
+    public void onReceived(long now) {
+        receivedAt = now;
+    }
+
+    /// Whether the member has sent nothing for two heartbeats. Only then is the manager notified
+    /// of acknowledgements, which would otherwise wake it for nothing.
+    public boolean isSilent(long now) {
+        return receivedAt < now - 2 * settings.get().restingHeartbeatMs();
     }
 
     public void onRefused() {

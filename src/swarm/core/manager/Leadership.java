@@ -173,7 +173,7 @@ final class Leadership {
 
     private Moment ofThisLeader(Moment moment) {
         return new Moment(moment.nowMs(), moment.wallClock(), moment.random(), electedAt,
-                moment.isReachable());
+                moment.reachability());
     }
 
     private void ask(Moment moment) {

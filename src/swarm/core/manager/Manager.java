@@ -90,7 +90,7 @@ public final class Manager {
     public List<ManagerOutput> step(long now, Instant wallClock, ManagerInput input) {
         outputs = new ArrayList<>();
         Moment moment = new Moment(now, wallClock, random, 0,
-                raftId -> quorum.reached(new MemberId(raftId), now));
+                raftId -> quorum.reachability(new MemberId(raftId), now));
         quorum.onStep(now);
         applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
         updateTimeouts(moment);
@@ -99,8 +99,11 @@ public final class Manager {
             case ManagerInput.ToRaft in -> toRaft(moment, in.input());
             case ManagerInput.Linked linked -> {
                 releases.onLink(linked);
+                quorum.links.onRunning(linked.member(), now);
                 leading.ifPresent(Leadership::onLink);
             }
+            case ManagerInput.Acknowledged(MemberId member) -> quorum.links.onRunning(member, now);
+            case ManagerInput.LinkFailed(MemberId member) -> quorum.links.onFailure(member, now);
             case ManagerInput.Write write -> clients.add(write, now);
             case ManagerInput.Read read -> clients.add(read, now);
             case ManagerInput.StaleRead read -> {
@@ -222,6 +225,7 @@ public final class Manager {
     private void onAgent(Moment moment, ManagerInput.FromAgent received) {
         if (leading.isPresent()) {
             quorum.clocks.onAgent(received, moment.wallClock());
+            quorum.dials.onAgent(received, committed, moment.nowMs());
             leading.get().onAgent(received, moment.nowMs());
         } else {
             output(new ManagerOutput.SendToAgent(received.agent(),
@@ -304,7 +308,7 @@ public final class Manager {
 
     private void toRaft(Moment moment, RaftInput input) {
         switch (input) {
-            case RaftInput.Received received -> quorum.heard(received.from(), moment);
+            case RaftInput.Received received -> quorum.onMessage(received, moment);
             case RaftInput.ConnectionRefused refused -> quorum.onStopped(refused.peer());
             case RaftInput _ -> { }
         }

@@ -20,6 +20,12 @@ public sealed interface ManagerInput {
     /// A link to a member of the Raft group is open. `release` is the member's release.
     record Linked(MemberId member, int release) implements ManagerInput { }
 
+    /// A member that sends no messages has acknowledged those of this manager on its link.
+    record Acknowledged(MemberId member) implements ManagerInput { }
+
+    /// A dial to a member has failed, or the link to it has ended.
+    record LinkFailed(MemberId member) implements ManagerInput { }
+
     /// A client's write. The manager that received it chose the request id and the `deadline` in
     /// monotonic ms. Both stay the same in every retry.
     record Write(long token, String requestId, WriteOperation operation, long deadline)

@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.api.Messages;
@@ -14,11 +15,15 @@ import swarm.core.api.QuorumStatus;
 import swarm.core.dispatcher.Dispatcher;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.NodeProblems;
 import swarm.core.model.Problem;
 import swarm.core.raft.MemberId;
+import swarm.core.raft.Message;
 import swarm.core.raft.Raft;
 import swarm.core.raft.RaftEvent;
+import swarm.core.raft.RaftInput;
 import swarm.core.store.Moment;
+import swarm.core.store.Reachability;
 import swarm.core.store.View;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Suspension;
@@ -30,7 +35,7 @@ import swarm.runtime.Suspension;
 /// were asked. A leader asks all members all the time. A candidate asks all members and
 /// repeats this until there is a leader. The quorum is lost when no leader is known and a
 /// majority does not answer. This is reported within two election timeouts of the loss, but not
-/// before the members had time to answer.
+/// before the members were dialed and had time to answer.
 final class QuorumMonitor {
     /// A shorter delay of a step is normal on a busy machine.
     private static final Suspension SUSPENSION = new Suspension(300);
@@ -45,6 +50,8 @@ final class QuorumMonitor {
     private final Manager.Self self;
     private final Raft raft;
     final NodeClocks clocks = new NodeClocks();
+    final FailedDials dials = new FailedDials();
+    final PeerLinks links = new PeerLinks();
     private final TreeMap<MemberId, LastContact> heard = new TreeMap<>();
     /// The last contact with a leader or, while this manager leads, with a majority.
     private LastContact led;
@@ -67,6 +74,8 @@ final class QuorumMonitor {
 
     /// The time of this manager's last step, in monotonic ms.
     private long wokeAt;
+    /// When this manager has last become the leader, in monotonic ms.
+    private long electedAt;
 
     /// Creates a monitor. `now` is the start time of the daemon. The quorum does not count as lost
     /// until the waiting time of a request has passed since then: after a power cut all managers
@@ -95,6 +104,7 @@ final class QuorumMonitor {
     /// Passes the dispatcher of a new leadership the last contact with the former leader.
     void onLeading(Dispatcher dispatcher, View view) {
         clocks.onLeading();
+        dials.onLeading();
         dispatching = Optional.of(dispatcher);
         formerLeader.ifPresent(member -> node(view, member).ifPresent(
                 node -> dispatcher.onFormerLeader(node, heardAt(member))));
@@ -117,8 +127,14 @@ final class QuorumMonitor {
         wokeAt = now;
     }
 
-    /// Records a message of this member.
-    void heard(MemberId from, Moment moment) {
+    /// Records a member's message. A leader ignores requests for pre-votes, which are all that a
+    /// member sends if it receives nothing.
+    void onMessage(RaftInput.Received received, Moment moment) {
+        if (raft.isLeader() && received.message() instanceof Message.PreVoteRequest) {
+            return;
+        }
+        MemberId from = received.from();
+        links.onHeard(from);
         heard.put(from, new LastContact(moment.nowMs(), moment.wallClock()));
         stopped.remove(from);
     }
@@ -131,6 +147,7 @@ final class QuorumMonitor {
     void onEvent(RaftEvent event, Moment moment) {
         switch (event) {
             case RaftEvent.AskedPreVotes _ when asking.isEmpty() -> ask(moment);
+            case RaftEvent.BecameLeader _ -> electedAt = moment.nowMs();
             case RaftEvent.LostLeadership _ -> {
                 long silentMs = raft.electionTimeoutMs();
                 long since = moment.nowMs() - silentMs;
@@ -138,7 +155,7 @@ final class QuorumMonitor {
                 led = new LastContact(since, moment.wallClock().minusMillis(silentMs));
             }
             case RaftEvent.AskedPreVotes _, RaftEvent.StoodForElection _, RaftEvent.Voted _,
-                    RaftEvent.BecameLeader _, RaftEvent.FollowsLeader _, RaftEvent.Truncated _,
+                    RaftEvent.FollowsLeader _, RaftEvent.Truncated _,
                     RaftEvent.ConfigurationChanged _, RaftEvent.SendsSnapshot _,
                     RaftEvent.InstalledSnapshot _, RaftEvent.LeaderGone _,
                     RaftEvent.LostEntries _, RaftEvent.Diverged _, RaftEvent.WasRemoved _ -> { }
@@ -171,7 +188,8 @@ final class QuorumMonitor {
     boolean quorumLost(long now) {
         List<MemberId> voters = raft.configuration().voters();
         return knownAt() <= now && voters.contains(self.member())
-                && voters.size() / 2 >= voters.size() - missing(now).size();
+                && voters.size() / 2 >= voters.size() - missing(now).size()
+                && missing(now).stream().allMatch(links::wasDialed);
     }
 
     /// Whether a lost quorum is worth a write's wait. It is not if the missing managers refuse
@@ -229,7 +247,16 @@ final class QuorumMonitor {
                     : " since " + since.truncatedTo(ChronoUnit.SECONDS)));
         }
         int voters = raft.configuration().voters().size();
-        return Messages.noQuorum(named.stream().sorted().toList(), voters);
+        View view = known(committed);
+        Problem lost = Messages.noQuorum(named.stream().sorted().toList(), voters,
+                view.settings().encryptionConfig().autoLockManagers());
+        long latelyMs = Math.max(asking.orElseThrow(), now - 2 * reachableMs());
+        List<String> running = missing.stream().filter(member -> links.ranSince(member, latelyMs))
+                .map(member -> node(view, member).map(view::nameOrId).orElse(name(view, member)))
+                .sorted().toList();
+        String addr = view.node(self.node()).flatMap(Node::manager).map(Node.Manager::addr)
+                .orElse("its port");
+        return running.isEmpty() ? lost : Messages.noReplies(running, addr);
     }
 
     private static String name(View view, MemberId member) {
@@ -273,8 +300,34 @@ final class QuorumMonitor {
         return new QuorumStatus(self.node(), leader(view).map(Node::id), reachable, problem,
                 raft.isLeader() ? moment.wallClock() : asOf(view), new TreeMap<>(),
                 raft.isLeader() ? clocks.wrong(view) : new TreeMap<>(),
-                dispatching.map(own -> own.problems(self.node(), view, moment.nowMs()))
+                dispatching.map(own -> problems(own, view, moment.nowMs()))
                         .orElseGet(TreeMap::new));
+    }
+
+    /// Returns the problems of nodes that only the leader knows. A node that reports has reached
+    /// the leader, if only at another address.
+    private SortedMap<NodeId, Problem> problems(Dispatcher dispatcher, View view, long now) {
+        SortedMap<NodeId, Problem> problems = dispatcher.problems(self.node(), view, now);
+        for (Node node : view.nodes()) {
+            if (node.manager().isPresent() && !node.id().equals(self.node())) {
+                closedPort(node, view).ifPresent(problem -> problems.put(node.id(), problem));
+            }
+        }
+        return problems;
+    }
+
+    private Optional<Problem> closedPort(Node manager, View view) {
+        TreeSet<NodeId> dialers = new TreeSet<>(dials.to(manager, view));
+        MemberId member = new MemberId(manager.manager().orElseThrow().raftId());
+        boolean closedToRaft = links.failingSince(member)
+                .filter(since -> dials.wasLongUp(manager, since, view)).isPresent();
+        if (closedToRaft) {
+            dialers.add(self.node());
+        }
+        List<String> names = dialers.stream().flatMap(id -> view.node(id).stream())
+                .map(node -> node.description().hostname()).sorted().toList();
+        return names.isEmpty() ? Optional.empty()
+                : Optional.of(NodeProblems.closedPort(manager, names, closedToRaft));
     }
 
     /// Returns up to when the view is current: the last contact with a leader, or the last change
@@ -292,9 +345,22 @@ final class QuorumMonitor {
 
     /// Whether the member is reachable. A learner is not: its node counts as a
     /// manager only once it votes.
-    boolean reached(MemberId member, long now) {
+    private boolean reached(MemberId member, long now) {
         boolean namedAsMissing = quorumLost(now) && missing(now).contains(member);
         return raft.configuration().isVoter(member) && !namedAsMissing && !stopped.contains(member)
                 && (member.equals(self.member()) || heardAt(member) > now - reachableMs());
+    }
+
+    /// Returns whether a change of the members can count on this one. A member that has missed two
+    /// heartbeats is still shown as reachable, but may have just lost its power.
+    Reachability reachability(MemberId member, long now) {
+        boolean isPrompt = member.equals(self.member())
+                || heardAt(member) > now - 2 * raft.timeouts().restingHeartbeatMs();
+        if (isPrompt && reached(member, now)) {
+            return Reachability.REACHABLE;
+        }
+        boolean mayReply = !stopped.contains(member)
+                && Math.max(heardAt(member), electedAt) > now - reachableMs();
+        return mayReply ? Reachability.UNKNOWN : Reachability.UNREACHABLE;
     }
 }

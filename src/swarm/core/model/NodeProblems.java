@@ -16,6 +16,8 @@ public final class NodeProblems {
     private static final String STOPPED = "its daemon was stopped; the node keeps its tasks for "
             + "30 seconds";
 
+    private static final int NAMES_MAX = 5;
+
     private NodeProblems() { }
 
     /// Returns all problems of a node. The last report of a node that is down, or has not been
@@ -59,6 +61,17 @@ public final class NodeProblems {
         String name = node.description().hostname();
         return Problem.Kind.ADDRESS_TAKEN.about(name, name + " advertises " + node.dataAddress()
                 + ", which is the address of " + owner + ", so other nodes cannot reach its tasks");
+    }
+
+    /// Returns the problem of a manager that is up, but that the `dialers` cannot connect to.
+    public static Problem closedPort(Node manager, List<String> dialers, boolean closedToRaft) {
+        String names = dialers.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
+                + (dialers.size() > NAMES_MAX ? " and others" : "");
+        String effect = closedToRaft ? "so it is unreachable, and the quorum lacks its vote"
+                : "and would be down while it leads";
+        return Problem.Kind.MANAGER_PORT.about(manager.description().hostname(), names
+                + " cannot connect to this manager at " + manager.manager().orElseThrow().addr()
+                + "/tcp, " + effect);
     }
 
     /// Returns the problem of a node that keeps coming back.

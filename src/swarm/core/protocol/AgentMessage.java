@@ -76,10 +76,12 @@ public sealed interface AgentMessage {
 
     /// Reports that the agent is alive.
     /// `wallClock` is the node's time of day, which serves only to name a wrong clock.
-    record Heartbeat(String session, @Since(5) Optional<Instant> wallClock) implements ToManager {
+    /// `unreachable` has the addresses of the managers to which it cannot open a standby link.
+    record Heartbeat(String session, @Since(5) Optional<Instant> wallClock,
+            @Since(9) List<String> unreachable) implements ToManager {
         /// A heartbeat without the time.
         public Heartbeat(String session) {
-            this(session, Optional.empty());
+            this(session, Optional.empty(), List.of());
         }
     }
 

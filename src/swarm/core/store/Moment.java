@@ -1,16 +1,16 @@
 package swarm.core.store;
 
 import java.time.Instant;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /// Time and randomness for one decision of the leader. `nowMs` is monotonic and drives deadlines;
 /// `wallClock` is only recorded; `random` is for ids. The two clocks are never compared.
 /// The times in the entries up to the index `electedAt` are those of former leaders' clocks.
-/// `isReachable` tests the raft id of a manager.
+/// `reachability` takes the raft id of a manager.
 public record Moment(long nowMs, Instant wallClock, RandomGenerator random, long electedAt,
-        LongPredicate isReachable) {
+        LongFunction<Reachability> reachability) {
     public Moment(long nowMs, Instant wallClock, RandomGenerator random) {
-        this(nowMs, wallClock, random, 0, _ -> false);
+        this(nowMs, wallClock, random, 0, _ -> Reachability.UNKNOWN);
     }
 }

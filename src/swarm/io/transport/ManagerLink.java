@@ -88,7 +88,10 @@ public final class ManagerLink implements AutoCloseable {
     /// Opens a standby link to each manager that the agent does not use now.
     public void openStandbyLinks() {
         Thread.ofVirtual().name("agent-reserve").start(() -> {
-            others().forEach(standbyLinks::preconnect);
+            for (String addr : others()) {
+                standbyLinks.preconnect(addr);
+                context.agent().accept(new AgentInput.StandbyDialed(addr, standbyLinks.has(addr)));
+            }
             standbyLinks.keepOnly(context.managers().get());
         });
     }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.links.RaftLinkPolicy;
+import swarm.core.manager.ManagerInput;
 import swarm.core.raft.MemberId;
 import swarm.io.wire.Link;
 import swarm.runtime.Time;
@@ -46,6 +47,10 @@ final class RaftLink implements AutoCloseable {
         notifyAll();
     }
 
+    synchronized void onReceived() {
+        policy.onReceived(Time.now());
+    }
+
     private void run() {
         while (awaitDial()) {
             try (Link link = links.open(peer, beginDial())) {
@@ -56,6 +61,7 @@ final class RaftLink implements AutoCloseable {
                 synchronized (this) {
                     policy.onFailure(lost instanceof InterruptedIOException, Time.now());
                 }
+                links.tell(new ManagerInput.LinkFailed(peer));
             }
         }
     }
@@ -118,6 +124,10 @@ final class RaftLink implements AutoCloseable {
         return policy.checkInMs(Time.now());
     }
 
+    private synchronized boolean isSilent() {
+        return policy.isSilent(Time.now());
+    }
+
     private void hear(Link link) throws IOException {
         try {
             byte[] frame = link.receive(checkInMs());
@@ -131,6 +141,9 @@ final class RaftLink implements AutoCloseable {
             if (frame.length == 1) {
                 synchronized (this) {
                     policy.onAcknowledged();
+                }
+                if (isSilent()) {
+                    links.tell(new ManagerInput.Acknowledged(peer));
                 }
             }
         } catch (SocketTimeoutException quiet) {

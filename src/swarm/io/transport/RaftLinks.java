@@ -203,6 +203,7 @@ public final class RaftLinks implements AutoCloseable {
                 }
                 lastSender = new LastSender(boot, lastSender.host(), Time.now());
                 lastSenders.put(from, lastSender);
+                Optional.ofNullable(links.get(from)).ifPresent(RaftLink::onReceived);
                 tell(new RaftInput.Received(from, MessageCodec.decode(frame)));
             }
             return false;
@@ -211,6 +212,10 @@ public final class RaftLinks implements AutoCloseable {
         } finally {
             lastSenders.remove(from, lastSender);
         }
+    }
+
+    void tell(ManagerInput input) {
+        manager.accept(input);
     }
 
     private void tell(RaftInput input) {

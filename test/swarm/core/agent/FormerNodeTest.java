@@ -74,6 +74,21 @@ class FormerNodeTest {
     }
 
     @Test
+    void containerFromBeforeARenameIsReportedWhileATaskHasItsVolume() {
+        startBeside("cluster/n0", "/state", "former.host");
+        world.change(List.of(new Change.Create(TestObjects.task("t2", "n1", "run").withSlot(2))));
+        world.run(8_000);
+        assertEquals("", host.problems(world.now()));
+        world.change(List.of(
+                new Change.Create(TestObjects.task("t1", "n1", WRITER, RestartPolicy.DEFAULTS))));
+        world.run(2_000);
+        assertTrue(host.problems(world.now()).contains("(/srv) has two writers"));
+        host.engine().kill(OLD);
+        world.run(30_000);
+        assertEquals("", host.problems(world.now()));
+    }
+
+    @Test
     void finalRemovalStopsAllAtOnceAndKillsNoneWhoseStopHasFailed() {
         FinalRemoval removal =
                 new FinalRemoval(List.of(SteppedAgent.container("a"), SteppedAgent.container("b")));

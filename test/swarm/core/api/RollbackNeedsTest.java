@@ -16,6 +16,7 @@ import swarm.core.model.UpdateStatus;
 import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
+import swarm.core.store.Reachability;
 
 /// The secret, the config and the network that an update has taken from a service. They cannot be
 /// removed while a rollback may be the only way back to running tasks.
@@ -42,7 +43,8 @@ final class RollbackNeedsTest {
         setStatus(UpdateStatus.State.UPDATING);
         Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
         assertTrue(Rollback.user(swarm.file("secret:old"), swarm.view(),
-                new Moment(0, ahead, new Random(1), swarm.view().index(), _ -> false))
+                new Moment(0, ahead, new Random(1), swarm.view().index(),
+                        _ -> Reachability.UNKNOWN))
                 .isPresent());
     }
 

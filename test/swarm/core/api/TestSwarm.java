@@ -31,6 +31,7 @@ import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Moment;
 import swarm.core.store.Outcome;
+import swarm.core.store.Reachability;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -148,7 +149,15 @@ final class TestSwarm {
     }
 
     private MemoryApi api() {
-        return new MemoryApi(view, quorum(), new Moment(0, now, random), this::apply);
+        return new MemoryApi(view, quorum(), new Moment(0, now, random, 0, this::reachability),
+                this::apply);
+    }
+
+    /// Raft reaches the managers whose nodes are not down.
+    private Reachability reachability(long raftId) {
+        boolean down = view.nodes().stream().filter(Node::down)
+                .flatMap(node -> node.manager().stream()).anyMatch(its -> its.raftId() == raftId);
+        return down ? Reachability.UNREACHABLE : Reachability.REACHABLE;
     }
 
     /// Finds `secret:name` or `config:name`.

@@ -78,6 +78,50 @@ final class NoQuorumTest {
         assertEquals(200, demote(managers.managers.get(2)));
     }
 
+    @Test void demotionWaitsForAManagerThatHasJustFallenSilent() {
+        managers.disconnected.add(managers.managers.get(1));
+        managers.run(600);
+        assertEquals(ApiResponse.NOT_YET, demote(managers.managers.get(2)));
+        managers.run(2_000);
+        assertEquals(400, demote(managers.managers.get(2)));
+    }
+
+    @Test void newLeaderDoesNotRefuseADemotionBeforeAllCouldReply() {
+        TestManager first = managers.leader();
+        managers.run(10_000);
+        TestManager slow = managers.managers.get(2);
+        managers.disconnected.add(slow);
+        managers.write(first, "r", RENAME);
+        managers.run(20);
+        managers.transferLeadership(first);
+        managers.until(() -> TestManagers.isLeader(managers.managers.get(1)), "the second leads");
+        assertEquals(ApiResponse.NOT_YET, demote(first));
+        managers.disconnected.clear();
+        managers.run(500);
+        assertEquals(200, demote(first));
+    }
+
+    @Test void noManagerIsMissingBeforeItWasDialed() {
+        TestManager killed = managers.follower();
+        stopAllBut(killed);
+        TestManager starved = managers.restart(killed);
+        starved.mailbox.clear();
+        managers.run(30_000);
+        assertEquals(Messages.NO_LEADER, staleRead(starved).problem().orElseThrow().text());
+        managers.disconnected.forEach(other ->
+                starved.mailbox.add(new ManagerInput.LinkFailed(other.member)));
+        assertNames(message(starved), starved, managers.managers);
+    }
+
+    @Test void remedyNamesUnlockIfTheManagersLock() {
+        assertTrue(Messages.noQuorum(List.of("b"), 2, true).remedy().contains("`swarm unlock`"));
+    }
+
+    @Test void refusedLeaveOffersANewClusterOnlyWithoutAQuorum() {
+        assertFalse(Messages.leavingManager(3, 1).contains("--force-new-cluster"));
+        assertTrue(Messages.leavingManager(3, 0).contains("--force-new-cluster"));
+    }
+
     private int demote(TestManager manager) {
         TestManager leader = managers.leader();
         Node node = leader.machine.committed().node(manager.node).orElseThrow();

@@ -3,6 +3,7 @@ package swarm.core.manager;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,6 @@ class NodeClocksTest {
 
     private static ManagerInput.FromAgent heartbeat(NodeId node, Instant at) {
         return new ManagerInput.FromAgent(new AgentId(node, "boot"), "",
-                new AgentMessage.Heartbeat("s", Optional.of(at)));
+                new AgentMessage.Heartbeat("s", Optional.of(at), List.of()));
     }
 }
