@@ -13,8 +13,8 @@ final class MessagesTest {
                 String message = Messages.leavingManager(managers, up);
                 assertEquals(up >= left / 2 + 1, message.contains("The swarm goes on"), message);
                 assertEquals(up < left / 2 + 1, message.contains("will be inaccessible"), message);
-                assertEquals(up < left / 2 + 1, message.contains("init --force-new-cluster`"),
-                        message);
+                boolean hasQuorum = up + 1 > managers / 2;
+                assertEquals(!hasQuorum, message.contains("init --force-new-cluster`"), message);
             }
         }
     }
