@@ -156,6 +156,9 @@ final class UnassignedContainers {
     }
 
     List<Problem> problems(Collection<TaskMachine> tasks) {
+        if (removals.isEmpty() && ofOtherName.isEmpty()) {
+            return List.of();
+        }
         Stream<Problem> stuck = removals.values().stream().filter(Removal::stuck).limit(1)
                 .map(first -> Problem.Kind.FORMER_TASKS.of(
                         "containers of earlier tasks cannot be removed (" + first.failure() + ")"));
