@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
@@ -63,9 +64,10 @@ final class AgentLoop implements AutoCloseable {
     private volatile List<Problem> current = List.of();
     private volatile boolean awaitsEngine = true;
 
-    /// The parts of the node that perform the agent's outputs.
-    record Context(ManagerLink link, RoleReconciler roles, NodeTraffic traffic,
-            LeaderRouter router) { }
+    /// The parts of the node that perform the agent's outputs. `toLeader` sends a request and
+    /// waits. `onRefused` is called when the managers refuse the node for good.
+    record Context(ManagerLink link, NodeTraffic traffic, Consumer<RpcRequest> toLeader,
+            Consumer<AgentOutput.RoleAndManagers> onRoleAndManagers, Runnable onRefused) { }
 
     AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, Membership self, Context node) {
         this.agent = agent;
@@ -202,14 +204,14 @@ final class AgentLoop implements AutoCloseable {
             case AgentOutput.Redial redial -> node.link().redial(redial.to());
             case AgentOutput.OpenStandbyLinks _ -> node.link().openStandbyLinks();
             case AgentOutput.RoleAndManagers roleAndManagers ->
-                node.roles().onRoleAndManagers(roleAndManagers);
+                node.onRoleAndManagers().accept(roleAndManagers);
             case AgentOutput.Traffic(RouteOutput traffic) -> perform(traffic);
             case AgentOutput.ReleaseAddresses(List<String> ids) -> Thread.ofVirtual()
                     .name("release-addresses")
-                    .start(() -> node.router().ask(new RpcRequest.DetachContainers(ids, "")));
+                    .start(() -> node.toLeader().accept(new RpcRequest.DetachContainers(ids, "")));
             case AgentOutput.ReportAttached(var statuses) -> Thread.ofVirtual()
                     .name("report-attached")
-                    .start(() -> node.router().ask(new RpcRequest.UpdateContainers(statuses)));
+                    .start(() -> node.toLeader().accept(new RpcRequest.UpdateContainers(statuses)));
             case AgentOutput.Event event -> {
                 onEvent(event.event());
                 host.log().event((Record) event.event());
@@ -224,7 +226,7 @@ final class AgentLoop implements AutoCloseable {
             case AgentEvent.SessionRefused refused -> {
                 inSession = false;
                 if (!refused.again()) {
-                    node.roles().checkNow();
+                    node.onRefused().run();
                 }
             }
             case AgentEvent.ReadyToStop _ -> readyToStop.countDown();

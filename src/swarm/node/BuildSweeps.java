@@ -21,11 +21,13 @@ final class BuildSweeps implements AutoCloseable {
     private static final long PERIOD_MS = 10_000;
 
     private final Membership self;
+    private final CurrentManager current;
     private final LeaderRouter router;
     private final ExecutorService thread = Time.threads("builds-");
 
-    BuildSweeps(Membership self, LeaderRouter router) {
+    BuildSweeps(Membership self, CurrentManager current, LeaderRouter router) {
         this.self = self;
+        this.current = current;
         this.router = router;
     }
 
@@ -36,7 +38,7 @@ final class BuildSweeps implements AutoCloseable {
 
     private void run(BuildKeeper keeper) {
         for (Time.pause(PERIOD_MS); !thread.isShutdown(); Time.pause(PERIOD_MS)) {
-            Optional<LocalManager> manager = self.manager();
+            Optional<LocalManager> manager = current.get();
             try {
                 if (manager.isPresent()) {
                     keeper.sweep(manager.get().view());
@@ -53,7 +55,7 @@ final class BuildSweeps implements AutoCloseable {
         try {
             ApiResponse index =
                     router.answer(request, ((Route.Backup) ApiRouter.route(request)).index());
-            return self.manager().filter(_ -> index.status() == 200)
+            return current.get().filter(_ -> index.status() == 200)
                     .flatMap(manager -> manager.view(Json.parseOrNull(index.body()).asNum()));
         } catch (IOException unanswered) {
             return Optional.empty();

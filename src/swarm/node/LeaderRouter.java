@@ -43,11 +43,13 @@ public final class LeaderRouter implements AutoCloseable {
     private static final long POLL_MS = 50;
 
     private final Membership self;
+    private final CurrentManager current;
     private final Credentials credentials;
     private final RpcClient rpc;
 
-    LeaderRouter(Membership self) {
+    LeaderRouter(Membership self, CurrentManager current) {
         this.self = self;
+        this.current = current;
         this.credentials = self.credentials;
         this.rpc = new RpcClient(credentials::dialer);
     }
@@ -56,7 +58,7 @@ public final class LeaderRouter implements AutoCloseable {
     public ApiResponse answer(ApiRequest request, Route.Swarm route) throws IOException {
         ProxiedRequest proxied =
                 new ProxiedRequest(Ids.random(self.host.random()), route instanceof Route.Write);
-        Optional<LocalManager> own = self.manager();
+        Optional<LocalManager> own = current.get();
         if (route instanceof Route.Write(NodeUpdate update) && own.isPresent()
                 && update.awaitsRole(own.get().view(), self.state().node())) {
             ApiResponse answer = answer(request, route, proxied);
@@ -83,15 +85,15 @@ public final class LeaderRouter implements AutoCloseable {
                 || Json.parseOrNull(record.body()).asObj().obj("Spec").str("Role").equals("worker");
         if (demoted) {
             Time.poll(Time.now() + self.timeouts().leaderMs(), POLL_MS,
-                    () -> self.manager().isEmpty());
+                    () -> current.get().isEmpty());
         }
-        return self.manager().isEmpty() && self.superseded().isEmpty();
+        return current.get().isEmpty() && self.superseded().isEmpty();
     }
 
     /// Whether this manager is one of several that have a leader. A read proves that. Without its
     /// answer, this waits longer than a manager needs to notice the loss of its quorum.
     boolean hasQuorum() {
-        BooleanSupplier lost = () -> self.manager().filter(LocalManager::hasQuorum).isEmpty();
+        BooleanSupplier lost = () -> current.get().filter(LocalManager::hasQuorum).isEmpty();
         FutureTask<Boolean> read = new FutureTask<>(() -> readOwnRecord().status() == 200);
         Thread.ofVirtual().name("quorum").start(read);
         Time.poll(Time.now() + 3 * self.timeouts().electionMs(), POLL_MS, () ->
@@ -121,7 +123,7 @@ public final class LeaderRouter implements AutoCloseable {
     }
 
     private long ledTerm() {
-        return self.manager().map(part -> part.loop().now().ledTerm()).orElse(0L);
+        return current.get().map(part -> part.loop().now().ledTerm()).orElse(0L);
     }
 
     /// Sends the leader a request about this node, which may be a worker.
@@ -189,7 +191,7 @@ public final class LeaderRouter implements AutoCloseable {
 
     /// Asks this node's own manager, which may have resigned since the last attempt.
     private ManagerOutput.Reply askOwn(LocalCall local, long deadline) throws IOException {
-        Optional<LocalManager> part = self.manager();
+        Optional<LocalManager> part = current.get();
         return part.isPresent() ? local.ask(part.get(), deadline)
                 : new ManagerOutput.NoLeader(0, ApiResponse.error(503, Messages.WORKER));
     }
@@ -199,7 +201,7 @@ public final class LeaderRouter implements AutoCloseable {
     /// @throws IOException if a stream was cut short after its start
     private ApiResponse askLeader(LocalCall local, RemoteCall remote, ProxiedRequest request)
             throws IOException {
-        Optional<LocalManager> part = self.manager();
+        Optional<LocalManager> part = current.get();
         if (part.isEmpty() || self.superseded().isPresent()) {
             String why = self.superseded().map(Problem::text).orElse(Messages.WORKER);
             return ApiResponse.error(503, why);

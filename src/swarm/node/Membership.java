@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import swarm.core.api.Messages;
 import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
@@ -34,6 +35,8 @@ final class Membership {
     /// The timeouts that the last daemon has saved; empty if it has saved none.
     final Optional<NodeTimeouts> savedTimeouts;
     final RetriedWrite timeoutsFile;
+    /// Returns a status while this node's manager runs.
+    private final Supplier<Optional<ManagerStatus>> manager;
 
     /// The timeouts that the agent has received last. Set by its thread.
     private volatile NodeTimeouts agentTimeouts;
@@ -41,14 +44,16 @@ final class Membership {
     volatile OwnAddress ownAddress;
     /// The content of `node.json`.
     private volatile NodeState state;
-    /// Present while this node's manager runs.
-    private volatile Optional<LocalManager> manager = Optional.empty();
+
+    /// The timeouts in the store of this node's manager, and whether its log has diverged.
+    record ManagerStatus(NodeTimeouts timeouts, boolean diverged) { }
 
     /// Reads the state directory. `onRival` is called when a peer of another epoch is met.
-    Membership(NodeContext host, NodeState state, Consumer<Problem> problems,
-            Runnable onRival) throws IOException {
+    Membership(NodeContext host, NodeState state, Supplier<Optional<ManagerStatus>> manager,
+            Consumer<Problem> problems, Runnable onRival) throws IOException {
         this.host = host;
         this.state = state;
+        this.manager = manager;
         this.problems = problems;
         credentials = new Credentials(NodeState.identity(host.files()),
                 NodeState.root(host.files()), NodeState.epochs(host.files(), onRival),
@@ -66,7 +71,7 @@ final class Membership {
 
     /// Returns the swarm's timeouts: those in a manager's store, or those that a worker was sent.
     NodeTimeouts timeouts() {
-        return manager.map(LocalManager::timeouts).orElse(agentTimeouts);
+        return manager.get().map(ManagerStatus::timeouts).orElse(agentTimeouts);
     }
 
     void setAgentTimeouts(NodeTimeouts received) {
@@ -82,17 +87,14 @@ final class Membership {
         return state;
     }
 
-    Optional<LocalManager> manager() {
-        return manager;
-    }
-
     /// Returns why this manager no longer counts: its swarm continues without it in another epoch,
     /// or its log has diverged. It keeps its log. Its agent works for the swarm that goes on.
     Optional<Problem> superseded() {
         return credentials.epochs().previous().filter(_ -> state.manager()).map(old ->
                 Messages.superseded(EpochTracker.over(old, credentials.epochs().epoch()),
                         state.node()))
-                .or(() -> manager.filter(LocalManager::hasDiverged).map(_ -> Messages.DIVERGED));
+                .or(() -> manager.get().filter(ManagerStatus::diverged)
+                        .map(_ -> Messages.DIVERGED));
     }
 
     /// Returns the problem of a manager whose host has lost its address.
@@ -115,7 +117,7 @@ final class Membership {
     /// Returns the addresses of the other managers.
     List<String> otherManagers() {
         return addresses.addresses().stream().filter(addr ->
-                manager.isEmpty() || !addr.equals(state.advertised())).toList();
+                manager.get().isEmpty() || !addr.equals(state.advertised())).toList();
     }
 
     /// Whether this node may be a copy of a manager that is running elsewhere: it has forced a new
@@ -147,9 +149,5 @@ final class Membership {
         next.write(host.files());
         state = next;
         ownAddress = OwnAddress.open(host, next);
-    }
-
-    void setManager(Optional<LocalManager> running) {
-        manager = running;
     }
 }

@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.api.MetricsText;
-import swarm.core.api.SwarmMetrics;
 import swarm.core.model.Problem;
 import swarm.node.membership.NodeState;
-import swarm.runtime.Time;
 
 /// The metrics of this node and, on a manager, of the swarm. Everything is read from what the
 /// threads of the node have published, so a scrape sends them nothing and waits for none of them.
@@ -35,31 +33,7 @@ public final class NodeMetrics {
         out.gauge("node_certificate_expiry_timestamp_seconds", "When its certificate expires.").add(
                 node.membership().credentials.identity().certificate().notAfter().getEpochSecond());
         List<Problem> problems = new ArrayList<>(node.problems());
-        node.manager().ifPresent(manager -> ofManager(manager, problems, out));
+        node.manager().ifPresent(manager -> ManagerMetrics.write(manager, problems, out));
         out.gauge("node_problems", "The number of the node's problems by kind.").addKinds(problems);
-    }
-
-    /// Adds the manager's own problems to `problems`. The swarm is left out while the view is older
-    /// than the manager's start.
-    private static void ofManager(LocalManager manager, List<Problem> problems, MetricsText out) {
-        ManagerLoop loop = manager.loop();
-        ManagerLoop.Status now = loop.now();
-        boolean works = !loop.stuck();
-        if (!works || !now.hearsLeader()) {
-            problems.add((works ? Problem.Kind.NO_LEADER : Problem.Kind.MANAGER_SILENT).of(""));
-        }
-        out.gauge("manager_leader", "Whether this manager is the leader.")
-                .add(works && now.leads());
-        out.gauge("manager_quorum", "Whether this manager has a leader, which needs a quorum.")
-                .add(works && now.hearsLeader());
-        out.gauge("manager_voters", "The number of managers that vote.")
-                .add(now.members().voters().size());
-        out.begin("counter", "manager_elections_total", "The elections whose winner it has seen.")
-                .add(loop.elections());
-        manager.commitTimes().write(out.begin("histogram", "raft_transaction_latency_seconds",
-                "How long the changes of clients took to commit while this manager led."));
-        if (loop.known().current()) {
-            SwarmMetrics.write(loop.now().view(), Time.wall(), out);
-        }
     }
 }

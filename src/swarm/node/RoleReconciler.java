@@ -54,6 +54,7 @@ final class RoleReconciler implements AutoCloseable {
     private static final long OUT_OF_DATE_MS = 2_000;
 
     private final Membership node;
+    private final CurrentManager current;
     private final LeaderRouter router;
     private final LocalManager.Context forManager;
     private final Callbacks callbacks;
@@ -75,9 +76,10 @@ final class RoleReconciler implements AutoCloseable {
     record Callbacks(BooleanSupplier inSession, Runnable onCertificate, Runnable onEpoch,
             Runnable onRemoved) { }
 
-    RoleReconciler(Membership node, LeaderRouter router, LocalManager.Context forManager,
-            Callbacks callbacks) {
+    RoleReconciler(Membership node, CurrentManager current, LeaderRouter router,
+            LocalManager.Context forManager, Callbacks callbacks) {
         this.node = node;
+        this.current = current;
         this.router = router;
         this.forManager = forManager;
         this.callbacks = callbacks;
@@ -136,7 +138,7 @@ final class RoleReconciler implements AutoCloseable {
 
     /// Returns how long a request may take: as a rule, the time for an election and its outcome.
     private long timeoutMs() {
-        if (credentials.outOfDate() && node.manager().isPresent()) {
+        if (credentials.outOfDate() && current.get().isPresent()) {
             return OUT_OF_DATE_MS;
         }
         return node.timeouts().leaderMs() + node.timeouts().requestMs();
@@ -190,7 +192,7 @@ final class RoleReconciler implements AutoCloseable {
     private RoleMachine.Self self() {
         NodeState state = node.state();
         return new RoleMachine.Self(new Node.Manager(state.raftId(), state.advertised()),
-                node.manager().isPresent(), callbacks.inSession().getAsBoolean(),
+                current.get().isPresent(), callbacks.inSession().getAsBoolean(),
                 node.addresses.addresses().stream()
                         .filter(addr -> !addr.equals(state.advertised())).toList(),
                 new RoleMachine.Certificate(credentials.identity().node().manager(),
@@ -289,7 +291,7 @@ final class RoleReconciler implements AutoCloseable {
             return;
         }
         part.start();
-        node.setManager(Optional.of(part));
+        current.set(Optional.of(part));
     }
 
     /// Asks the leader to join raft or, for a manager, to change its address. The token authorizes
@@ -336,8 +338,8 @@ final class RoleReconciler implements AutoCloseable {
 
     /// Stops the manager, if there is one.
     private void stopManager() throws IOException {
-        Optional<LocalManager> part = node.manager();
-        node.setManager(Optional.empty());
+        Optional<LocalManager> part = current.get();
+        current.set(Optional.empty());
         if (part.isPresent()) {
             part.get().close();
         }
@@ -350,8 +352,8 @@ final class RoleReconciler implements AutoCloseable {
     /// Does nothing if the log does not have this node as a manager, for example an empty one.
     private void signCertificate() {
         try {
-            if (node.manager().isPresent()
-                    && node.manager().get().staleRead() instanceof ManagerOutput.ReadView read
+            if (current.get().isPresent()
+                    && current.get().get().staleRead() instanceof ManagerOutput.ReadView read
                     && read.view().node(node.state().node()).flatMap(Node::manager).isPresent()) {
                 renew(ClusterCa.signOwn(read.view().cluster().orElseThrow(),
                         credentials.identity(), Time.wall(), host.random()));

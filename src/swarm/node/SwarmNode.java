@@ -43,6 +43,7 @@ public final class SwarmNode implements AutoCloseable {
     private final NodeContext host;
     /// The agent's inputs.
     private final Mailbox<AgentInput> mailbox = new Mailbox<>();
+    private final CurrentManager current = new CurrentManager();
     private final Membership self;
     private final LeaderRouter router;
     private final NodeStreams streams;
@@ -56,11 +57,11 @@ public final class SwarmNode implements AutoCloseable {
     private SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed)
             throws IOException {
         this.host = host;
-        self = new Membership(host, state,
+        self = new Membership(host, state, current::status,
                 problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival);
-        router = new LeaderRouter(self);
+        router = new LeaderRouter(self, current);
         streams = new NodeStreams(self);
-        builds = new BuildSweeps(self, router);
+        builds = new BuildSweeps(self, current, router);
         copies = new CopyMonitor(self);
         traffic = new NodeTraffic(self);
         link = new ManagerLink(new ManagerLink.Context(Ids.random(host.random()),
@@ -68,7 +69,7 @@ public final class SwarmNode implements AutoCloseable {
                 .filter(part -> addr.equals(OWN) || part.advertises(addr))
                 .map(LocalManager::connectLocalAgent),
                 this::onInput, this::onDialFailed));
-        roles = new RoleReconciler(self, router,
+        roles = new RoleReconciler(self, current, router,
                 new LocalManager.Context(streams.logs(), traffic.relay, router::preconnect),
                 new RoleReconciler.Callbacks(this::inSession, this::reportCertificate,
                         this::epochChanged, () -> removed.accept(this)));
@@ -108,7 +109,7 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     public Optional<LocalManager> manager() {
-        return self.manager();
+        return current.get();
     }
 
     /// Returns the addresses of the managers that this node knows.
@@ -315,8 +316,8 @@ public final class SwarmNode implements AutoCloseable {
                 traffic.overlay.usable(), self.credentials.tlsInfo());
         Agent machine = new Agent(config, restored(host.files()), traffic.restoreNumbers(),
                 host.random(), Time.now());
-        return new AgentLoop(machine, mailbox, self,
-                new AgentLoop.Context(link, roles, traffic, router));
+        return new AgentLoop(machine, mailbox, self, new AgentLoop.Context(link, traffic,
+                router::ask, roles::onRoleAndManagers, roles::checkNow));
     }
 
     /// Passes a manager's messages to the agent, except those about streams and certificates.
