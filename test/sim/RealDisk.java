@@ -1,7 +1,6 @@
 package sim;
 
 import java.io.ByteArrayOutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +12,7 @@ import swarm.core.raft.SnapshotMeta;
 import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
-import swarm.node.Round;
+import swarm.node.manager.Round;
 
 /// The real log and the real snapshots of one node, on a simulated disk that tears and loses what
 /// was not synced. [DiskModel] has the content that they must keep.

@@ -176,7 +176,7 @@ public final class SimAgent {
                                     .findFirst()
                                     .orElse(new ManagerAddress(0, addr))).toList();
                 }
-                host.roleReconciler().ifPresent(roles ->
+                host.roleLoop().ifPresent(roles ->
                         roles.put(new RoleInput.FromSession(roleAndManagers)));
             }
             case AgentOutput.ReleaseAddresses(List<String> ids) ->
@@ -269,7 +269,7 @@ public final class SimAgent {
             return;
         }
         switch (message) {
-            case AgentMessage.RootCertificate rootCertificate -> host.roleReconciler()
+            case AgentMessage.RootCertificate rootCertificate -> host.roleLoop()
                     .ifPresent(roles -> roles.onRootCertificate(rootCertificate));
             case AgentMessage.ToAgent _ -> step(new AgentInput.FromManager(message));
         }

@@ -80,7 +80,7 @@ public final class SimHost extends SimProcess {
     private boolean running;
     private Optional<SimManager> manager = Optional.empty();
     private Optional<SimAgent> agent = Optional.empty();
-    private Optional<SimRoleReconciler> roleReconciler = Optional.empty();
+    private Optional<SimRoleLoop> roleLoop = Optional.empty();
 
     public SimHost(int number, ClusterWorld world, RandomGenerator random) {
         super(world, new MemberId(number), random);
@@ -170,8 +170,8 @@ public final class SimHost extends SimProcess {
         return agent;
     }
 
-    Optional<SimRoleReconciler> roleReconciler() {
-        return roleReconciler;
+    Optional<SimRoleLoop> roleLoop() {
+        return roleLoop;
     }
 
     /// Returns the saved addresses of the managers, except this host's own.
@@ -194,7 +194,7 @@ public final class SimHost extends SimProcess {
     boolean listens(Protocol protocol) {
         return running && (manager.isPresent()
                 || protocol == Protocol.HELLO && (world.membership.isJoining(this)
-                        || roleReconciler.filter(SimRoleReconciler::joinsRaft).isPresent()));
+                        || roleLoop.filter(SimRoleLoop::joinsRaft).isPresent()));
     }
 
     boolean admits(Protocol protocol, SimHost from) {
@@ -223,7 +223,7 @@ public final class SimHost extends SimProcess {
         running = true;
         beginLife();
         epochs = new EpochTracker(savedEpoch, saved -> savedEpoch = saved,
-                () -> roleReconciler.ifPresent(roles -> roles.put(new RoleInput.Rival())));
+                () -> roleLoop.ifPresent(roles -> roles.put(new RoleInput.Rival())));
         inSession = false;
         note("starts");
         run(() -> {
@@ -231,8 +231,8 @@ public final class SimHost extends SimProcess {
                 startManager();
                 agent = Optional.of(new SimAgent(this));
                 agent.get().start();
-                roleReconciler = Optional.of(new SimRoleReconciler(this));
-                roleReconciler.get().put(new RoleInput.Tick());
+                roleLoop = Optional.of(new SimRoleLoop(this));
+                roleLoop.get().put(new RoleInput.Tick());
             }
         });
     }
@@ -255,7 +255,7 @@ public final class SimHost extends SimProcess {
         beginLife();
         manager = Optional.empty();
         agent = Optional.empty();
-        roleReconciler = Optional.empty();
+        roleLoop = Optional.empty();
         engine.agentDied();
         if (power) {
             disk.crash();

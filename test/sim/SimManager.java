@@ -21,8 +21,8 @@ import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
 import swarm.io.wire.AccessRules;
-import swarm.node.KnownNodes;
-import swarm.node.Round;
+import swarm.node.manager.KnownNodes;
+import swarm.node.manager.Round;
 import swarm.runtime.IoAction;
 
 /// The manager of a daemon: the real manager, round and log, on this host's disk and clock. The

@@ -56,8 +56,8 @@ class MachinesTest {
     /// The owning thread publishes a status for other threads, which never use
     /// the state machine itself.
     @ParameterizedTest
-    @CsvSource({"ManagerLoop, manager", "ManagerLoop, wal", "ManagerLoop, round",
-            "AgentLoop, agent", "AgentLoop, file"})
+    @CsvSource({"manager/ManagerLoop, manager", "manager/ManagerLoop, wal",
+            "manager/ManagerLoop, round", "agent/AgentLoop, agent", "agent/AgentLoop, file"})
     void machineIsTouchedByItsThreadAlone(String loop, String machine) throws IOException {
         ClassModel model = read(CLASSES.resolve("node").resolve(loop + ".class"));
         assertTrue(FieldAccess.of(model, "run").read().contains(machine), "the thread uses "

@@ -54,7 +54,7 @@ class TripTest {
             {"core.raft.Raft.nothing", "core.raft.Log.append"},
             {"core.raft.Nobody.step", "core.raft.Log.append"},
             {"core.model.Ids.random", "core.raft.Raft.step"},
-            {"node.Round.run", "core.manager.Manager.walk"}}) {
+            {"node.manager.Round.run", "core.manager.Manager.walk"}}) {
             MatchResult line = LINE.matcher("| `" + planted[0] + "` → `" + planted[1] + "` |")
                     .results().findFirst().orElseThrow();
             assertEquals(1, wrong(classes, line).size(), planted[0]);
@@ -94,7 +94,7 @@ class TripTest {
         });
     }
 
-    /// Returns `node.Round` for swarm/node/Round and its nested classes.
+    /// Returns `node.SwarmNode` for swarm/node/SwarmNode and its nested classes.
     private static String outer(String name) {
         return name.replaceFirst("^swarm/", "").replaceFirst("\\$.*", "").replace('/', '.');
     }

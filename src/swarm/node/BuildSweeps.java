@@ -12,6 +12,10 @@ import swarm.core.store.View;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.json.Json;
 import swarm.node.images.BuildKeeper;
+import swarm.node.manager.CurrentManager;
+import swarm.node.manager.LeaderRouter;
+import swarm.node.manager.LocalManager;
+import swarm.node.membership.LocalNode;
 import swarm.runtime.Time;
 
 /// Runs the [BuildKeeper] on a thread of its own, while this node is a manager with a Docker
@@ -20,12 +24,12 @@ final class BuildSweeps implements AutoCloseable {
     /// Much longer than a client takes from its request for a digest to its write of the service.
     private static final long PERIOD_MS = 10_000;
 
-    private final Membership self;
+    private final LocalNode self;
     private final CurrentManager current;
     private final LeaderRouter router;
     private final ExecutorService thread = Time.threads("builds-");
 
-    BuildSweeps(Membership self, CurrentManager current, LeaderRouter router) {
+    BuildSweeps(LocalNode self, CurrentManager current, LeaderRouter router) {
         this.self = self;
         this.current = current;
         this.router = router;

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import swarm.core.model.Problem;
 import swarm.io.disk.StateDir;
+import swarm.node.membership.LocalNode;
 import swarm.node.membership.Origin;
 import swarm.runtime.Time;
 
@@ -19,10 +20,10 @@ import swarm.runtime.Time;
 final class CopyMonitor implements AutoCloseable {
     private static final long PERIOD_MS = 500;
 
-    private final Membership self;
+    private final LocalNode self;
     private final ExecutorService thread = Time.threads("copy-");
 
-    CopyMonitor(Membership self) {
+    CopyMonitor(LocalNode self) {
         this.self = self;
     }
 

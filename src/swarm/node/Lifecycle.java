@@ -24,6 +24,9 @@ import swarm.io.disk.Wal;
 import swarm.io.wire.Acceptor;
 import swarm.json.Json;
 import swarm.json.JsonException;
+import swarm.node.agent.Leftovers;
+import swarm.node.agent.SavedLogins;
+import swarm.node.manager.LeaderRouter;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -218,7 +221,7 @@ public final class Lifecycle implements AutoCloseable {
     /// Performs a client's request to change the membership. It waits for the containers of a
     /// leave without the lock, so that the daemon can stop during a long grace period.
     /// A refused request waits for the engine too: after a reboot, `init` starts the daemon.
-    public ApiResponse step(Route.MembershipCommand command) {
+    public ApiResponse perform(Route.MembershipCommand command) {
         commands.incrementAndGet();
         try {
             leftovers.awaitAttempt();
@@ -381,7 +384,7 @@ public final class Lifecycle implements AutoCloseable {
             Acceptor.checkBindable(AdvertiseAddress.socket(moved.listen()));
             new ForceNewCluster(host.random(), Time.wall(), Wal.SEGMENT_BYTES, wanted).force(
                     host.dir().log(), host.seal(), host.files(), moved,
-                    old.membership().credentials.epochs().newest());
+                    old.local().credentials.epochs().newest());
             if (!wanted.dataPathAddr().isEmpty()) {
                 state.withDataPath(wanted.dataPathAddr()).write(host.files());
             }
@@ -434,7 +437,7 @@ public final class Lifecycle implements AutoCloseable {
             return ApiResponse.error(503, Messages.ALREADY_IN_A_SWARM);
         }
         if (member.isPresent()) {
-            return new SwarmRejoin(member.get(), member.get().membership(), wanted).rejoin();
+            return new SwarmRejoin(member.get(), member.get().local(), wanted).rejoin();
         }
         long begun = Time.now();
         try {
@@ -447,7 +450,7 @@ public final class Lifecycle implements AutoCloseable {
             checkEngine();
             throw failed;
         }
-        long requestMs = member.orElseThrow().membership().timeouts().requestMs();
+        long requestMs = member.orElseThrow().local().timeouts().requestMs();
         long readyMs = Math.max(2 * requestMs, SLOW_FACTOR * (Time.now() - begun));
         return member.orElseThrow().awaitReady(readyMs) ? ApiResponse.empty(200)
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);
@@ -464,7 +467,7 @@ public final class Lifecycle implements AutoCloseable {
         }
         SwarmNode leaving = member.get();
         if (!force && leaving.state().manager() && !leaving.router().awaitDemotion()) {
-            return ApiResponse.error(503, leaving.membership().superseded().map(Problem::text)
+            return ApiResponse.error(503, leaving.local().superseded().map(Problem::text)
                     .orElseGet(() -> Messages.leavingManager(leaving.managerAddresses().size(),
                             leaving.router().reachableManagers())));
         }
@@ -476,7 +479,7 @@ public final class Lifecycle implements AutoCloseable {
             leaving.announceLeave();
         }
         end(leaving.state(), attached, host.dir()::wipe);
-        if (copy || leaving.membership().mayBeCopy()) {
+        if (copy || leaving.local().mayBeCopy()) {
             host.files().remove(StateDir.NODE_KEY);
         }
         return ApiResponse.empty(200);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.api.MetricsText;
 import swarm.core.model.Problem;
+import swarm.node.manager.ManagerMetrics;
 import swarm.node.membership.NodeState;
 
 /// The metrics of this node and, on a manager, of the swarm. Everything is read from what the
@@ -31,7 +32,7 @@ public final class NodeMetrics {
 
     private static void ofMember(SwarmNode node, MetricsText out) {
         out.gauge("node_certificate_expiry_timestamp_seconds", "When its certificate expires.").add(
-                node.membership().credentials.identity().certificate().notAfter().getEpochSecond());
+                node.local().credentials.identity().certificate().notAfter().getEpochSecond());
         List<Problem> problems = new ArrayList<>(node.problems());
         node.manager().ifPresent(manager -> ManagerMetrics.write(manager, problems, out));
         out.gauge("node_problems", "The number of the node's problems by kind.").addKinds(problems);

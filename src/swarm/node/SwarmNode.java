@@ -23,7 +23,14 @@ import swarm.io.disk.StateFiles;
 import swarm.io.transport.ManagerLink;
 import swarm.io.wire.RefusedException;
 import swarm.json.JsonException;
+import swarm.node.agent.AgentLoop;
+import swarm.node.agent.NodeStreams;
+import swarm.node.agent.NodeTraffic;
+import swarm.node.manager.CurrentManager;
+import swarm.node.manager.LeaderRouter;
+import swarm.node.manager.LocalManager;
 import swarm.node.membership.AdvertiseAddress;
+import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Mailbox;
@@ -44,20 +51,20 @@ public final class SwarmNode implements AutoCloseable {
     /// The agent's inputs.
     private final Mailbox<AgentInput> mailbox = new Mailbox<>();
     private final CurrentManager current = new CurrentManager();
-    private final Membership self;
+    private final LocalNode self;
     private final LeaderRouter router;
     private final NodeStreams streams;
     private final BuildSweeps builds;
     private final CopyMonitor copies;
     private final NodeTraffic traffic;
     private final ManagerLink link;
-    private final RoleReconciler roles;
+    private final RoleLoop roles;
     private final AgentLoop agent;
 
     private SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed)
             throws IOException {
         this.host = host;
-        self = new Membership(host, state, current::status,
+        self = new LocalNode(host, state, current::status,
                 problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival);
         router = new LeaderRouter(self, current);
         streams = new NodeStreams(self);
@@ -69,9 +76,9 @@ public final class SwarmNode implements AutoCloseable {
                 .filter(part -> addr.equals(OWN) || part.advertises(addr))
                 .map(LocalManager::connectLocalAgent),
                 this::onInput, this::onDialFailed));
-        roles = new RoleReconciler(self, current, router,
+        roles = new RoleLoop(self, current, router,
                 new LocalManager.Context(streams.logs(), traffic.relay, router::preconnect),
-                new RoleReconciler.Callbacks(this::inSession, this::reportCertificate,
+                new RoleLoop.Callbacks(this::inSession, this::reportCertificate,
                         this::epochChanged, () -> removed.accept(this)));
         agent = agent(state);
     }
@@ -100,7 +107,7 @@ public final class SwarmNode implements AutoCloseable {
         return router;
     }
 
-    Membership membership() {
+    LocalNode local() {
         return self;
     }
 

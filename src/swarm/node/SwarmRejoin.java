@@ -13,6 +13,7 @@ import swarm.core.protocol.RpcReply;
 import swarm.io.transport.LeaderRpc;
 import swarm.json.Json;
 import swarm.node.membership.JoinClient;
+import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Time;
 
@@ -26,7 +27,7 @@ import swarm.runtime.Time;
 ///
 /// The address is saved beside the old ones, after a leader has answered there. A node that stops
 /// before that has changed nothing; one that stops later connects at its next start.
-record SwarmRejoin(SwarmNode node, Membership self, Route.Join wanted) {
+record SwarmRejoin(SwarmNode node, LocalNode self, Route.Join wanted) {
     /// How long the agent may take to connect: it may try every old address first.
     private static final long CONNECT_MS = 40_000;
     private static final long RETRY_MS = 100;

@@ -33,7 +33,7 @@ final class StoredTypes {
             Map.entry("file-origin", "swarm.node.membership.Origin"),
             Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),
             Map.entry("file-managers", "swarm.node.membership.RemoteManagers$FileContent"),
-            Map.entry("file-leftovers", "swarm.node.Leftovers$FileContent"),
+            Map.entry("file-leftovers", "swarm.node.agent.Leftovers$FileContent"),
             Map.entry("file-routes", "swarm.core.routes.SavedRoutes"),
             Map.entry("file-ports", "swarm.core.routes.PortNumbers$Saved"),
             Map.entry("file-task", "swarm.core.agent.SavedTasks$Line"),

@@ -77,7 +77,7 @@ final class LoopbackNode implements AutoCloseable {
     }
 
     LoopbackNode perform(Route.MembershipCommand command) {
-        ApiResponse response = lifecycle.step(command);
+        ApiResponse response = lifecycle.perform(command);
         assertEquals(200, response.status(), response::message);
         return this;
     }
@@ -91,7 +91,7 @@ final class LoopbackNode implements AutoCloseable {
     }
 
     Credentials credentials() {
-        return member().membership().credentials;
+        return member().local().credentials;
     }
 
     View view() {

@@ -99,7 +99,7 @@ class LostKeySlow {
         try (LoopbackNode other = new LoopbackNode(dir.resolve("other"))) {
             for (String token : List.of(old.worker(), old.manager())) {
                 assertEquals(Messages.INVALID_TOKEN,
-                        other.lifecycle.step(other.joining(manager, token)).message());
+                        other.lifecycle.perform(other.joining(manager, token)).message());
             }
         }
     }

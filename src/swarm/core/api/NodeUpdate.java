@@ -46,7 +46,7 @@ public record NodeUpdate(String name, Node.Spec spec, Version version) implement
         if (node.manager().isEmpty()) {
             return;
         }
-        List<Reachability> left = Membership.raftMembers(latestView)
+        List<Reachability> left = NodeAdmission.raftMembers(latestView)
                 .filter(other -> !other.id().equals(node.id()))
                 .map(other -> moment.reachability().apply(other.manager().orElseThrow().raftId()))
                 .toList();

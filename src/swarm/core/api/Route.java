@@ -36,7 +36,7 @@ public sealed interface Route {
     record Write(WriteOperation operation) implements Swarm { }
 
     /// A change of this node's own membership.
-    record Lifecycle(MembershipCommand step) implements Route { }
+    record Membership(MembershipCommand command) implements Route { }
 
     /// The whole state, for a backup. The leader answers `index`, and the manager that was asked
     /// sends its own state once it has the entry with that index.

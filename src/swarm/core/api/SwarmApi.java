@@ -45,9 +45,9 @@ final class SwarmApi {
             case "POST swarm/init" -> init(RequestBody.read(request, Route.Init.class));
             case "POST swarm/join" -> join(RequestBody.read(request, Route.Join.class));
             case "POST swarm/leave" ->
-                    new Route.Lifecycle(new Route.Leave(request.flag("force")));
+                    new Route.Membership(new Route.Leave(request.flag("force")));
             case "POST swarm/unlock" ->
-                    new Route.Lifecycle(RequestBody.read(request, Route.Unlock.class));
+                    new Route.Membership(RequestBody.read(request, Route.Unlock.class));
             case "POST swarm/update" -> update(request);
             default -> new Route.Refused(404, "page not found");
         };
@@ -60,14 +60,14 @@ final class SwarmApi {
 
     private static Route init(Route.Init init) throws ApiException {
         SwarmValidation.check(init);
-        return new Route.Lifecycle(init.forceNewCluster() ? init
+        return new Route.Membership(init.forceNewCluster() ? init
                 : SpecDefaults.founding(init, ClusterSpec.initial()));
     }
 
     private static Route join(Route.Join join) throws ApiException {
         SwarmValidation.checkListenAddr(join.listenAddr());
         refuseIf(join.remoteAddrs().isEmpty(), 400, "at least 1 RemoteAddr is required to join");
-        return new Route.Lifecycle(join);
+        return new Route.Membership(join);
     }
 
     /// The body is the content of a backup, and the addresses are in the query. All settings are
@@ -80,7 +80,7 @@ final class SwarmApi {
             View backup = Snapshot.read(List.of(request.body()));
             SwarmValidation.check(init);
             refuseIf(backup.cluster().isEmpty(), 400, "the backup has no swarm");
-            return new Route.Lifecycle(new Route.Restore(init, backup));
+            return new Route.Membership(new Route.Restore(init, backup));
         } catch (JsonException unreadable) {
             throw new ApiException(400, "cannot read the backup: " + unreadable.getMessage());
         }

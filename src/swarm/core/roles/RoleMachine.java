@@ -21,7 +21,7 @@ import swarm.runtime.Backoff;
 /// its node record decides what it may do.
 ///
 /// A state machine. [RoleAction] chooses the next change, and [EpochCheck] the epoch.
-/// [RoleReconciler] performs the outputs in the daemon. Invariant: at most one request to the
+/// [RoleLoop] performs the outputs in the daemon. Invariant: at most one request to the
 /// leader and one survey are in progress.
 public final class RoleMachine {
     /// Delay until the record is read again after an action or a failure, if no hint comes before.

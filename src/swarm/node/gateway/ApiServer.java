@@ -32,12 +32,12 @@ import swarm.http.HttpException;
 import swarm.http.Request;
 import swarm.io.transport.BodyParts;
 import swarm.json.Json;
-import swarm.node.EventBuffer;
 import swarm.node.Lifecycle;
-import swarm.node.LocalManager;
 import swarm.node.SwarmNode;
 import swarm.node.images.ImageResolver;
 import swarm.node.logs.LogSubscriber;
+import swarm.node.manager.EventBuffer;
+import swarm.node.manager.LocalManager;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Time;
 
@@ -109,9 +109,9 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
                 respond(exchange, member.isEmpty() ? notInSwarm()
                         : revised.warned(member.get().router().answer(request, asked)));
             }
-            case Route.Lifecycle(Route.Restore restore) -> respond(exchange,
-                    lifecycle.step(restore), warnings(restore, request.flag("verified")));
-            case Route.Lifecycle step -> respond(exchange, lifecycle.step(step.step()));
+            case Route.Membership(Route.Restore restore) -> respond(exchange,
+                    lifecycle.perform(restore), warnings(restore, request.flag("verified")));
+            case Route.Membership(var command) -> respond(exchange, lifecycle.perform(command));
             case Route.Backup backup -> backup(exchange, request, backup.index());
             case Route.Logs logs -> logs(exchange, logs.target());
             case Route.Events events -> events(exchange, events.query());

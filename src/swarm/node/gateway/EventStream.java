@@ -18,7 +18,7 @@ import swarm.core.api.EventFilter;
 import swarm.core.api.SwarmEvent;
 import swarm.http.Timeouts;
 import swarm.json.Json;
-import swarm.node.EventBuffer;
+import swarm.node.manager.EventBuffer;
 import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 

@@ -16,9 +16,9 @@ import swarm.core.api.Route;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
-import swarm.node.LeaderRouter;
 import swarm.node.Lifecycle;
 import swarm.node.SwarmNode;
+import swarm.node.manager.LeaderRouter;
 import swarm.runtime.Time;
 
 /// Answers requests for networks, which are the swarm's or the engine's. A network that only the

@@ -14,7 +14,7 @@ import swarm.core.replies.RaftReport;
 import swarm.http.Exchange;
 import swarm.http.Headers;
 import swarm.http.HttpException;
-import swarm.node.LocalManager;
+import swarm.node.manager.LocalManager;
 import swarm.runtime.Time;
 
 /// `GET /swarm/raft` and `GET /swarm/raft/log`: raft's state on this node's own manager, which

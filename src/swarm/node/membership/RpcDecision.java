@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import swarm.ca.NodeSubject;
-import swarm.core.api.Membership;
 import swarm.core.api.Messages;
+import swarm.core.api.NodeAdmission;
 import swarm.core.api.WriteOperation;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Cluster;
@@ -85,12 +85,12 @@ public sealed interface RpcDecision {
     /// manager gets only a certificate, and must send `JoinRaft` next.
     static RpcDecision join(View view, RpcRequest.Join join, Caller caller, Instant now,
             Signer signer) {
-        Optional<Node.Role> role = Membership.roleOf(view, join.token());
+        Optional<Node.Role> role = NodeAdmission.roleOf(view, join.token());
         if (role.isEmpty()) {
             return error(400, Messages.INVALID_TOKEN);
         }
         Optional<String> wrongClock =
-                Membership.clockSkewError(Instant.ofEpochMilli(join.askedMs()), now);
+                NodeAdmission.clockSkewError(Instant.ofEpochMilli(join.askedMs()), now);
         if (wrongClock.isPresent()) {
             return error(400, wrongClock.get());
         }
@@ -106,8 +106,8 @@ public sealed interface RpcDecision {
                 signer.sign(NodeSubject.Role.WORKER), cluster.tlsInfo().trustRoot(),
                 managers(view));
         return role.get() == Node.Role.MANAGER ? new Reply(joined)
-                : new Write(Membership.worker(join.token(),
-                        new Membership.Requester(caller.node(), join.askedMs()),
+                : new Write(NodeAdmission.worker(join.token(),
+                        new NodeAdmission.Requester(caller.node(), join.askedMs()),
                         join.availability(), caller.addr()), () -> joined);
     }
 
@@ -116,8 +116,8 @@ public sealed interface RpcDecision {
     static Write joinRaft(View view, RpcRequest.JoinRaft joinRaft, NodeId node,
             Signer signer) {
         Optional<String> token = Optional.of(joinRaft.token()).filter(text -> !text.isEmpty());
-        return new Write(Membership.joinRaft(token,
-                new Membership.Requester(node, joinRaft.joinedMs()), joinRaft.member(),
+        return new Write(NodeAdmission.joinRaft(token,
+                new NodeAdmission.Requester(node, joinRaft.joinedMs()), joinRaft.member(),
                 joinRaft.availability()), () -> new RpcReply.JoinedRaft(
                         signer.sign(NodeSubject.Role.MANAGER), managers(view)));
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import swarm.ca.Identity;
 import swarm.ca.UnlockKey;
 import swarm.core.api.ClusterCa;
-import swarm.core.api.Membership;
+import swarm.core.api.NodeAdmission;
 import swarm.core.api.Route;
 import swarm.core.api.SpecDefaults;
 import swarm.core.manager.LastKnownView;
@@ -90,7 +90,7 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
         Epoch own = cluster.epoch();
         Epoch next = (newest.number() > own.number() ? newest : own).next(self.node(), now, random);
         View after = Store.apply(before, before.index() + 1, new Command(now, List.of(
-                Transaction.of(Membership.forceNewCluster(before, changed(cluster, next),
+                Transaction.of(NodeAdmission.forceNewCluster(before, changed(cluster, next),
                         changed(node, self)))))).view();
         Configuration alone =
                 new Configuration(List.of(new MemberId(self.member().raftId())), List.of());

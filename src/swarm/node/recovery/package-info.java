@@ -4,5 +4,5 @@
 /// Which epoch goes on is decided in `roles`.
 ///
 /// Start with [swarm.node.recovery.ForceNewCluster].
-/// Next: `node.logs`.
+/// Next: `node.manager`.
 package swarm.node.recovery;

@@ -33,7 +33,7 @@ public record MemoryApi(View view, QuorumStatus quorum, Moment moment, Consumer<
             case Route.Stale(Query query) -> query.answer(view, quorum).marked(quorum.staleness());
             case Route.Write(WriteOperation operation) -> write(operation);
             case Route.Backup(Route.Read index) -> ask(index);
-            case Route.Lifecycle(var command) -> ApiResponse.text(OF_NODE, command.toString());
+            case Route.Membership(var command) -> ApiResponse.text(OF_NODE, command.toString());
             case Route.Logs(var logs) -> ApiResponse.text(OF_NODE, logs.toString());
             case Route.Events _ -> ApiResponse.text(OF_NODE, "Events");
             case Route.Local(var endpoint) -> ApiResponse.text(OF_NODE, endpoint.toString());

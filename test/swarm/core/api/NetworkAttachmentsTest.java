@@ -117,8 +117,8 @@ class NetworkAttachmentsTest {
     @Test
     void addressIsFreeAfterTheNodeHasLeft() {
         attach("a", "c1", "10.50.0.77");
-        assertEquals(200, swarm.write(Membership.leave(
-                new Membership.Requester(NODE, Long.MAX_VALUE))).status());
+        assertEquals(200, swarm.write(NodeAdmission.leave(
+                new NodeAdmission.Requester(NODE, Long.MAX_VALUE))).status());
         assertEquals(List.of(), addresses("a"));
     }
 

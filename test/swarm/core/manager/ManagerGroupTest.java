@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.Membership;
 import swarm.core.api.Messages;
+import swarm.core.api.NodeAdmission;
 import swarm.core.api.QuorumStatus;
 import swarm.core.api.SwarmEvent;
 import swarm.core.api.WriteOperation;
@@ -56,8 +56,8 @@ final class ManagerGroupTest {
     private static long bytesToSendOn(int workers) {
         TestManagers managers = new TestManagers(2, 1_000_000);
         for (int i = 0; i < workers; i++) {
-            managers.write(managers.leader(), "worker" + i, Membership.worker("w",
-                    new Membership.Requester(new NodeId("worker" + i), managers.now), ACTIVE,
+            managers.write(managers.leader(), "worker" + i, NodeAdmission.worker("w",
+                    new NodeAdmission.Requester(new NodeId("worker" + i), managers.now), ACTIVE,
                     "10.1.0.1"));
         }
         managers.until(() -> managers.isSettled() && managers.leader()
@@ -484,8 +484,8 @@ final class ManagerGroupTest {
         TestManagers managers = new TestManagers(1, 10_000);
         TestManager leader = managers.leader();
         long token = managers.write(leader, "r",
-                Membership.worker("w", new Membership.Requester(new NodeId("worker"), 1), ACTIVE,
-                        "10.0.0.9"));
+                NodeAdmission.worker("w", new NodeAdmission.Requester(new NodeId("worker"), 1),
+                        ACTIVE, "10.0.0.9"));
         managers.until(() -> leader.status(token) == 200, "it is in");
         managers.run(1_000);
         assertEquals(List.of(), leader.machine.configuration().learners());

@@ -28,7 +28,7 @@ import swarm.io.disk.Seal;
 import swarm.io.disk.Snapshots;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
-import swarm.node.Round;
+import swarm.node.manager.Round;
 
 /// One manager of a test cluster, with the daemon's own `Round` and `SnapshotTransfer` on a
 /// simulated disk. It records the outputs that others could see.

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiRouter;
-import swarm.core.api.Membership;
+import swarm.core.api.NodeAdmission;
 import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
 import swarm.core.model.Node;
@@ -84,8 +84,8 @@ final class TestManagers {
     TestManager join(String node, String addr) {
         lastMember++;
         NodeId id = new NodeId(node);
-        long token = write(leader(), "join" + lastMember, Membership.joinRaft(Optional.of("m"),
-                new Membership.Requester(id, now), new Node.Manager(lastMember, addr),
+        long token = write(leader(), "join" + lastMember, NodeAdmission.joinRaft(Optional.of("m"),
+                new NodeAdmission.Requester(id, now), new Node.Manager(lastMember, addr),
                 Node.Availability.ACTIVE));
         TestManager leader = leader();
         TestManager joined = add(id, new MemberId(lastMember),
@@ -111,7 +111,7 @@ final class TestManagers {
 
     /// Returns the write with which a node leaves the swarm.
     WriteOperation leave(TestManager manager) {
-        return Membership.leave(new Membership.Requester(manager.node, now));
+        return NodeAdmission.leave(new NodeAdmission.Requester(manager.node, now));
     }
 
     TestManager manager(int number) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import sim.SimDisk;
 import swarm.ca.SeededRandom;
 import swarm.ca.UnlockKey;
-import swarm.core.api.Membership;
+import swarm.core.api.NodeAdmission;
 import swarm.core.api.Route;
 import swarm.core.api.WriteResult;
 import swarm.core.manager.LastKnownView;
@@ -43,7 +43,7 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
-import swarm.node.Round;
+import swarm.node.manager.Round;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
 
@@ -73,9 +73,9 @@ class ForceNewClusterTest {
                     new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
             View founded = replayed(Wal.open(log, seal, SEGMENT_BYTES, SnapshotMeta.NONE));
             wal = Wal.open(log, seal, SEGMENT_BYTES, SnapshotMeta.NONE).wal();
-            var joined = (WriteResult.Propose) Membership.joinRaft(
+            var joined = (WriteResult.Propose) NodeAdmission.joinRaft(
                     founded.cluster().map(cluster -> cluster.joinTokens().manager()),
-                    new Membership.Requester(OTHER, 1), new Node.Manager(2, "10.0.0.2:2377"),
+                    new NodeAdmission.Requester(OTHER, 1), new Node.Manager(2, "10.0.0.2:2377"),
                     Node.Availability.ACTIVE)
                     .decide(founded, new Moment(0, NOW, new Random(1)));
             Configuration two = new Configuration(List.of(new MemberId(nodeState.raftId()),

@@ -215,7 +215,7 @@ class SwarmRestoreTest {
         Route route = MemoryApi.route("POST",
                 "/swarm/restore?listenAddr=0.0.0.0:2377&dataPathAddr=192.0.2.8", "",
                 body.toString(StandardCharsets.UTF_8));
-        Route.Restore wanted = (Route.Restore) ((Route.Lifecycle) route).step();
+        Route.Restore wanted = (Route.Restore) ((Route.Membership) route).command();
         assertEquals("192.0.2.8",
                 restore(wanted, NOW, new SimDisk(5), new SimDisk(6), () -> { }).dataPathAddr());
     }
