@@ -11,11 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
-import swarm.ca.NodeSubject;
-import swarm.ca.SigningRequest;
 import swarm.core.agent.AgentOutput;
 import swarm.core.api.ClusterCa;
-import swarm.core.api.Route;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
@@ -28,17 +25,13 @@ import swarm.core.protocol.RpcRequest;
 import swarm.core.roles.RoleInput;
 import swarm.core.roles.RoleMachine;
 import swarm.core.roles.RoleOutput;
-import swarm.io.disk.Wal;
-import swarm.io.wire.LinkServer;
-import swarm.io.wire.Protocol;
 import swarm.node.manager.CurrentManager;
-import swarm.node.manager.LeaderRouter;
 import swarm.node.manager.LocalManager;
-import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.membership.RaftJoin;
 import swarm.runtime.IoAction;
 import swarm.runtime.IoSupplier;
 import swarm.runtime.RetriedWrite;
@@ -53,13 +46,10 @@ import swarm.runtime.Time;
 /// Threads: one thread makes all changes in turn; the others read them from [LocalNode].
 final class RoleLoop implements AutoCloseable {
     private static final String ROOT_UNSAVED = "the new root certificate cannot be saved";
-    /// How long a manager with a certificate out of date looks for a leader before it signs one
-    /// itself. It does not wait for an election, which may need its vote.
-    private static final long OUT_OF_DATE_MS = 2_000;
 
     private final LocalNode node;
     private final CurrentManager current;
-    private final LeaderRouter router;
+    private final RaftJoin raftJoin;
     private final LocalManager.Context forManager;
     private final Callbacks callbacks;
     private final NodeContext host;
@@ -75,16 +65,14 @@ final class RoleLoop implements AutoCloseable {
     private volatile boolean closed;
 
     /// The calls to the rest of the node. `inSession` tells whether the agent has a session. The
-    /// others report a new certificate or root certificate, a new epoch, and the node's removal
-    /// from the swarm.
-    record Callbacks(BooleanSupplier inSession, Runnable onCertificate, Runnable onEpoch,
-            Runnable onRemoved) { }
+    /// others report a new epoch, and the node's removal from the swarm.
+    record Callbacks(BooleanSupplier inSession, Runnable onEpoch, Runnable onRemoved) { }
 
-    RoleLoop(LocalNode node, CurrentManager current, LeaderRouter router,
-            LocalManager.Context forManager, Callbacks callbacks) {
+    RoleLoop(LocalNode node, CurrentManager current, LocalManager.Context forManager,
+            Callbacks callbacks) {
         this.node = node;
         this.current = current;
-        this.router = router;
+        this.raftJoin = new RaftJoin(node);
         this.forManager = forManager;
         this.callbacks = callbacks;
         this.host = node.host;
@@ -94,16 +82,10 @@ final class RoleLoop implements AutoCloseable {
     }
 
     /// Starts with the role in the state directory. If the node is a manager, the manager runs when
-    /// this returns. A node that `joins` as a manager first joins raft with its token.
+    /// this returns.
     ///
-    /// @throws IOException if the log cannot be read, the port cannot be bound
-    /// or raft refuses the node
-    void start(Optional<Route.Join> joins) throws IOException {
-        if (!node.state().manager() && joins.isPresent()) {
-            long raftId = RoleMachine.newRaftId(host.random());
-            createLog(raftId, joinRaft(self().others(),
-                    new Node.Manager(raftId, node.state().advertised()), joins));
-        }
+    /// @throws IOException if the log cannot be read or the port cannot be bound
+    void start() throws IOException {
         if (node.state().manager()) {
             startManager();
         } else {
@@ -120,10 +102,7 @@ final class RoleLoop implements AutoCloseable {
 
     /// Takes the swarm's root certificate and the signer of this node's certificate from a manager.
     void onRootCertificate(AgentMessage.RootCertificate message) {
-        rootFile.run(() -> {
-            credentials.replaceRoot(message.root());
-            callbacks.onCertificate().run();
-        });
+        rootFile.run(() -> node.replaceRoot(message.root()));
         if (rootFile.pending()) {
             // The machine repeats its request until the root is saved.
             checkNow();
@@ -138,14 +117,6 @@ final class RoleLoop implements AutoCloseable {
 
     void onRival() {
         put(new RoleInput.Rival());
-    }
-
-    /// Returns how long a request may take: as a rule, the time for an election and its outcome.
-    private long timeoutMs() {
-        if (credentials.outOfDate() && current.get().isPresent()) {
-            return OUT_OF_DATE_MS;
-        }
-        return node.timeouts().leaderMs() + node.timeouts().requestMs();
     }
 
     /// Adds an input. Never waits, because the thread itself may call it.
@@ -197,8 +168,7 @@ final class RoleLoop implements AutoCloseable {
         NodeState state = node.state();
         return new RoleMachine.Self(new Node.Manager(state.raftId(), state.advertised()),
                 current.get().isPresent(), callbacks.inSession().getAsBoolean(),
-                node.addresses.addresses().stream()
-                        .filter(addr -> !addr.equals(state.advertised())).toList(),
+                node.otherAddresses(),
                 new RoleMachine.Certificate(credentials.identity().node().manager(),
                         credentials.tlsInfo().certIssuerPublicKey(), credentials.dueForRenewal(),
                         credentials.outOfDate()), credentials.epochs().status());
@@ -218,12 +188,13 @@ final class RoleLoop implements AutoCloseable {
                 if (rootFile.pending()) {
                     throw new IOException(ROOT_UNSAVED);
                 }
-                send(() -> new RoleInput.NodeRecord(router.ask(managers,
-                        new RpcRequest.IssueCertificate(request()),
-                        RpcReply.IssuedCertificate.class, timeoutMs())));
+                send(() -> new RoleInput.NodeRecord(node.askLeader(managers,
+                        new RpcRequest.IssueCertificate(node.signingRequest()),
+                        RpcReply.IssuedCertificate.class, node.roleRequestMs())));
             }
             case RoleOutput.AskToJoinRaft(List<String> managers, Node.Manager member) -> send(() ->
-                    new RoleInput.JoinedRaft(joinRaft(managers, member, Optional.empty())));
+                    new RoleInput.JoinedRaft(
+                            raftJoin.ask(managers, member, "", Node.Availability.ACTIVE)));
             case RoleOutput.SaveCertificate(String certificate) -> renew(certificate);
             case RoleOutput.SignCertificate _ -> signCertificate();
             case RoleOutput.SaveManagers(List<ManagerAddress> managers) -> {
@@ -231,7 +202,7 @@ final class RoleLoop implements AutoCloseable {
                 host.log().info("the others find this manager at " + node.state().advertised()
                         + " now");
             }
-            case RoleOutput.CreateLog create -> createLog(create.raftId(), create.joined());
+            case RoleOutput.CreateLog create -> raftJoin.save(create.raftId(), create.joined());
             case RoleOutput.StartManager _ -> startManager();
             case RoleOutput.StopManager _ -> stopManager();
             case RoleOutput.Resign _ -> resign();
@@ -298,41 +269,6 @@ final class RoleLoop implements AutoCloseable {
         current.set(Optional.of(part));
     }
 
-    /// Asks the leader to join raft or, for a manager, to change its address. The token authorizes
-    /// it or, without one, the role in the node record. The leader dials back, so a node that is
-    /// not a manager yet opens its port for that time.
-    private RpcReply.JoinedRaft joinRaft(List<String> managers, Node.Manager member,
-            Optional<Route.Join> joins) throws IOException {
-        RpcRequest request = new RpcRequest.JoinRaft(joins.map(Route.Join::joinToken).orElse(""),
-                request(), member,
-                joins.flatMap(Route.Join::availability).orElse(Node.Availability.ACTIVE),
-                node.state().joinedMs());
-        if (node.state().manager()) {
-            return router.ask(managers, request, RpcReply.JoinedRaft.class, timeoutMs());
-        }
-        try (LinkServer _ = LinkServer.open(AdvertiseAddress.socket(node.state().listen()),
-                credentials.handshakeConfig(), this::onlyDialBack, _ -> { },
-                e -> host.log().warn("a connection failed", e))) {
-            return router.ask(managers, request, RpcReply.JoinedRaft.class, timeoutMs());
-        }
-    }
-
-    private Optional<String> onlyDialBack(Protocol protocol, Optional<NodeSubject> peer) {
-        return protocol == Protocol.HELLO && peer.filter(name -> name.manager()
-                && name.clusterId().equals(node.state().cluster())).isPresent() ? Optional.empty()
-                : Optional.of("this node is not a manager yet");
-    }
-
-    private void createLog(long raftId, RpcReply.JoinedRaft joined) throws IOException {
-        host.dir().deleteLog();
-        Wal.create(host.dir().log(), host.seal(), Wal.SEGMENT_BYTES).close();
-        node.addresses.replace(joined.managers());
-        certify(joined.certificate());
-        credentials.epochs().adoptOwn(credentials.epochs().epoch());
-        node.saveRaftId(raftId);
-        host.log().info("this node is a manager now");
-    }
-
     private void resign() throws IOException {
         node.saveRaftId(0);
         stopManager();
@@ -347,10 +283,6 @@ final class RoleLoop implements AutoCloseable {
         if (part.isPresent()) {
             part.get().close();
         }
-    }
-
-    private String request() {
-        return SigningRequest.make(credentials.identity().key(), host.random()).pem();
     }
 
     /// Does nothing if the log does not have this node as a manager, for example an empty one.
@@ -368,13 +300,8 @@ final class RoleLoop implements AutoCloseable {
     }
 
     private void renew(String certificate) throws IOException {
-        certify(certificate);
+        node.replaceCertificate(certificate);
         host.log().info("this node has a new certificate, which is valid until "
                 + credentials.identity().certificate().notAfter());
-    }
-
-    private void certify(String certificate) throws IOException {
-        credentials.replaceCertificate(certificate);
-        callbacks.onCertificate().run();
     }
 }

@@ -10,14 +10,11 @@ import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.SavedTasks;
-import swarm.core.api.Route;
 import swarm.core.model.Ids;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.protocol.RpcReply;
-import swarm.core.protocol.RpcRequest;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.transport.ManagerLink;
@@ -34,7 +31,6 @@ import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.runtime.Mailbox;
-import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
 /// A node that is in a swarm. This class creates its parts, gives each the others that it needs,
@@ -56,16 +52,22 @@ public final class SwarmNode implements AutoCloseable {
     private final NodeStreams streams;
     private final BuildSweeps builds;
     private final CopyMonitor copies;
+    /// Present if the state directory was a copy when the node was created.
+    private final Optional<Problem> copyProblem;
     private final NodeTraffic traffic;
     private final ManagerLink link;
     private final RoleLoop roles;
     private final AgentLoop agent;
 
-    private SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed)
-            throws IOException {
+    /// Creates the parts from the state directory; [#start] starts them. `removed` is called after
+    /// the node was removed from the swarm, on a thread that `close()` joins.
+    ///
+    /// @throws IOException with a one-sentence message if the state cannot be read or is damaged
+    SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed) throws IOException {
         this.host = host;
-        self = new LocalNode(host, state, current::status,
-                problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival);
+        self = new LocalNode(host, state, current::status, new LocalNode.Callbacks(
+                problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival,
+                this::reportCertificate));
         router = new LeaderRouter(self, current);
         streams = new NodeStreams(self);
         builds = new BuildSweeps(self, current, router);
@@ -76,31 +78,26 @@ public final class SwarmNode implements AutoCloseable {
                 .filter(part -> addr.equals(OWN) || part.advertises(addr))
                 .map(LocalManager::connectLocalAgent),
                 this::onInput, this::onDialFailed));
-        roles = new RoleLoop(self, current, router,
+        roles = new RoleLoop(self, current,
                 new LocalManager.Context(streams.logs(), traffic.relay, router::preconnect),
-                new RoleLoop.Callbacks(this::inSession, this::reportCertificate,
-                        this::epochChanged, () -> removed.accept(this)));
+                new RoleLoop.Callbacks(this::inSession, this::epochChanged,
+                        () -> removed.accept(this)));
         agent = agent(state);
+        copyProblem = copies.find();
     }
 
-    /// Starts the node with the role in its state directory. A node that `joins` as a manager
-    /// joins raft first. `removed` is called after the node was removed from the swarm, on a
-    /// thread that `close()` joins.
+    /// Starts the node with the role in its state directory: its manager, if any, then its agent.
     ///
-    /// @throws IOException with a one-sentence message if the state cannot be read or is damaged,
-    /// the manager's port cannot be bound, or raft refuses the node
-    static SwarmNode start(NodeContext host, NodeState state, Optional<Route.Join> joins,
-            Consumer<SwarmNode> removed) throws IOException {
-        SwarmNode node = new SwarmNode(host, state, removed);
-        Optional<Problem> copy = node.copies.find();
-        node.roles.start(joins);
-        copy.ifPresent(node.copies::start);
-        if (node.self.hasMoved()) {
-            node.roles.checkNow();
+    /// @throws IOException with a one-sentence message if the log cannot be read or is damaged, or
+    /// the manager's port cannot be bound
+    void start() throws IOException {
+        roles.start();
+        copyProblem.ifPresent(copies::start);
+        if (self.hasMoved()) {
+            roles.checkNow();
         }
-        node.agent.start();
-        node.builds.start();
-        return node;
+        agent.start();
+        builds.start();
     }
 
     public LeaderRouter router() {
@@ -174,8 +171,7 @@ public final class SwarmNode implements AutoCloseable {
         if (manager().isPresent()) {
             return self.lostManagerAddress();
         }
-        return Problem.Kind.NO_MANAGER.isIn(agent.current()) ? self.ownAddress.ofWorker()
-                : Optional.empty();
+        return isCutOff() ? self.ownAddress.ofWorker() : Optional.empty();
     }
 
     /// Adds the failed dials to the problem that no leader answers a worker. On a manager that
@@ -204,12 +200,9 @@ public final class SwarmNode implements AutoCloseable {
         return Problem.Kind.COPY.isIn(agent.current());
     }
 
-    /// Whether the managers refuse this node after a wait for its session. A daemon that has just
-    /// started has no answer yet, and one whose host has rebooted is refused for a moment.
-    boolean staysRefused() {
-        Time.poll(Time.now() + self.timeouts().unitMs(), RETRY_MS, () -> inSession()
-                || !hasOtherManagers() || Problem.Kind.NO_MANAGER.isIn(agent.current()));
-        return refused();
+    /// Whether the agent has long had no answer from a manager.
+    boolean isCutOff() {
+        return Problem.Kind.NO_MANAGER.isIn(agent.current());
     }
 
     private void onRival() {
@@ -263,25 +256,9 @@ public final class SwarmNode implements AutoCloseable {
         return manager().map(LocalManager::handOver).orElse(true);
     }
 
-    /// Notifies the managers that this node leaves, if one can be reached in time. A
-    /// leader first transfers the leadership. A manager waits until raft has removed it, because a
-    /// member that stops before its removal counts as failed.
-    void announceLeave() {
+    /// Stops the changes of this node's role. Its manager, if any, keeps running.
+    void stopRoles() {
         roles.close();
-        List<String> others = self.otherManagers();
-        if (others.isEmpty()) {
-            return;
-        }
-        // A leader may be slow, but a node that has long had none does not expect one now.
-        boolean cutOff = Problem.Kind.NO_MANAGER.isIn(agent.current());
-        NodeTimeouts timeouts = cutOff ? NodeTimeouts.SHORTEST : self.timeouts();
-        handOver();
-        try {
-            router.ask(others, new RpcRequest.Leave(state().joinedMs()), RpcReply.Result.class,
-                    timeouts.leaderMs());
-        } catch (IOException untold) {
-            host.log().warn("the other managers may not know that this node leaves", untold);
-        }
     }
 
     /// Stops all threads; containers keep running.

@@ -1,7 +1,6 @@
 package swarm.node.manager;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -26,7 +25,6 @@ import swarm.io.transport.ProxiedRequest;
 import swarm.io.transport.RpcClient;
 import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
-import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.node.exec.ContainerForwarder;
 import swarm.node.logs.LogSubscriber;
@@ -42,6 +40,8 @@ import swarm.runtime.Time;
 public final class LeaderRouter implements AutoCloseable {
     /// How often a wait checks for a new leader or role.
     private static final long POLL_MS = 50;
+    /// The pause between the first reads of a manager that starts.
+    private static final long RETRY_MS = 20;
 
     private final LocalNode self;
     private final CurrentManager current;
@@ -78,6 +78,23 @@ public final class LeaderRouter implements AutoCloseable {
                         new RpcRequest.Forward(proxied.id(), request), replyMs), proxied);
     }
 
+    /// Waits until the leader has answered a read, for `ms` at most. To hear a leader is not
+    /// enough: it steps down if this manager's reply comes too late.
+    public void awaitLeader(long ms) {
+        Time.awaitEnd(Thread.ofVirtual().name("first-read").start(() -> readUntilAnswered(ms)), ms);
+    }
+
+    private void readUntilAnswered(long ms) {
+        long deadline = Time.now() + ms;
+        try {
+            while (Time.now() < deadline && read("/swarm").status() == 503) {
+                Time.pause(RETRY_MS);
+            }
+        } catch (IOException e) {
+            self.host.log().warn("cannot read from the leader", e);
+        }
+    }
+
     /// Waits until this node's manager has stopped, if the leader has demoted or removed the node.
     /// Returns whether it has stopped for such a reason.
     public boolean awaitDemotion() throws IOException {
@@ -104,8 +121,11 @@ public final class LeaderRouter implements AutoCloseable {
     }
 
     private ApiResponse readOwnRecord() throws IOException {
-        ApiRequest read =
-                ApiRequest.of("GET", "/nodes/" + self.state().node().text(), new TreeMap<>());
+        return read("/nodes/" + self.state().node().text());
+    }
+
+    private ApiResponse read(String path) throws IOException {
+        ApiRequest read = ApiRequest.of("GET", path, new TreeMap<>());
         return answer(read, (Route.Swarm) ApiRouter.route(read));
     }
 
@@ -130,24 +150,13 @@ public final class LeaderRouter implements AutoCloseable {
     /// Sends the leader a request about this node, which may be a worker.
     public ApiResponse ask(RpcRequest request) {
         try {
-            return ask(self.addresses.addresses(), request, RpcReply.Result.class,
+            return self.askLeader(self.addresses.addresses(), request, RpcReply.Result.class,
                     self.timeouts().leaderMs()).response();
         } catch (HttpException refused) {
             return ApiResponse.error(refused.status(), refused.getMessage());
         } catch (IOException e) {
             return ApiResponse.error(503, e.getMessage());
         }
-    }
-
-    /// Returns the leader's reply to a request of this node. With a certificate out of date, the
-    /// node can only ask for a new one.
-    public <T extends RpcReply> T ask(List<String> managers, RpcRequest request, Class<T> expected,
-            long timeoutMs) throws IOException {
-        long deadline = Time.now() + timeoutMs;
-        return (credentials.outOfDate() && request instanceof RpcRequest.IssueCertificate
-                ? new LeaderRpc(credentials.renewalDialer(), Protocol.JOIN, deadline)
-                : new LeaderRpc(self.state().own(credentials.dialer()), Protocol.ASK, deadline))
-                .ask(managers, request, expected).reply();
     }
 
     /// Sends a client the output of tasks. Returns status 200, or the error.

@@ -6,21 +6,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import swarm.ca.SigningRequest;
 import swarm.core.api.Messages;
-import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
+import swarm.io.transport.LeaderRpc;
 import swarm.io.wire.EpochTracker;
+import swarm.io.wire.Protocol;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.RetriedWrite;
+import swarm.runtime.Time;
 
 /// What the parts of a node share while it is in a swarm: its credentials, the managers' addresses,
 /// its timeouts, its problems, and its current role.
 ///
 /// Threads: `RoleLoop` changes the role; any thread reads it.
 public final class LocalNode {
+    /// How long a manager with a certificate out of date looks for a leader before it signs one
+    /// itself. It does not wait for an election, which may need its vote.
+    private static final long OUT_OF_DATE_MS = 2_000;
+
     public final NodeContext host;
     public final Credentials credentials;
     public final RemoteManagers addresses;
@@ -31,6 +40,7 @@ public final class LocalNode {
     public final RetriedWrite timeoutsFile;
     /// Returns a status while this node's manager runs.
     private final Supplier<Optional<ManagerStatus>> manager;
+    private final Runnable onCertificate;
 
     /// The timeouts that the agent has received last. Set by its thread.
     private volatile NodeTimeouts agentTimeouts;
@@ -39,18 +49,24 @@ public final class LocalNode {
     /// The content of `node.json`.
     private volatile NodeState state;
 
+    /// The calls to the rest of the node. `problems` is [#problems]. `onRival` is called when a
+    /// peer of another epoch is met, `onCertificate` after a new certificate or root is saved.
+    public record Callbacks(Consumer<Problem> problems, Runnable onRival,
+            Runnable onCertificate) { }
+
     /// The timeouts in the store of this node's manager, and whether its log has diverged.
     public record ManagerStatus(NodeTimeouts timeouts, boolean diverged) { }
 
-    /// Reads the state directory. `onRival` is called when a peer of another epoch is met.
+    /// Reads the state directory.
     public LocalNode(NodeContext host, NodeState state, Supplier<Optional<ManagerStatus>> manager,
-            Consumer<Problem> problems, Runnable onRival) throws IOException {
+            Callbacks callbacks) throws IOException {
         this.host = host;
         this.state = state;
         this.manager = manager;
-        this.problems = problems;
+        this.problems = callbacks.problems();
+        this.onCertificate = callbacks.onCertificate();
         credentials = new Credentials(NodeState.identity(host.files()),
-                NodeState.root(host.files()), NodeState.epochs(host.files(), onRival),
+                NodeState.root(host.files()), NodeState.epochs(host.files(), callbacks.onRival()),
                 host.files(), host.random());
         addresses = RemoteManagers.open(host.files(), host.log());
         ownAddress = OwnAddress.open(host, state);
@@ -66,6 +82,15 @@ public final class LocalNode {
     /// Returns the swarm's timeouts: those in a manager's store, or those that a worker was sent.
     public NodeTimeouts timeouts() {
         return manager.get().map(ManagerStatus::timeouts).orElse(agentTimeouts);
+    }
+
+    /// Returns how long a request about this node's role or certificate may take: as a rule, the
+    /// time for an election and its outcome.
+    public long roleRequestMs() {
+        if (credentials.outOfDate() && manager.get().isPresent()) {
+            return OUT_OF_DATE_MS;
+        }
+        return timeouts().leaderMs() + timeouts().requestMs();
     }
 
     public void setAgentTimeouts(NodeTimeouts received) {
@@ -114,6 +139,38 @@ public final class LocalNode {
                 manager.get().isEmpty() || !addr.equals(state.advertised())).toList();
     }
 
+    /// Returns the managers' addresses without the one that this node advertises, in any role.
+    public List<String> otherAddresses() {
+        return addresses.addresses().stream().filter(addr -> !addr.equals(state.advertised()))
+                .toList();
+    }
+
+    /// Returns the leader's reply to a request of this node. With a certificate out of date, the
+    /// node can only ask for a new one.
+    public <T extends RpcReply> T askLeader(List<String> managers, RpcRequest request,
+            Class<T> expected, long timeoutMs) throws IOException {
+        long deadline = Time.now() + timeoutMs;
+        return (credentials.outOfDate() && request instanceof RpcRequest.IssueCertificate
+                ? new LeaderRpc(credentials.renewalDialer(), Protocol.JOIN, deadline)
+                : new LeaderRpc(state.own(credentials.dialer()), Protocol.ASK, deadline))
+                .ask(managers, request, expected).reply();
+    }
+
+    /// Returns a request for a certificate with this node's key, as PEM.
+    public String signingRequest() {
+        return SigningRequest.make(credentials.identity().key(), host.random()).pem();
+    }
+
+    public void replaceCertificate(String certificate) throws IOException {
+        credentials.replaceCertificate(certificate);
+        onCertificate.run();
+    }
+
+    public void replaceRoot(String pem) throws IOException {
+        credentials.replaceRoot(pem);
+        onCertificate.run();
+    }
+
     /// Whether this node may be a copy of a manager that is running elsewhere: it has forced a new
     /// cluster, and has met another side.
     public boolean mayBeCopy() {
@@ -136,10 +193,7 @@ public final class LocalNode {
         if (state.manager() || !ownAddress.isLost()) {
             return;
         }
-        String listen = AdvertiseAddress.everywhere(state.listen());
-        HostPort now = AdvertiseAddress.chooseForJoin("", listen, addresses.addresses().getLast());
-        NodeState next = state.withAddress(now,
-                state.listen().equals(state.advertised()) ? now.text() : state.listen());
+        NodeState next = NodeAddress.towards(state, addresses.addresses().getLast());
         next.write(host.files());
         state = next;
         ownAddress = OwnAddress.open(host, next);

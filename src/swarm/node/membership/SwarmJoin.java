@@ -10,6 +10,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
+import swarm.core.roles.RoleMachine;
 import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.wire.EpochTracker;
@@ -22,16 +23,18 @@ import swarm.runtime.Time;
 /// writes a record of the node to the log, and signs a certificate. From then on the node's agent
 /// connects with that certificate, sends heartbeats and receives tasks.
 ///
-/// A manager first gets a worker's certificate too, and then joins raft like a promoted worker. Its
-/// state is written after that, so a join that is refused or interrupted leaves nothing.
+/// A worker's join is [#admit]. A manager first gets a worker's certificate there too, and then
+/// joins raft like a promoted worker ([#joinRaft]). `node.json` is the last file in both cases, so
+/// a join that is refused or interrupted leaves the machine in no swarm.
 public record SwarmJoin(NodeContext host, Route.Join wanted) {
-    /// The state of the new node, and the request to join raft if the node is to be a manager.
-    public record Joined(NodeState state, Optional<Route.Join> member) { }
+    /// The state of the new node, and the role that its token grants.
+    public record Admitted(NodeState state, Node.Role role) { }
 
-    /// Joins the swarm.
+    /// Has the leader admit this machine, and saves its key, its certificates and the managers'
+    /// addresses. A worker is in the swarm when this returns.
     ///
     /// @throws IOException with a one-sentence message; the node is in no swarm then
-    public Joined join() throws IOException {
+    public Admitted admit() throws IOException {
         JoinClient client = JoinClient.of(wanted.joinToken(), host.random());
         checkAddresses();
         Optional<SigningKey> kept = NodeState.keptKey(host.files());
@@ -63,12 +66,23 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         NodeState state = new NodeState(new NodeId(node), joined.cluster(), askedMs, 0,
                 addr.host(), addr.port(), AdvertiseAddress.listen(wanted.listenAddr(), addr))
                 .withDataPath(wanted.dataPathAddr());
-        if (joined.role() == Node.Role.MANAGER) {
-            return new Joined(state, Optional.of(wanted));
+        if (joined.role() == Node.Role.WORKER) {
+            managers.addReached(leader.addr());
+            state.write(host.files());
         }
-        managers.addReached(leader.addr());
-        state.write(host.files());
-        return new Joined(state, Optional.empty());
+        return new Admitted(state, joined.role());
+    }
+
+    /// Makes an admitted manager a member of raft. It is in the swarm when this returns.
+    ///
+    /// @throws IOException if the port cannot be bound, or the leader refuses the node
+    public void joinRaft(LocalNode node) throws IOException {
+        RaftJoin raft = new RaftJoin(node);
+        long raftId = RoleMachine.newRaftId(host.random());
+        RpcReply.JoinedRaft joined = raft.ask(node.otherAddresses(),
+                new Node.Manager(raftId, node.state().advertised()), wanted.joinToken(),
+                wanted.availability().orElse(Node.Availability.ACTIVE));
+        raft.save(raftId, joined);
     }
 
     /// A node that advertises the leader's address would dial itself. The leader refuses any other

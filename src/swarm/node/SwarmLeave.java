@@ -1,0 +1,78 @@
+package swarm.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import swarm.core.api.Messages;
+import swarm.core.model.Problem;
+import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
+import swarm.io.disk.StateDir;
+import swarm.node.membership.LocalNode;
+import swarm.node.membership.NodeContext;
+import swarm.node.membership.Origin;
+import swarm.runtime.NodeTimeouts;
+import swarm.runtime.Time;
+
+/// The part of `swarm leave` that needs the running node: whether it may leave, and the notice to
+/// the managers. [Lifecycle] then stops the node and deletes its files.
+record SwarmLeave(SwarmNode node, LocalNode self) {
+    private static final long RETRY_MS = 10;
+
+    /// Returns why the node may not leave without `--force`; empty unless it stays a manager.
+    Optional<String> refusal() throws IOException {
+        if (!self.state().manager() || node.router().awaitDemotion()) {
+            return Optional.empty();
+        }
+        return self.superseded().map(Problem::text).or(() -> Optional.of(Messages.leavingManager(
+                node.managerAddresses().size(), node.router().reachableManagers())));
+    }
+
+    /// Whether the node leaves as a copy. The leave of a copy would expel the original, and its key
+    /// would make it that node again.
+    boolean isCopy() throws IOException {
+        return Origin.isCopy(self.host) || !wasSent(self.host) && staysRefused();
+    }
+
+    /// Whether this or an earlier daemon has begun to notify the managers.
+    static boolean wasSent(NodeContext host) throws IOException {
+        return host.files().read(StateDir.LEAVE_SENT).isPresent();
+    }
+
+    /// Notifies the managers that this node leaves, if one can be reached in time. A
+    /// leader first transfers the leadership. A manager waits until raft has removed it, because a
+    /// member that stops before its removal counts as failed.
+    void announce() {
+        saveSent();
+        node.stopRoles();
+        List<String> others = self.otherManagers();
+        if (others.isEmpty()) {
+            return;
+        }
+        // A leader may be slow, but a node that has long had none does not expect one now.
+        NodeTimeouts timeouts = node.isCutOff() ? NodeTimeouts.SHORTEST : self.timeouts();
+        node.handOver();
+        try {
+            self.askLeader(others, new RpcRequest.Leave(self.state().joinedMs()),
+                    RpcReply.Result.class, timeouts.leaderMs());
+        } catch (IOException untold) {
+            self.host.log().warn("the other managers may not know that this node leaves", untold);
+        }
+    }
+
+    private void saveSent() {
+        try {
+            self.host.files().replace(StateDir.LEAVE_SENT, new byte[0]);
+        } catch (IOException full) {
+            self.host.log().warn("cannot save " + StateDir.LEAVE_SENT, full);
+        }
+    }
+
+    /// Whether the managers refuse this node after a wait for its session. A daemon that has just
+    /// started has no answer yet, and one whose host has rebooted is refused for a moment.
+    private boolean staysRefused() {
+        Time.poll(Time.now() + self.timeouts().unitMs(), RETRY_MS,
+                () -> node.inSession() || !node.hasOtherManagers() || node.isCutOff());
+        return node.refused();
+    }
+}
