@@ -9,8 +9,6 @@ import swarm.ca.UnlockKey;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
 import swarm.core.api.Route;
-import swarm.core.engine.EngineAnswer;
-import swarm.core.engine.EngineCall;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
@@ -18,12 +16,12 @@ import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
-import swarm.io.wire.Acceptor;
 import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.node.agent.Leftovers;
 import swarm.node.agent.SavedLogins;
 import swarm.node.membership.AdvertiseAddress;
+import swarm.node.membership.NewMembership;
 import swarm.node.membership.NodeAddress;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
@@ -94,6 +92,7 @@ public final class Lifecycle implements AutoCloseable {
 
     private final NodeContext host;
     private final Leftovers leftovers;
+    private final NewMembership newMembership;
     /// The number of clients' requests to change the membership that have no answer yet.
     private final AtomicInteger commands = new AtomicInteger();
     /// Set by the current change, read by every connection.
@@ -102,6 +101,7 @@ public final class Lifecycle implements AutoCloseable {
     public Lifecycle(NodeContext host) {
         this.host = host;
         this.leftovers = new Leftovers(host);
+        this.newMembership = new NewMembership(host);
     }
 
     // The commands.
@@ -190,8 +190,8 @@ public final class Lifecycle implements AutoCloseable {
     private ApiResponse init(Route.Init wanted) throws IOException {
         HostPort addr = AdvertiseAddress.choose(wanted.advertiseAddr(), wanted.listenAddr());
         String listen = AdvertiseAddress.listen(wanted.listenAddr(), addr);
-        checkHost(listen);
-        allOrNothing(() -> {
+        newMembership.checkHost(listen);
+        newMembership.allOrNothing(() -> {
             NodeState self;
             try (Wal wal = Wal.create(host.dir().log(), host.seal(), Wal.SEGMENT_BYTES)) {
                 self = new SwarmInit(host.random(), Time.wall())
@@ -206,7 +206,7 @@ public final class Lifecycle implements AutoCloseable {
     private ApiResponse join(Route.Join wanted) throws IOException {
         long begun = Time.now();
         try {
-            allOrNothing(() -> {
+            newMembership.allOrNothing(() -> {
                 SwarmJoin join = new SwarmJoin(host, wanted);
                 SwarmJoin.Admitted admitted = join.admit();
                 SwarmNode node = create(admitted.state());
@@ -217,7 +217,7 @@ public final class Lifecycle implements AutoCloseable {
             });
         } catch (IOException failed) {
             // Docker's own swarm is the likelier cause: it has the port, and its token was given.
-            checkEngine();
+            newMembership.checkEngine();
             throw failed;
         }
         SwarmNode node = member().orElseThrow();
@@ -257,8 +257,8 @@ public final class Lifecycle implements AutoCloseable {
         Route.Init init = wanted.init();
         HostPort addr = AdvertiseAddress.choose(init.advertiseAddr(), init.listenAddr());
         String listen = AdvertiseAddress.listen(init.listenAddr(), addr);
-        checkHost(listen);
-        allOrNothing(() -> {
+        newMembership.checkHost(listen);
+        newMembership.allOrNothing(() -> {
             NodeState self = new Recovery(host).restore(wanted, addr, listen,
                     former -> leftovers.removeFormer(cluster, former));
             start(create(self));
@@ -425,39 +425,6 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     // The steps of the commands.
-
-    /// Throws if this host cannot be a manager that listens at this address.
-    private void checkHost(String listen) throws IOException {
-        checkEngine();
-        Acceptor.checkBindable(AdvertiseAddress.socket(listen));
-    }
-
-    /// Throws if the engine answers but cannot be used, as in Docker's own swarm.
-    private void checkEngine() throws IOException {
-        if (host.engine().perform(new EngineCall.Describe())
-                instanceof EngineAnswer.Failed(EngineAnswer.Cause cause, String why)
-                && cause == EngineAnswer.Cause.REFUSED) {
-            throw new IOException(why);
-        }
-    }
-
-    /// Runs the steps of a new membership on a directory without the files of another. If they
-    /// fail, deletes their files, and keeps the state that a removal has set aside. A copy of
-    /// another host begins without the key of that host.
-    private void allOrNothing(IoAction steps) throws IOException {
-        host.dir().wipe();
-        if (Origin.isCopy(host)) {
-            host.files().remove(StateDir.NODE_KEY);
-        }
-        Origin.claim(host);
-        try {
-            steps.run();
-        } catch (IOException e) {
-            host.dir().wipe();
-            throw e;
-        }
-        host.dir().deleteRemoved();
-    }
 
     /// Creates the node's parts. A removal is handled on a new thread, because it closes the node,
     /// and that waits for the thread which reports the removal.
