@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import swarm.core.model.Problem;
+import swarm.core.roles.StartPlan;
 import swarm.io.disk.StateDir;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.Origin;
@@ -12,11 +13,7 @@ import swarm.runtime.Time;
 /// Reports a state directory from another machine, until the operator confirms that this machine
 /// replaces that one. The confirmation is the removal of `origin.json`, which needs no restart.
 ///
-/// | the copy                            | problem | its tasks                           |
-/// |-------------------------------------|---------|-------------------------------------|
-/// | is the only manager                 | none    | run: its store is a copy too        |
-/// | has the original's name and address | MOVED   | run                                 |
-/// | has another name or address         | COPY    | run unless the node has pinned data |
+/// [StartPlan#problem] chooses the problem. It is not reported while the node is the only manager.
 final class CopyMonitor implements AutoCloseable {
     private static final long PERIOD_MS = 500;
 
@@ -29,13 +26,15 @@ final class CopyMonitor implements AutoCloseable {
 
     /// Returns the problem of the state directory; empty unless it is a copy.
     Optional<Problem> find() throws IOException {
-        if (!Origin.isCopy(self.host)) {
+        Optional<Problem.Kind> kind =
+                StartPlan.problem(Origin.compare(self.host, self.state()), isOnlyManager());
+        if (kind.isEmpty()) {
             return Optional.empty();
         }
-        String clone = isOnlyManager() ? "" : Origin.problem(self.host, self.state());
-        Problem problem = clone.isEmpty()
-                ? Problem.Kind.MOVED.of("the state directory is from another machine")
-                : Problem.Kind.COPY.of(clone);
+        Problem problem = kind.get().of(kind.get() == Problem.Kind.COPY
+                ? "the state directory is a copy of that of " + Origin.claimedBy(self.host) + " at "
+                        + self.state().addr()
+                : "the state directory is from another machine");
         String file = self.host.dir().path(StateDir.ORIGIN).toAbsolutePath().toString();
         String word = file.contains(" ") ? "'" + file + "'" : file;
         return Optional.of(problem.withRemedy("If this host replaces the original, run `rm " + word

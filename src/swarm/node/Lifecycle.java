@@ -13,6 +13,9 @@ import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.Phrases;
+import swarm.core.roles.LeavePlan;
+import swarm.core.roles.SavedEpoch;
+import swarm.core.roles.StartPlan;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.Wal;
@@ -235,12 +238,13 @@ public final class Lifecycle implements AutoCloseable {
             return ApiResponse.error(503, refusal.get());
         }
         List<String> attached = node.attachments();
-        boolean copy = leave.isCopy();
-        if (!copy) {
+        LeavePlan plan = leave.plan();
+        if (plan.announces()) {
             leave.announce();
         }
         end(node.state(), attached, host.dir()::wipe);
-        if (copy || node.local().mayBeCopy()) {
+        SavedEpoch epoch = node.local().credentials.epochs().saved();
+        if (!plan.keepsKey(epoch.isForcedBesideRival(node.state().node()))) {
             host.files().remove(StateDir.NODE_KEY);
         }
         return ApiResponse.empty(200);
@@ -341,7 +345,7 @@ public final class Lifecycle implements AutoCloseable {
             host.log().warn("cannot remove registry logins from " + StateDir.AGENT, e);
         }
         if (saved.isPresent()) {
-            startOrSuspend(saveAddress(saved.get(), advertise, listen), saved.get());
+            startOrSuspend(prepareStart(saved.get(), advertise, listen), saved.get());
         } else if (!advertise.isEmpty() || !listen.isEmpty()) {
             throw new IOException("this node is in no swarm: give its address to init or join");
         } else if (host.files().read(StateDir.AGENT).isPresent()) {
@@ -349,17 +353,24 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /// Returns the state with the address for this start, and saves it.
-    private NodeState saveAddress(NodeState saved, String advertise, String listen)
+    /// Performs the [StartPlan]. Returns the state with the address for this start.
+    private NodeState prepareStart(NodeState saved, String advertise, String listen)
             throws IOException {
-        Origin.refresh(host, saved);
-        boolean mayExchange = advertise.isEmpty() && !Origin.isCopy(host) && saved.manager();
-        NodeState self = NodeAddress.given(
-                mayExchange ? NodeAddress.exchanged(host, saved) : saved, advertise, listen);
+        StartPlan plan = StartPlan.decide(Origin.compare(host, saved), saved.manager(),
+                !advertise.isEmpty());
+        if (plan.claimsFirst()) {
+            Origin.claim(host);
+        }
+        NodeState self = switch (plan.address()) {
+            case SAVED -> NodeAddress.given(saved, "", listen);
+            case SAVED_OR_EXCHANGED ->
+                NodeAddress.given(NodeAddress.exchanged(host, saved), "", listen);
+            case GIVEN -> NodeAddress.given(saved, advertise, listen);
+        };
         if (!self.equals(saved)) {
             self.write(host.files());
         }
-        if (!advertise.isEmpty()) {
+        if (plan.claimsLast()) {
             Origin.claim(host);
         }
         return self;

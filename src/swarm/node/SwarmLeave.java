@@ -7,6 +7,7 @@ import swarm.core.api.Messages;
 import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
+import swarm.core.roles.LeavePlan;
 import swarm.io.disk.StateDir;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
@@ -28,10 +29,12 @@ record SwarmLeave(SwarmNode node, LocalNode self) {
                 node.managerAddresses().size(), node.router().reachableManagers())));
     }
 
-    /// Whether the node leaves as a copy. The leave of a copy would expel the original, and its key
-    /// would make it that node again.
-    boolean isCopy() throws IOException {
-        return Origin.isCopy(self.host) || !wasSent(self.host) && staysRefused();
+    /// Collects the facts. That may wait for the managers' answer to the agent.
+    LeavePlan plan() throws IOException {
+        boolean copied = Origin.isCopy(self.host);
+        boolean sent = wasSent(self.host);
+        return new LeavePlan(copied, sent,
+                LeavePlan.dependsOnRefusal(copied, sent) && staysRefused());
     }
 
     /// Whether this or an earlier daemon has begun to notify the managers.

@@ -195,7 +195,7 @@ public final class SwarmNode implements AutoCloseable {
         return agent.refusal().isPresent();
     }
 
-    /// Whether this node has a copy of the state of a host with another name or address.
+    /// Whether this node reports that its state directory is `CLONED`.
     boolean isClone() {
         return Problem.Kind.COPY.isIn(agent.current());
     }

@@ -3,6 +3,7 @@ package swarm.core.roles;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Epoch;
+import swarm.core.model.NodeId;
 import swarm.json.Since;
 
 /// The content of `epoch.json`.
@@ -23,5 +24,11 @@ public record SavedEpoch(Epoch epoch, Optional<Epoch> before, @Since(3) List<Str
     /// Whether the node may still follow that epoch by itself.
     public boolean mayFollow(Epoch other) {
         return other.number() > epoch.number() && !refused.contains(other.lineage());
+    }
+
+    /// Whether this node has forced a new cluster, and has met another side. It may be a copy of a
+    /// manager that runs there.
+    public boolean isForcedBesideRival(NodeId self) {
+        return epoch.number() > 1 && epoch.by().equals(self.text()) && !refused.isEmpty();
     }
 }

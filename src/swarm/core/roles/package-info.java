@@ -1,7 +1,9 @@
 /// The state machine that keeps a node in its role, as a manager or a worker of the epoch that goes
-/// on.
+/// on. Beside it, [swarm.core.roles.StartPlan] and [swarm.core.roles.LeavePlan] decide what a node
+/// does with a state directory that may be a copy.
 ///
-/// It only decides. [swarm.node.RoleLoop] performs its outputs.
+/// They only decide. [swarm.node.RoleLoop] performs the machine's outputs, and
+/// [swarm.node.Lifecycle] the plans.
 ///
 /// Start with [swarm.core.roles.RoleMachine].
 /// Next: `node`.

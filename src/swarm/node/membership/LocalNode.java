@@ -12,7 +12,6 @@ import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
-import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.wire.EpochTracker;
@@ -169,14 +168,6 @@ public final class LocalNode {
     public void replaceRoot(String pem) throws IOException {
         credentials.replaceRoot(pem);
         onCertificate.run();
-    }
-
-    /// Whether this node may be a copy of a manager that is running elsewhere: it has forced a new
-    /// cluster, and has met another side.
-    public boolean mayBeCopy() {
-        SavedEpoch saved = credentials.epochs().saved();
-        return saved.epoch().number() > 1 && saved.epoch().by().equals(state.node().text())
-                && !saved.refused().isEmpty();
     }
 
     /// Saves the raft id, 0 for a worker, then uses it. In the opposite order a restart could

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import swarm.core.model.IpAddress;
+import swarm.core.roles.DirectoryOrigin;
 import swarm.io.disk.StateDir;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
@@ -16,8 +17,8 @@ import swarm.json.RecordCodec;
 import swarm.json.Since;
 import swarm.runtime.HostInterface;
 
-/// Where a state directory was made, so that a copy of it can tell that it is one. A copy has the
-/// node's key, and the managers cannot tell it from an original that is switched off.
+/// Where a state directory was made, so that a copy of it can tell that it is one. This class only
+/// reads the facts; [DirectoryOrigin] names the kinds of copies.
 ///
 /// Another address or network card does not show a copy, because they change on one machine.
 /// Nor does `/etc/machine-id`, because it is copied too.
@@ -43,16 +44,6 @@ public record Origin(String machine, long inode, String hostname, List<String> a
         }
     }
 
-    /// Claims the directory at a start, unless it may be a clone's. One that was copied back on its
-    /// own machine is the original again.
-    public static void refresh(NodeContext host, NodeState state) throws IOException {
-        boolean sameMachine =
-                saved(host).map(made -> made.machine.equals(machineId())).orElse(true);
-        if (sameMachine && problem(host, state).isEmpty()) {
-            claim(host);
-        }
-    }
-
     public static boolean isSaved(NodeContext host) {
         return !Files.notExists(host.dir().path(StateDir.ORIGIN));
     }
@@ -63,19 +54,21 @@ public record Origin(String machine, long inode, String hostname, List<String> a
                 || !made.machine.equals(here.machine)).isPresent();
     }
 
-    /// Returns the problem of a copy that has another name or address than the original; empty text
-    /// for others. A copy with both may have taken the original's place, as a restored one does.
-    public static String problem(NodeContext host, NodeState state) throws IOException {
+    /// Compares this directory and this host with the record.
+    public static DirectoryOrigin compare(NodeContext host, NodeState state) throws IOException {
         if (!isCopy(host)) {
-            return "";
+            return DirectoryOrigin.ORIGINAL;
         }
         Origin made = saved(host).orElseThrow();
-        String original = made.hostname;
         boolean sameAddress = HostInterface.anyHas(InetAddress.ofLiteral(state.addr()))
                 || made.addresses.equals(hostAddresses());
-        boolean inItsPlace = sameAddress && original.equals(host.hostname());
-        return inItsPlace ? "" : "the state directory is a copy of that of " + original + " at "
-                + state.addr();
+        return DirectoryOrigin.ofCopy(made.machine.equals(machineId()),
+                made.hostname.equals(host.hostname()), sameAddress);
+    }
+
+    /// Returns the name of the host that has claimed the directory last; empty text if none has.
+    public static String claimedBy(NodeContext host) throws IOException {
+        return saved(host).map(Origin::hostname).orElse("");
     }
 
     private static Optional<Origin> saved(NodeContext host) throws IOException {
