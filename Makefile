@@ -211,11 +211,12 @@ bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME
 		bench.Bench '$(NAME)'
 
 # The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
-# Main is compiled for Java 8, last, so that an old Java can read it and say what is missing.
+# The way in is compiled for Java 8, last, so that an old Java can read it and say what is missing.
+WAY_IN = $(filter src/swarm/Main.java src/swarm/Relaunch.java,$(SOURCES))
 swarm.jar: $(SOURCES) Makefile
 	@rm -rf $(CLASSES) && mkdir -p $(CLASSES)
-	@$(JAVAC) --release 25 -d $(CLASSES) $(filter-out src/swarm/Main.java,$(SOURCES))
-	@$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) src/swarm/Main.java
+	@$(JAVAC) --release 25 -d $(CLASSES) $(filter-out $(WAY_IN),$(SOURCES))
+	@$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) $(WAY_IN)
 	@printf 'Main-Class: swarm.Main\nImplementation-Version: $(VERSION)\nCreated-By: make\n' \
 		> build/manifest
 	@echo 'Enable-Native-Access: ALL-UNNAMED' >> build/manifest
