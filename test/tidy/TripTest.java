@@ -44,7 +44,7 @@ class TripTest {
             wrong.addAll(wrong(classes, line));
         }
         assertEquals(List.of(), wrong);
-        assertTrue(lines.size() >= 8, "lines of the tables: " + lines.size());
+        assertTrue(lines.size() >= 30, "lines of the tables: " + lines.size());
     }
 
     @Test
