@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import sim.Agenda;
 import sim.SimEngine;
@@ -84,6 +85,8 @@ public final class AgentWorld {
         private final List<AgentOutput.RoleAndManagers> rolesAndManagers = new ArrayList<>();
         private final List<AgentMessage.ToManager> sent = new ArrayList<>();
         private final List<AgentMessage.ToAgent> received = new ArrayList<>();
+        /// Is shown the input and the outputs of each step.
+        public BiConsumer<AgentInput, List<AgentOutput>> observer = (_, _) -> { };
 
         Host(NodeId id, SimEngine engine) {
             this.id = id;
@@ -345,9 +348,9 @@ public final class AgentWorld {
 
     private void step(Host host, AgentInput input) {
         host.agent.ifPresent(agent -> {
-            for (AgentOutput output : agent.step(now, wall(), input)) {
-                perform(host, output);
-            }
+            List<AgentOutput> outputs = agent.step(now, wall(), input);
+            host.observer.accept(input, outputs);
+            outputs.forEach(output -> perform(host, output));
         });
     }
 

@@ -34,6 +34,24 @@ import swarm.runtime.Suspension;
 /// [TaskMachine] of each one, makes the engine calls that they need, within limits, and reports the
 /// observed statuses. It also decides where the node routes traffic, see [NodeRoutes].
 ///
+/// A [#step] takes one input through these phases, whatever the input is:
+///
+/// ```text
+/// phase    what it does                                        with
+/// receive  passes the input to the part that it concerns       ManagerSession, EngineMonitor, ...
+/// check    notices that the managers or the engine are silent  ManagerSession, EngineMonitor
+/// advance  changes the tasks' states, chooses their calls      TaskMachine, PendingCalls
+/// route    puts out the routes that have changed               NodeRoutes
+/// save     collects the new statuses, and saves those due      SavedLines
+/// report   sends heartbeat, description, volumes and statuses  ManagerSession, StatusReporter
+/// call     puts out the calls that `advance` has chosen
+/// ```
+///
+/// The calls come last, so that [SaveQueue] holds them until the step's saves are durable.
+///
+/// Start with `test/golden/agent/1-task.txt`, which records one task from its assignment to its
+/// removal. [TaskMachine] has the table of a task's states.
+///
 /// Two rules protect running containers:
 /// - Before the first full set of assignments in a session, the agent removes nothing. After it,
 ///   the agent removes every container of this daemon that is not in the set, whatever its swarm.
@@ -49,26 +67,25 @@ public final class Agent {
     /// Replaced when the host's addresses change.
     private AgentConfig self;
     private final ManagerSession session;
+    private final AssignmentNumbers assignments;
     private final StatusReporter reporter = new StatusReporter();
     private final VolumeReporter volumes = new VolumeReporter();
     private final PendingCalls calls = new PendingCalls();
-    private final EngineMonitor watch;
+    private final EngineMonitor engine;
     private final UnassignedContainers unassigned = new UnassignedContainers();
     private final Writers writers = new Writers();
-    private final DependencyStore held = new DependencyStore();
+    /// The secrets and configs of the tasks.
+    private final DependencyStore files = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
-    private final TaskMachines machines = new TaskMachines(calls, held);
-    private final SavedLines lines = new SavedLines(machines);
+    private final TaskMachines machines = new TaskMachines(calls, files);
+    private final SavedLines saves = new SavedLines(machines);
     private final EarlierVersions versions = new EarlierVersions();
     private final FailedPulls failedPulls = new FailedPulls();
 
     /// True once this session has brought the full set of assignments. Nothing is removed before
     /// that.
-    private boolean settled;
-
-    /// The number of the last assignments; 0 before the first, and after a full set was requested.
-    private long assigned;
+    private boolean hasFullSet;
 
     /// True if no manager was answering at the last step.
     private boolean alone;
@@ -80,61 +97,46 @@ public final class Agent {
     private final TreeMap<String, Problem> reported = new TreeMap<>();
 
     /// The deadline that the last step returned; at first the time of the start.
-    private long promised;
+    private long deadline;
 
     public Agent(AgentConfig config, SavedTasks saved, PortNumbers.Saved numbers,
             RandomGenerator random, long now) {
         self = config;
-        promised = now;
+        deadline = now;
         routes = new NodeRoutes(config.node(), numbers);
         session = new ManagerSession(random, now);
-        watch = new EngineMonitor(config, session::timeouts, now);
+        assignments = new AssignmentNumbers(session);
+        engine = new EngineMonitor(config, session::timeouts, now);
         for (SavedTasks.SavedTask savedTask : saved.tasks()) {
             machines.add(new TaskMachine(config, savedTask, true, now));
-            held.use.put(savedTask.task());
+            files.use.put(savedTask.task());
             versions.onRestored(savedTask);
-            lines.onChanged(savedTask.task().id());
+            saves.onChanged(savedTask.task().id());
         }
     }
 
     /// Processes one input. Returns what is to be done, in order.
-    public List<AgentOutput> step(long now, Instant wallClock, AgentInput in) {
+    public List<AgentOutput> step(long now, Instant wallClock, AgentInput input) {
         List<AgentOutput> out = new ArrayList<>();
-        if (SUSPENSION.between(promised, now)) {
-            session.ignoreGap(now - promised);
-            watch.resetSilence(now);
-        }
-        Optional<String> boot = watch.boot();
-        take(now, wallClock, in, out);
-        if (!boot.equals(watch.boot())) {
-            machines.wakeAll();
-        }
-        checkManagers(now, out);
-        watch.checkSilence(now, out);
-        List<AgentOutput> made = advance(now, wallClock);
+        receive(now, wallClock, input, out);
+        check(now, out);
+        List<AgentOutput> engineCalls = advance(now, wallClock);
         routes.tick(now).forEach(output -> out.add(new AgentOutput.Traffic(output)));
-        collect(now, out);
-        lines.takeDue(now).ifPresent(out::add);
-        watch.description(now, routes.tables().dataPath(), ofParts()).ifPresent(session::describe);
-        session.tick(now, wallClock, out);
-        if (session.live()) {
-            volumes.takeReport(session.id()).map(AgentOutput.ToManager::new).ifPresent(out::add);
-            reporter.tick(session.id(), now, out);
-        }
-        checkAnnounced(out);
-        out.addAll(made);
-        promised = deadlineAfter(now);
+        save(now, out);
+        report(now, wallClock, out);
+        out.addAll(engineCalls);
+        deadline = deadlineAfter(now);
         return out;
     }
 
     /// Returns when the next step is due if there is no input before.
     public long deadline() {
-        return promised;
+        return deadline;
     }
 
     /// Returns the problems of this node: those that the managers receive, and their absence.
     public List<Problem> problems(long now) {
-        return Stream.of(Problem.Kind.ENGINE.ifAny(watch.error(now)), ofParts(),
+        return Stream.of(Problem.Kind.ENGINE.ifAny(engine.error(now)), problemsOfParts(),
                 machines.problemsIf(alone)).flatMap(List::stream).toList();
     }
 
@@ -150,20 +152,33 @@ public final class Agent {
 
     /// Whether the engine has neither described itself nor failed since the start.
     public boolean awaitsEngine() {
-        return watch.awaited();
+        return engine.awaited();
     }
 
-    private List<Problem> ofParts() {
+    private List<Problem> problemsOfParts() {
         List<Problem> all = new ArrayList<>(reported.values());
         all.removeIf(problem -> problem.cause().isEmpty());
-        all.addAll(watch.loss().isEmpty() ? unassigned.problems(machines.all()) : List.of());
+        all.addAll(engine.loss().isEmpty() ? unassigned.problems(machines.all()) : List.of());
         all.addAll(volumes.problems());
         all.addAll(routes.tables().problems(session.nodeDownMs()));
         return all;
     }
 
-    private void take(long now, Instant wallClock, AgentInput in, List<AgentOutput> out) {
-        switch (in) {
+    /// Takes an input. The time in which this process was suspended does not count as silence.
+    private void receive(long now, Instant wallClock, AgentInput input, List<AgentOutput> out) {
+        if (SUSPENSION.between(deadline, now)) {
+            session.ignoreGap(now - deadline);
+            engine.resetSilence(now);
+        }
+        Optional<String> boot = engine.boot();
+        onInput(now, wallClock, input, out);
+        if (!boot.equals(engine.boot())) {
+            machines.wakeAll();
+        }
+    }
+
+    private void onInput(long now, Instant wallClock, AgentInput input, List<AgentOutput> out) {
+        switch (input) {
             case AgentInput.Tick _, AgentInput.Saved _ -> { }
             case AgentInput.LinkUp _ -> onLink(now, out);
             case AgentInput.LinkDown _ -> session.linkDown(now);
@@ -179,11 +194,11 @@ public final class Agent {
             case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved, now);
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
             case AgentInput.CertificateChanged certificateChanged ->
-                watch.certified(certificateChanged.tlsInfo());
+                engine.certified(certificateChanged.tlsInfo());
             case AgentInput.ProblemChanged(Problem found) -> reported.put(found.kind(), found);
             case AgentInput.AnnounceStop _ -> {
                 announcing = true;
-                watch.announceStop(now);
+                engine.announceStop(now);
                 session.registerAgain();
             }
             case AgentInput.FromEngine fromEngine -> onEvent(fromEngine.event(), now, out);
@@ -207,13 +222,8 @@ public final class Agent {
         reporter.resendAll();
         volumes.resend();
         if (session.live()) {
-            askForAll(out);
+            assignments.askForAll(out);
         }
-    }
-
-    private void askForAll(List<AgentOutput> out) {
-        assigned = 0;
-        out.add(new AgentOutput.ToManager(new AgentMessage.AssignmentsAck(session.id(), 0)));
     }
 
     private void onMessage(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
@@ -232,8 +242,8 @@ public final class Agent {
                 reporter.resendAll();
                 volumes.resend();
                 routes.onSession();
-                settled = false;
-                assigned = 0;
+                hasFullSet = false;
+                assignments.onSession();
                 out.add(new AgentOutput.Event(
                         new AgentEvent.SessionGranted(granted.session())));
             }
@@ -292,13 +302,13 @@ public final class Agent {
             assign(task, now);
         }
         gone.forEach(this::forget);
-        settled = true;
-        watch.lookNow(now);
+        hasFullSet = true;
+        engine.lookNow(now);
         accept(all.number(), out);
     }
 
     private void onChanges(AgentMessage.AssignChanges changes, long now, List<AgentOutput> out) {
-        if (follows(changes.number(), out)) {
+        if (assignments.follows(changes.number(), out)) {
             changes.changed().forEach(task -> assign(task, now));
             changes.gone().forEach(this::forget);
             accept(changes.number(), out);
@@ -306,33 +316,17 @@ public final class Agent {
     }
 
     private void onNeeded(AgentMessage.AssignDependency assignDependency, List<AgentOutput> out) {
-        if (follows(assignDependency.number(), out)) {
-            held.hold(assignDependency.file());
+        if (assignments.follows(assignDependency.number(), out)) {
+            files.hold(assignDependency.file());
             machines.wakeFor(assignDependency.file());
-            acknowledge(assignDependency.number(), out);
+            assignments.acknowledge(assignDependency.number(), out);
         }
-    }
-
-    /// Returns true if a message is the next one. If messages were missed, requests all assignments
-    /// again, once.
-    private boolean follows(long number, List<AgentOutput> out) {
-        if (assigned != 0 && number != assigned + 1) {
-            out.add(new AgentOutput.Event(
-                    new AgentEvent.AssignmentsMissed(number, assigned + 1)));
-            askForAll(out);
-        }
-        return assigned != 0;
     }
 
     private void accept(long number, List<AgentOutput> out) {
-        held.dropUnused();
-        out.add(lines.save());
-        acknowledge(number, out);
-    }
-
-    private void acknowledge(long number, List<AgentOutput> out) {
-        assigned = number;
-        out.add(new AgentOutput.ToManager(new AgentMessage.AssignmentsAck(session.id(), number)));
+        files.dropUnused();
+        out.add(saves.save());
+        assignments.acknowledge(number, out);
     }
 
     /// Creates the task's machine if there is none, and updates it. If the task was begun earlier,
@@ -340,33 +334,33 @@ public final class Agent {
     private void assign(Task task, long now) {
         boolean begun = task.state().after(TaskState.ASSIGNED);
         if (!machines.ids().contains(task.id())) {
-            String boot = begun ? "" : watch.boot().orElse("");
+            String boot = begun ? "" : engine.boot().orElse("");
             machines.add(new TaskMachine(self, new SavedTasks.SavedTask(task, task.status(), boot),
                     begun, now));
         }
         TaskMachine machine = machines.wake(task.id()).orElseThrow();
         machine.assign(task);
         if (!machine.forgotten()) {
-            held.use.put(machine.task());
+            files.use.put(machine.task());
         }
         if (machine.status().newerThan(task.status())
                 || machine.status().explains(task.status())) {
             reporter.put(task.id(), machine.status());
         }
-        lines.onChanged(task.id());
+        saves.onChanged(task.id());
     }
 
     private void forget(TaskId id) {
         machines.wake(id).ifPresent(TaskMachine::forget);
-        held.use.remove(id);
+        files.use.remove(id);
         reporter.drop(id);
-        lines.onChanged(id);
+        saves.onChanged(id);
     }
 
     private void onAnswer(PendingCalls.Pending ended, AgentInput.CallFinished callFinished,
             long now, Instant wallClock, List<AgentOutput> out) {
         EngineAnswer answer = callFinished.answer();
-        watch.onAnswer(answer, now);
+        engine.onAnswer(answer, now);
         failedPulls.onAnswer(ended.call(), answer, now);
         switch (ended.caller()) {
             case PendingCalls.Caller.OfAttached _ -> attached.onAnswer(answer, now, out);
@@ -380,10 +374,10 @@ public final class Agent {
             case PendingCalls.Caller.OfStray of ->
                     unassigned.onAnswer(of.containerId(), ended.call(), answer, now);
             case PendingCalls.Caller.OfWatch _ -> {
-                watch.onOwnAnswer(ended.call(), answer, now, out);
+                engine.onOwnAnswer(ended.call(), answer, now, out);
                 switch (answer) {
                     case EngineAnswer.Listed listed -> onListed(listed.containers(), out);
-                    case EngineAnswer.Ended gone -> watch.loss().ifPresent(
+                    case EngineAnswer.Ended gone -> engine.loss().ifPresent(
                             loss -> machines.wakeAll().forEach(
                                     machine -> machine.onEngineLost(loss, gone, now, wallClock)));
                     case EngineAnswer _ -> { }
@@ -401,7 +395,7 @@ public final class Agent {
                 byTask.put(task, container);
             }
         }
-        unassigned.onListed(containers, self, machines.ids(), settled, out);
+        unassigned.onListed(containers, self, machines.ids(), hasFullSet, out);
         machines.wakeAll().forEach(machine ->
                 machine.listed(Optional.ofNullable(byTask.get(machine.id().text()))));
     }
@@ -409,7 +403,7 @@ public final class Agent {
     private void onEvent(EngineEvent event, long now, List<AgentOutput> out) {
         switch (event) {
             case EngineEvent.ContainerChanged containerChanged -> {
-                watch.resetSilence(now);
+                engine.resetSilence(now);
                 machines.wakeFor(containerChanged.containerId(), containerChanged.containerName())
                         .forEach(TaskMachine::onContainerEvent);
             }
@@ -422,17 +416,17 @@ public final class Agent {
             case EngineEvent.Resync _ -> {
                 volumes.onChanged();
                 machines.wakeAll().forEach(TaskMachine::engineBack);
-                watch.onGap();
-                watch.lookNow(now);
+                engine.onGap();
+                engine.lookNow(now);
             }
             case EngineEvent.Disconnected(String why) -> {
-                watch.onGap();
-                watch.lost(why, now, out);
+                engine.onGap();
+                engine.lost(why, now, out);
             }
         }
     }
 
-    private void checkManagers(long now, List<AgentOutput> out) {
+    private void check(long now, List<AgentOutput> out) {
         boolean silent = session.isCutOff(now);
         if (silent != alone) {
             alone = silent;
@@ -442,48 +436,46 @@ public final class Agent {
                     ? new AgentEvent.ManagersLost(session.silentMs(now))
                     : new AgentEvent.ManagersBack()));
         }
-    }
-
-    /// Lets the daemon stop once the managers know of the stop, and of every container that ended
-    /// before it. A container that ends later is not replaced until the daemon's time is over.
-    private void checkAnnounced(List<AgentOutput> out) {
-        if (announcing && (alone || session.live() && reporter.idle() && !watch.waits()
-                && !calls.anyInspection())) {
-            announcing = false;
-            out.add(new AgentOutput.Event(new AgentEvent.ReadyToStop()));
-        }
+        engine.checkSilence(now, out);
     }
 
     /// Takes all steps that are possible now. Returns the engine calls to make.
     private List<AgentOutput> advance(long now, Instant wallClock) {
-        List<AgentOutput> made = new ArrayList<>();
-        for (EngineCall call : watch.startCalls(now, this::liveContainers)) {
-            calls.start(new PendingCalls.Caller.OfWatch(), call, made);
+        List<AgentOutput> started = new ArrayList<>();
+        for (EngineCall call : engine.startCalls(now, this::liveContainers)) {
+            calls.start(new PendingCalls.Caller.OfWatch(), call, started);
         }
         attached.startCall(now).ifPresent(call ->
-                calls.start(new PendingCalls.Caller.OfAttached(), call, made));
+                calls.start(new PendingCalls.Caller.OfAttached(), call, started));
         volumes.startCall(now).ifPresent(call ->
-                calls.start(new PendingCalls.Caller.OfVolumes(), call, made));
-        if (settled) {
-            unassigned.startCalls(now, calls, made);
+                calls.start(new PendingCalls.Caller.OfVolumes(), call, started));
+        if (hasFullSet) {
+            unassigned.startCalls(now, calls, started);
         }
         machines.active().forEach(writers::observe);
-        machines.advanceAll(machine -> advance(machine, now, wallClock, made));
+        machines.advanceAll(machine -> {
+            changeState(machine, now, wallClock);
+            startCall(machine, now, started);
+        });
         machines.removeFinished().forEach(routes::onTaskRemoved);
-        return made;
+        return started;
     }
 
-    /// Steps one task, in three parts. The machine first gets what the routes and the host know
-    /// now. It then changes its state. `writers` and `routes` get that state before the next call
-    /// is chosen, because they may delay a start and choose its ports.
-    private void advance(TaskMachine machine, long now, Instant wallClock, List<AgentOutput> made) {
+    /// Changes one task's state. The machine first gets what the routes and the host know now.
+    /// `writers` and `routes` then get its new state, because they may delay its start and choose
+    /// its ports.
+    private void changeState(TaskMachine machine, long now, Instant wallClock) {
         machine.abandonPull().ifPresent(calls::end);
         machine.planStop(routes.stillRouted(machine.id()), now);
         routes.observe(machine.task(), machine.status(), machine.container());
-        machine.onHost(self, watch.boot(), routes.isApplied(machine.id()));
-        machine.advance(now, wallClock, alone, watch.platform(), held);
+        machine.onHost(self, engine.boot(), routes.isApplied(machine.id()));
+        machine.advance(now, wallClock, alone, engine.platform(), files);
         writers.observe(machine);
         routes.prepare(machine.task(), machine.starting());
+    }
+
+    /// Starts one task's next call to the engine, unless something delays it.
+    private void startCall(TaskMachine machine, long now, List<AgentOutput> started) {
         Optional<EngineCall> next = machine.nextCall(now);
         Optional<String> delay = next.flatMap(call -> call instanceof EngineCall.Create
                 ? unassigned.delay(machine, self) : failedPulls.delay(call, now));
@@ -491,7 +483,7 @@ public final class Agent {
         next.filter(call -> delay.isEmpty() && calls.room(call) && !mustWait(machine, call))
                 .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)
                 .ifPresent(call -> machine.onCallStarted(calls.start(
-                        new PendingCalls.Caller.OfTask(machine.id()), call, made), call));
+                        new PendingCalls.Caller.OfTask(machine.id()), call, started), call));
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
@@ -508,30 +500,52 @@ public final class Agent {
                 .flatMap(machine -> machine.containerId().stream()).toList();
     }
 
-    /// Reports the new statuses. A machine with one stays active, because the routes see its state
-    /// only in the next step.
-    private void collect(long now, List<AgentOutput> out) {
+    /// Collects the new statuses for the disk and the managers. A machine with one stays active,
+    /// because the routes see its state only in the next step.
+    private void save(long now, List<AgentOutput> out) {
         for (TaskMachine machine : List.copyOf(machines.active())) {
             List<TaskStatus> moves = machine.takeMoves();
             if (moves.isEmpty()) {
                 machines.idleIfPossible(machine, now, alone);
             }
             if (machine.takeBootChange()) {
-                lines.plan(machine.id(), machine.status().state().before(TaskState.RUNNING), now);
+                saves.plan(machine.id(), machine.status().state().before(TaskState.RUNNING), now);
             }
             for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
-                lines.plan(machine.id(), machine.mustRemember(status), now);
+                saves.plan(machine.id(), machine.mustRemember(status), now);
                 out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
             }
+        }
+        saves.takeDue(now).ifPresent(out::add);
+    }
+
+    private void report(long now, Instant wallClock, List<AgentOutput> out) {
+        engine.description(now, routes.tables().dataPath(), problemsOfParts())
+                .ifPresent(session::describe);
+        session.tick(now, wallClock, out);
+        if (session.live()) {
+            volumes.takeReport(session.id()).map(AgentOutput.ToManager::new).ifPresent(out::add);
+            reporter.tick(session.id(), now, out);
+        }
+        checkAnnounced(out);
+    }
+
+    /// Lets the daemon stop once the managers know of the stop, and of every container that ended
+    /// before it. A container that ends later is not replaced until the daemon's time is over.
+    private void checkAnnounced(List<AgentOutput> out) {
+        if (announcing && (alone || session.live() && reporter.idle() && !engine.waits()
+                && !calls.anyInspection())) {
+            announcing = false;
+            out.add(new AgentOutput.Event(new AgentEvent.ReadyToStop()));
         }
     }
 
     private long deadlineAfter(long now) {
-        long next = Math.min(session.deadline(), lines.deadline());
+        long next = Math.min(session.deadline(), saves.deadline());
         next = Math.min(next, session.live() ? reporter.deadline() : NEVER);
         next = Math.min(next, alone ? NEVER : session.aloneAt());
-        next = Math.min(next, Math.min(watch.deadline(now), routes.tables().deadline()));
+        next = Math.min(next, Math.min(engine.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
         next = Math.min(next, Math.min(volumes.deadline(), failedPulls.deadline(now)));
         return Math.min(next, machines.deadline(now, alone));
