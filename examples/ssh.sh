@@ -18,7 +18,7 @@ member='test -e /var/lib/swarm/node.json'
 on() { ssh -l root "$@"; }
 
 for host; do
-    # A running daemon still reads the old jar, which must not be overwritten in place.
+    # With the rename, a broken connection leaves the old jar and not half of the new one.
     on "$host" 'cat > swarm.jar.new && mv swarm.jar.new swarm.jar' < "$jar"
     on "$host" "if $member && ! $swarm status >/dev/null 2>&1; then $swarm init; fi"
 done

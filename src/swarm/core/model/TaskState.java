@@ -1,7 +1,8 @@
 package swarm.core.model;
 
-/// The states of a task, in the order in which it goes through them. A task never goes back. All
-/// states after RUNNING are terminal. REMOVE is only a desired state and is never observed.
+/// The states of a task, in the order in which it goes through them. A task goes back only if its
+/// node begins a new run of it, at PREPARING. All states after RUNNING are terminal. REMOVE is only
+/// a desired state and is never observed.
 /// (swarmkit design/task_model.md)
 public enum TaskState {
     NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING,
