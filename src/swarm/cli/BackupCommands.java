@@ -41,7 +41,8 @@ final class BackupCommands {
             return context.upload("/swarm/restore?verified=1&advertiseAddr="
                     + Request.escaped(context.args.text("advertise-addr")) + "&dataPathAddr="
                     + Request.escaped(context.args.text("data-path-addr")) + "&listenAddr="
-                    + Request.escaped(context.args.text("listen-addr", SwarmCommands.ANYWHERE)),
+                    + Request.escaped(
+                            context.args.text("listen-addr", MembershipCommands.ANYWHERE)),
                     state).asStr();
         }
     }

@@ -1,11 +1,9 @@
 package swarm.cli;
 
 import static swarm.cli.command.Flag.flag;
-import static swarm.cli.command.ValueType.LIST;
 import static swarm.cli.command.ValueType.PEM;
 import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
-import static swarm.cli.command.ValueType.UINT;
 
 import java.util.List;
 import java.util.Locale;
@@ -18,25 +16,14 @@ import swarm.cli.command.Help;
 import swarm.cli.command.HumanFormat;
 import swarm.cli.command.SettingFlags;
 import swarm.cli.command.SpecPatch;
-import swarm.cli.command.Text;
 import swarm.cli.export.Export;
 import swarm.cli.export.Import;
-import swarm.cli.status.ReportedProblems;
 import swarm.cli.status.StatusCommand;
-import swarm.core.model.Phrases;
-import swarm.core.model.Problem;
 import swarm.json.Json;
 
-/// `swarm …`: the swarm itself, this node's membership, the tokens, keys and settings.
+/// `swarm …`: the table of these commands, and those about the swarm's tokens, keys and settings.
+/// [MembershipCommands] has `init`, `join` and `leave`.
 final class SwarmCommands {
-    private static final List<Flag> JOINING = List.of(
-            flag("advertise-addr", STRING, "Address or interface that others reach this node at")
-                    .sets("AdvertiseAddr"),
-            flag("availability", STRING, "\"active\", \"pause\" or \"drain\"").sets("Availability"),
-            flag("data-path-addr", STRING, "Address or interface for the traffic of containers")
-                    .sets("DataPathAddr"),
-            flag("listen-addr", STRING, "Address or interface to listen at (default 0.0.0.0:2377)")
-                    .sets("ListenAddr"));
     private static final List<Flag> CA_FLAGS = Flag.concat(SettingFlags.CERTIFICATES,
             flag("ca-cert", PEM, "Root certificate to use (default: a new one)")
                     .sets("Spec.CAConfig.SigningCACert"),
@@ -61,28 +48,9 @@ final class SwarmCommands {
                     "Let each host run its own build of an image without a registry"),
             flag("partial", SWITCH, "Leave out what cannot be created, or needs a missing host"),
             flag("with-registry-auth", SWITCH, "Send your registry logins with the services"));
-    private static final List<Flag> INIT_FLAGS = Flag.concat(
-            Flag.concat(JOINING, SettingFlags.SETTINGS),
-            flag("data-path-port", UINT, "UDP port for networks (default 4789)")
-                    .sets("DataPathPort"),
-            flag("default-addr-pool", LIST, "Addresses for networks").adds("DefaultAddrPool"),
-            flag("default-addr-pool-mask-length", UINT, "Size of one network (default 24)")
-                    .sets("SubnetSize"),
-            flag("force-new-cluster", SWITCH, "Recover from lost quorum with this manager's state")
-                    .sets("ForceNewCluster"));
-    private static final List<Flag> JOIN_FLAGS = Flag.concat(JOINING,
-            flag("token", STRING, "What `swarm join-token` showed").sets("JoinToken"),
-            flag("token-file", STRING, "File with the token, - for standard input"));
     private static final List<Flag> JOIN_TOKEN_FLAGS = List.of(
             flag('q', "quiet", SWITCH, "Show only the token"),
             flag("rotate", SWITCH, "Replace the token first"));
-    private static final List<Flag> LEAVE_FLAGS = List.of(
-            flag('f', "force", SWITCH, "Leave even if the swarm loses quorum"));
-    private static final List<Flag> RESTORE_FLAGS = List.of(
-            flag("advertise-addr", STRING, "Address or interface that others reach this node at"),
-            flag("data-path-addr", STRING, "Address or interface for the traffic of containers"),
-            flag("listen-addr", STRING,
-                    "Address or interface to listen at (default 0.0.0.0:2377)"));
     private static final List<Flag> UNLOCK_KEY_FLAGS = List.of(
             flag('q', "quiet", SWITCH, "Show only the key"),
             flag("rotate", SWITCH, "Replace the key first"));
@@ -105,27 +73,25 @@ final class SwarmCommands {
             new Command("import", "FILE", "Create what an export has in this swarm",
                     call -> Import.run(call.newest(call.environment), call.args.first()),
                     IMPORT_FLAGS),
-            new Command("init", "", "Start a swarm on this node", SwarmCommands::init,
-                    INIT_FLAGS),
+            new Command("init", "", "Start a swarm on this node", MembershipCommands::init,
+                    MembershipCommands.INIT_FLAGS),
             new Command("join", "HOST:PORT", "Join a swarm as worker or manager",
-                    SwarmCommands::join, JOIN_FLAGS),
+                    MembershipCommands::join, MembershipCommands.JOIN_FLAGS),
             new Command("join-token", "(worker|manager)",
                     "Show or rotate what a node needs to join", SwarmCommands::joinToken,
                     JOIN_TOKEN_FLAGS),
-            new Command("leave", "", "Leave the swarm", SwarmCommands::leave, LEAVE_FLAGS),
+            new Command("leave", "", "Leave the swarm", MembershipCommands::leave,
+                    MembershipCommands.LEAVE_FLAGS),
             new Command("restore", "FILE", "Continue a lost swarm on this node from a backup",
-                    SwarmCommands::restore, RESTORE_FLAGS),
+                    MembershipCommands::restore, MembershipCommands.RESTORE_FLAGS),
             new Command("status", "", "Show the nodes, the services and what is wrong",
                     StatusCommand::run, StatusCommand.FLAGS),
-            new Command("unlock", "", "Unlock this manager", SwarmCommands::unlock),
+            new Command("unlock", "", "Unlock this manager", MembershipCommands::unlock),
             new Command("unlock-key", "", "Show or rotate the key that unlocks managers",
                     SwarmCommands::unlockKey, UNLOCK_KEY_FLAGS),
             new Command("update", "", "Change the swarm's settings", SwarmCommands::update,
                     UPDATE_FLAGS));
-    static final String ANYWHERE = "0.0.0.0:2377";
     private static final long POLL_MS = 200;
-    /// The status of a request that was valid, but could not be performed.
-    private static final int FAILED = 500;
 
     private SwarmCommands() {
     }
@@ -136,29 +102,6 @@ final class SwarmCommands {
         } else {
             context.environment.runDaemon(context.args.words("advertise-addr", "listen-addr",
                     "api-addr", "metrics-addr", "tlscacert", "tlscert", "tlskey"));
-        }
-    }
-
-    private static void leave(CommandContext context) throws CommandException {
-        String query = context.args.isSet("force") ? "?force=1" : "";
-        try (var _ = context.waitFor("this node to notify the managers and stop its tasks")) {
-            context.post("/swarm/leave" + query, Json.NULL);
-        }
-        context.print("Node left the swarm.\n");
-    }
-
-    private static void restore(CommandContext context) throws CommandException {
-        String id = BackupCommands.restore(context, context.args.first());
-        context.print("Swarm restored: current node (" + id + ") is now a manager.\n\n");
-        printJoin(context, id, "Worker", "If an old worker does not come back by itself, "
-                + "run the following command there");
-        printJoin(context, id, "Manager");
-    }
-
-    private static void unlock(CommandContext context) throws CommandException {
-        String key = context.environment.readSecret("Enter unlock key: ");
-        try (var _ = context.waitFor("this manager to start and find a leader")) {
-            context.post("/swarm/unlock", Json.obj().with("UnlockKey", key));
         }
     }
 
@@ -195,105 +138,18 @@ final class SwarmCommands {
         return SpecPatch.apply(Json.obj().with("Spec", spec), args).obj("Spec");
     }
 
-    private static void init(CommandContext context) throws CommandException {
-        Args args = context.args;
-        Json.Obj body = joining(args).with("AutoLockManagers", args.isSet("autolock"));
-        boolean started = context.environment.startDaemon();
-        String id = "";
-        try (var _ = context.waitFor(args.isSet("force-new-cluster")
-                ? "this manager to confirm that the quorum is lost, and to start alone"
-                : "this node to check its engine and start as a manager")) {
-            id = context.post("/swarm/init", body).asStr();
-        } catch (CommandException refused) {
-            context.print(back(context, started && !args.isSet("force-new-cluster"), refused)
-                    + ".\n");
-            return;
-        }
-        context.print("Swarm initialized: current node (" + id + ") is now a manager.\n\n");
-        printJoin(context, id, "Worker");
-        context.print("To add a manager to this swarm, run '" + context.environment.program()
-                + " join-token manager' and follow the instructions.\n");
-        if (args.isSet("autolock")) {
-            printKey(context, false);
-        }
-        offerProcesses(context, context.get("/info").obj("Swarm"));
-    }
-
-    /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
-    private static void offerProcesses(CommandContext context, Json.Obj swarm) {
-        if (Phrases.saysNoDocker(swarm.str("Error"))) {
-            context.environment.printError("Tasks wait until Docker runs. To run "
-                    + "them as plain processes instead, run `swarm daemon --stop`, then `swarm "
-                    + "init --engine process`.\n");
-        }
-    }
-
-    /// Returns the message for a node that is already in a swarm, if this command started its
-    /// daemon, for example after a reboot. Otherwise throws the daemon's refusal.
-    private static String back(CommandContext context, boolean started, CommandException refused)
-            throws CommandException {
-        Json.Obj info = started ? context.get("/info") : Json.obj();
-        Json.Obj swarm = info.obj("Swarm");
-        List<Problem> problems = ReportedProblems.ofInfo(info);
-        if (Problem.Kind.SPLIT.isIn(problems) || Problem.Kind.COPY.isIn(problems)) {
-            return "The daemon is started, but this node's membership has a problem: run `"
-                    + context.environment.program() + " status`";
-        }
-        return switch (swarm.str("LocalNodeState")) {
-            case "active" -> "The daemon is started, and this node is back in its swarm as a "
-                    + (swarm.bool("ControlAvailable") ? "manager" : "worker");
-            case "locked" ->
-                "The daemon is started, and this node is back in its swarm, but locked:"
-                        + " run `" + context.environment.program() + " unlock`";
-            default -> throw refused;
-        };
-    }
-
-    /// Returns the settings for `init` and `join`. They are checked before a daemon is started.
-    private static Json.Obj joining(Args args) throws CommandException {
-        if (!List.of("active", "pause", "drain").contains(args.text("availability", "active"))) {
-            throw CommandException.of("invalid availability \"" + args.text("availability")
-                    + "\", only active, pause and drain are supported");
-        }
-        return SpecPatch.apply(Json.obj().with("ListenAddr", ANYWHERE), args);
-    }
-
-    private static void printJoin(CommandContext context, String nodeId, String role)
+    static void printJoin(CommandContext context, String nodeId, String role)
             throws CommandException {
         printJoin(context, nodeId, role, "To add a " + role.toLowerCase(Locale.ROOT)
                 + " to this swarm, run the following command");
     }
 
-    private static void printJoin(CommandContext context, String nodeId, String role,
+    static void printJoin(CommandContext context, String nodeId, String role,
             String purpose) throws CommandException {
         String address = context.get("/nodes/", nodeId).obj("ManagerStatus").str("Addr");
         String token = context.get("/swarm").obj("JoinTokens").str(role);
         context.print(purpose + ":\n\n    " + context.environment.program() + " join --token "
                 + token + " " + address + "\n\n");
-    }
-
-    private static void join(CommandContext context) throws CommandException {
-        Args args = context.args;
-        String file = args.text("token-file");
-        String token = file.isEmpty() ? args.text("token") : file.equals("-")
-                ? context.environment.readSecret("Token: ")
-                : Text.file(file, context.environment);
-        Json.Obj body = joining(args).with("JoinToken", Text.pasted(token))
-                .with("RemoteAddrs", Json.arr(List.of(Text.pasted(args.first()))));
-        boolean started = context.environment.startDaemon();
-        String back = "";
-        try (var _ = context.waitFor("the managers to admit this node, and for it to be ready")) {
-            back = context.post("/swarm/join", body).asStr();
-        } catch (CommandException refused) {
-            throw refused.answered == FAILED ? refused : CommandException.of(
-                    back(context, started, refused)
-                    + "; to join another one, run `swarm leave` first");
-        }
-        Json.Obj swarm = context.get("/info").obj("Swarm");
-        context.print((!back.isEmpty() ? back : "This node joined a swarm as a "
-                + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
-        warn(context, swarm);
-        offerProcesses(context, swarm);
     }
 
     /// Prints this node's warnings about the swarm.
@@ -331,7 +187,7 @@ final class SwarmCommands {
         }
     }
 
-    private static void printKey(CommandContext context, boolean alone) throws CommandException {
+    static void printKey(CommandContext context, boolean alone) throws CommandException {
         String key = context.get("/swarm/unlockkey").str("UnlockKey");
         if (key.isEmpty()) {
             throw CommandException.of("no unlock key is set");

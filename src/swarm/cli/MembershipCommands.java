@@ -1,0 +1,171 @@
+package swarm.cli;
+
+import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.LIST;
+import static swarm.cli.command.ValueType.STRING;
+import static swarm.cli.command.ValueType.SWITCH;
+import static swarm.cli.command.ValueType.UINT;
+
+import java.util.List;
+import swarm.cli.command.Args;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Flag;
+import swarm.cli.command.SettingFlags;
+import swarm.cli.command.SpecPatch;
+import swarm.cli.command.Text;
+import swarm.cli.status.ReportedProblems;
+import swarm.core.model.Phrases;
+import swarm.core.model.Problem;
+import swarm.json.Json;
+
+/// The commands that change this node's membership. Each posts one request, which the daemon's
+/// `Lifecycle` performs. `init`, `join` and `restore` first start a daemon if none answers.
+///
+/// After a reboot, that daemon resumes its membership and refuses the request. `init` has then
+/// brought the node back, and succeeds.
+final class MembershipCommands {
+    static final String ANYWHERE = "0.0.0.0:2377";
+    private static final List<Flag> JOINING = List.of(
+            flag("advertise-addr", STRING, "Address or interface that others reach this node at")
+                    .sets("AdvertiseAddr"),
+            flag("availability", STRING, "\"active\", \"pause\" or \"drain\"").sets("Availability"),
+            flag("data-path-addr", STRING, "Address or interface for the traffic of containers")
+                    .sets("DataPathAddr"),
+            flag("listen-addr", STRING, "Address or interface to listen at (default 0.0.0.0:2377)")
+                    .sets("ListenAddr"));
+    static final List<Flag> INIT_FLAGS = Flag.concat(
+            Flag.concat(JOINING, SettingFlags.SETTINGS),
+            flag("data-path-port", UINT, "UDP port for networks (default 4789)")
+                    .sets("DataPathPort"),
+            flag("default-addr-pool", LIST, "Addresses for networks").adds("DefaultAddrPool"),
+            flag("default-addr-pool-mask-length", UINT, "Size of one network (default 24)")
+                    .sets("SubnetSize"),
+            flag("force-new-cluster", SWITCH, "Recover from lost quorum with this manager's state")
+                    .sets("ForceNewCluster"));
+    static final List<Flag> JOIN_FLAGS = Flag.concat(JOINING,
+            flag("token", STRING, "What `swarm join-token` showed").sets("JoinToken"),
+            flag("token-file", STRING, "File with the token, - for standard input"));
+    static final List<Flag> LEAVE_FLAGS = List.of(
+            flag('f', "force", SWITCH, "Leave even if the swarm loses quorum"));
+    static final List<Flag> RESTORE_FLAGS = List.of(
+            flag("advertise-addr", STRING, "Address or interface that others reach this node at"),
+            flag("data-path-addr", STRING, "Address or interface for the traffic of containers"),
+            flag("listen-addr", STRING,
+                    "Address or interface to listen at (default 0.0.0.0:2377)"));
+    /// The status of a request that was valid, but could not be performed.
+    private static final int FAILED = 500;
+
+    private MembershipCommands() {
+    }
+
+    static void init(CommandContext context) throws CommandException {
+        Args args = context.args;
+        Json.Obj body = joining(args).with("AutoLockManagers", args.isSet("autolock"));
+        boolean started = context.environment.startDaemon();
+        String id = "";
+        try (var _ = context.waitFor(args.isSet("force-new-cluster")
+                ? "this manager to confirm that the quorum is lost, and to start alone"
+                : "this node to check its engine and start as a manager")) {
+            id = context.post("/swarm/init", body).asStr();
+        } catch (CommandException refused) {
+            context.print(back(context, started && !args.isSet("force-new-cluster"), refused)
+                    + ".\n");
+            return;
+        }
+        context.print("Swarm initialized: current node (" + id + ") is now a manager.\n\n");
+        SwarmCommands.printJoin(context, id, "Worker");
+        context.print("To add a manager to this swarm, run '" + context.environment.program()
+                + " join-token manager' and follow the instructions.\n");
+        if (args.isSet("autolock")) {
+            SwarmCommands.printKey(context, false);
+        }
+        offerProcesses(context, context.get("/info").obj("Swarm"));
+    }
+
+    static void join(CommandContext context) throws CommandException {
+        Args args = context.args;
+        String file = args.text("token-file");
+        String token = file.isEmpty() ? args.text("token") : file.equals("-")
+                ? context.environment.readSecret("Token: ")
+                : Text.file(file, context.environment);
+        Json.Obj body = joining(args).with("JoinToken", Text.pasted(token))
+                .with("RemoteAddrs", Json.arr(List.of(Text.pasted(args.first()))));
+        boolean started = context.environment.startDaemon();
+        String back = "";
+        try (var _ = context.waitFor("the managers to admit this node, and for it to be ready")) {
+            back = context.post("/swarm/join", body).asStr();
+        } catch (CommandException refused) {
+            throw refused.answered == FAILED ? refused : CommandException.of(
+                    back(context, started, refused)
+                    + "; to join another one, run `swarm leave` first");
+        }
+        Json.Obj swarm = context.get("/info").obj("Swarm");
+        context.print((!back.isEmpty() ? back : "This node joined a swarm as a "
+                + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
+        SwarmCommands.warn(context, swarm);
+        offerProcesses(context, swarm);
+    }
+
+    static void leave(CommandContext context) throws CommandException {
+        String query = context.args.isSet("force") ? "?force=1" : "";
+        try (var _ = context.waitFor("this node to notify the managers and stop its tasks")) {
+            context.post("/swarm/leave" + query, Json.NULL);
+        }
+        context.print("Node left the swarm.\n");
+    }
+
+    static void restore(CommandContext context) throws CommandException {
+        String id = BackupCommands.restore(context, context.args.first());
+        context.print("Swarm restored: current node (" + id + ") is now a manager.\n\n");
+        SwarmCommands.printJoin(context, id, "Worker",
+                "If an old worker does not come back by itself, run the following command there");
+        SwarmCommands.printJoin(context, id, "Manager");
+    }
+
+    static void unlock(CommandContext context) throws CommandException {
+        String key = context.environment.readSecret("Enter unlock key: ");
+        try (var _ = context.waitFor("this manager to start and find a leader")) {
+            context.post("/swarm/unlock", Json.obj().with("UnlockKey", key));
+        }
+    }
+
+    /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
+    private static void offerProcesses(CommandContext context, Json.Obj swarm) {
+        if (Phrases.saysNoDocker(swarm.str("Error"))) {
+            context.environment.printError("Tasks wait until Docker runs. To run "
+                    + "them as plain processes instead, run `swarm daemon --stop`, then `swarm "
+                    + "init --engine process`.\n");
+        }
+    }
+
+    /// Returns the message for a node that is already in a swarm, if this command started its
+    /// daemon, for example after a reboot. Otherwise throws the daemon's refusal.
+    private static String back(CommandContext context, boolean started, CommandException refused)
+            throws CommandException {
+        Json.Obj info = started ? context.get("/info") : Json.obj();
+        Json.Obj swarm = info.obj("Swarm");
+        List<Problem> problems = ReportedProblems.ofInfo(info);
+        if (Problem.Kind.SPLIT.isIn(problems) || Problem.Kind.COPY.isIn(problems)) {
+            return "The daemon is started, but this node's membership has a problem: run `"
+                    + context.environment.program() + " status`";
+        }
+        return switch (swarm.str("LocalNodeState")) {
+            case "active" -> "The daemon is started, and this node is back in its swarm as a "
+                    + (swarm.bool("ControlAvailable") ? "manager" : "worker");
+            case "locked" ->
+                "The daemon is started, and this node is back in its swarm, but locked:"
+                        + " run `" + context.environment.program() + " unlock`";
+            default -> throw refused;
+        };
+    }
+
+    /// Returns the settings for `init` and `join`. They are checked before a daemon is started.
+    private static Json.Obj joining(Args args) throws CommandException {
+        if (!List.of("active", "pause", "drain").contains(args.text("availability", "active"))) {
+            throw CommandException.of("invalid availability \"" + args.text("availability")
+                    + "\", only active, pause and drain are supported");
+        }
+        return SpecPatch.apply(Json.obj().with("ListenAddr", ANYWHERE), args);
+    }
+}
