@@ -75,6 +75,10 @@ public final class SimAgent {
         host.savedRoutes.ifPresent(routes -> step(new AgentInput.RoutesRestored(routes)));
     }
 
+    boolean isRefused() {
+        return agent.refusal().isPresent();
+    }
+
     /// A host's kernel answers while it has power, whether or not its daemon runs.
     private void probe(List<Peer> peers) {
         List<NodeId> answered = host.world.hosts().stream().filter(other -> other.powered()

@@ -10,16 +10,20 @@ import sim.oracles.Violation;
 import sim.worlds.ClusterWorld;
 import swarm.ca.NodeSubject;
 import swarm.ca.SecureRandomAdapter;
+import swarm.core.agent.AgentInput;
 import swarm.core.api.Route;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.SnapshotMeta;
+import swarm.core.roles.DirectoryOrigin;
 import swarm.core.roles.RoleInput;
 import swarm.core.roles.SavedEpoch;
+import swarm.core.roles.StartPlan;
 import swarm.core.routes.PortNumbers;
 import swarm.core.routes.SavedRoutes;
 import swarm.core.store.Snapshot;
@@ -59,6 +63,11 @@ public final class SimHost extends SimProcess {
     /// addresses of the managers, the trusted root, and the CA that signed its certificate.
     public NodeId node;
     public boolean inSwarm;
+    /// Whether the key was used before, so that a join offers it as a kept one.
+    boolean keyUsed;
+    boolean leaveSent;
+    /// How the state directory compares with the record of where it was made.
+    public DirectoryOrigin origin = DirectoryOrigin.ORIGINAL;
     /// When the node last asked to join, by its own clock.
     public long joinedMs;
     public Optional<MemberId> raftId = Optional.empty();
@@ -95,14 +104,21 @@ public final class SimHost extends SimProcess {
     /// Replaces the disk by an empty one. The host gets a new key, and so a new node id.
     public void replaceDisk() {
         disk = new SimDisk(random.nextLong());
-        node = new NodeId("node" + number + "k" + random.nextInt(1_000, 10_000));
+        origin = DirectoryOrigin.ORIGINAL;
+        replaceKey();
         clearState();
+    }
+
+    void replaceKey() {
+        node = new NodeId("node" + number + "k" + random.nextInt(1_000, 10_000));
+        keyUsed = false;
     }
 
     /// Empties the state directory except for the key.
     public void clearState() {
         disk = new SimDisk(random.nextLong());
         inSwarm = false;
+        leaveSent = false;
         raftId = Optional.empty();
         managerAddresses = List.of();
         savedTasks = new byte[0];
@@ -228,13 +244,35 @@ public final class SimHost extends SimProcess {
         note("starts");
         run(() -> {
             if (inSwarm) {
+                if (StartPlan.decide(origin, raftId.isPresent(), false).claimsFirst()) {
+                    origin = DirectoryOrigin.ORIGINAL;
+                }
                 startManager();
                 agent = Optional.of(new SimAgent(this));
+                reportCopy();
                 agent.get().start();
                 roleLoop = Optional.of(new SimRoleLoop(this));
                 roleLoop.get().put(new RoleInput.Tick());
             }
         });
+    }
+
+    /// Reports the problem of a copied state directory, if any.
+    private void reportCopy() {
+        boolean onlyManager = raftId.isPresent() && managerAddresses.size() <= 1;
+        StartPlan.problem(origin, onlyManager).filter(_ -> !onlyManager).ifPresent(kind ->
+                agent.orElseThrow().step(new AgentInput.ProblemChanged(kind.of("a copy"))));
+    }
+
+    /// Confirms that this host replaces the original of its state directory, as an operator does.
+    public void confirmCopy() {
+        if (inSwarm && origin != DirectoryOrigin.ORIGINAL) {
+            origin = DirectoryOrigin.ORIGINAL;
+            agent.ifPresent(process -> later(0, () -> {
+                process.step(new AgentInput.ProblemChanged(Problem.Kind.COPY.of("")));
+                process.step(new AgentInput.ProblemChanged(Problem.Kind.MOVED.of("")));
+            }));
+        }
     }
 
     @Override public void kill(String how, boolean power) {
@@ -351,11 +389,15 @@ public final class SimHost extends SimProcess {
         start();
     }
 
-    /// Leaves the swarm: keeps the key, and removes everything else and all containers.
-    void deleteMembership() {
-        note("has left");
+    /// Leaves the swarm: removes all containers, and all files but perhaps the key.
+    void deleteMembership(boolean keepsKey) {
+        note(keepsKey ? "has left" : "has left, and deleted its key");
         engine.containers().forEach(container -> engine.removeByHand(container.name()));
         clearState();
-        restart();
+        end(false);
+        if (!keepsKey) {
+            replaceKey();
+        }
+        start();
     }
 }

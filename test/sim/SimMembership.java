@@ -14,18 +14,21 @@ import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
+import swarm.core.roles.DirectoryOrigin;
+import swarm.core.roles.LeavePlan;
 import swarm.io.disk.Wal;
 import swarm.io.wire.Protocol;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.node.membership.SwarmInit;
 
-/// Hosts that join the swarm and leave it, in the same way as the daemon. Every host that is
-/// not in the swarm tries to join in the role that it has here.
+/// Hosts that join the swarm and leave it. They send the daemon's requests, and [LeavePlan] decides
+/// a leave. Every host that is not in the swarm tries to join in the role that it has here.
 public final class SimMembership {
     private static final long JOIN_RETRY_US = 300_000;
     private static final long JOIN_MS = 15_000;
     private static final long LEAVE_MS = 5_000;
+    private static final long POLL_US = 10_000;
 
     private final ClusterWorld world;
     private final RandomGenerator random;
@@ -55,6 +58,7 @@ public final class SimMembership {
             }
         });
         host.inSwarm = true;
+        host.keyUsed = true;
         host.raftId = Optional.of(raftId);
         host.tls = cluster.tlsInfo();
         host.managerAddresses = List.of(new ManagerAddress(raftId.number(), host.addr()));
@@ -70,7 +74,8 @@ public final class SimMembership {
                 }
             }
             repeatLeaves();
-            world.hosts().stream().filter(this::isStranded).forEach(SimHost::deleteMembership);
+            world.hosts().stream().filter(this::isStranded)
+                    .forEach(host -> host.deleteMembership(true));
             start();
         });
     }
@@ -118,21 +123,32 @@ public final class SimMembership {
             joining.remove(host.number);
             return;
         }
+        if (host.origin != DirectoryOrigin.ORIGINAL) {
+            host.replaceKey();
+            host.origin = DirectoryOrigin.ORIGINAL;
+        }
         host.joinedMs = host.wallClock().toEpochMilli();
-        requestJoin(host, others.get(random.nextInt(others.size())).addr());
+        requestJoin(host, others.get(random.nextInt(others.size())).addr(), host.keyUsed);
     }
 
     /// Asks to join as `node.membership.SwarmJoin` does. A manager first gets a worker's
     /// certificate, then joins raft.
-    private void requestJoin(SimHost host, String addr) {
+    private void requestJoin(SimHost host, String addr, boolean keptKey) {
+        host.keyUsed = true;
         boolean manager = joinsAsManager(host);
         String token = manager ? tokens().manager() : tokens().worker();
         new SimRpc.Call(host, Protocol.JOIN, new RpcRequest.Join(token, "",
-                Node.Availability.ACTIVE, host.joinedMs, false)).sendToLeader(List.of(addr),
+                Node.Availability.ACTIVE, host.joinedMs, keptKey)).sendToLeader(List.of(addr),
                 JOIN_MS, reply -> {
                     if (reply.isPresent() && reply.get() instanceof RpcReply.JoinAgain again) {
                         host.joinedMs = again.askedMs();
-                        requestJoin(host, addr);
+                        requestJoin(host, addr, keptKey);
+                        return;
+                    }
+                    if (reply.isPresent() && reply.get() instanceof RpcReply.NewKeyNeeded) {
+                        host.note("needs a new key");
+                        host.replaceKey();
+                        requestJoin(host, addr, false);
                         return;
                     }
                     if (reply.isEmpty() || !(reply.get() instanceof RpcReply.Joined joined)) {
@@ -201,7 +217,7 @@ public final class SimMembership {
 
     // Leaving.
 
-    /// Leaves the swarm. Notifies the managers if possible, and then removes the host's state.
+    /// Leaves the swarm. Notifies the managers if the plan says so, and removes the host's state.
     public void leave(SimHost host) {
         if (!host.inSwarm) {
             leaving.remove(host.number);
@@ -212,6 +228,28 @@ public final class SimMembership {
         }
         leaving.put(host.number, host.life());
         host.note("leaves");
+        planLeave(host, host.clock.nowMs() + host.savedTimeouts.unitMs());
+    }
+
+    /// Collects the facts of the plan. The managers have until the deadline to grant a session.
+    private void planLeave(SimHost host, long deadlineMs) {
+        boolean copied = host.origin != DirectoryOrigin.ORIGINAL;
+        if (LeavePlan.dependsOnRefusal(copied, host.leaveSent) && !host.inSession
+                && !host.otherManagers().isEmpty() && host.clock.nowMs() < deadlineMs) {
+            host.later(POLL_US, () -> planLeave(host, deadlineMs));
+            return;
+        }
+        LeavePlan plan = new LeavePlan(copied, host.leaveSent,
+                host.agent().filter(SimAgent::isRefused).isPresent());
+        if (plan.announces()) {
+            announce(host, plan);
+        } else {
+            endLeave(host, plan);
+        }
+    }
+
+    private void announce(SimHost host, LeavePlan plan) {
+        host.leaveSent = true;
         transferLeadership(host);
         new SimRpc.Call(host, Protocol.ASK, new RpcRequest.Leave(host.joinedMs))
                 .sendToLeader(host.otherManagers(), LEAVE_MS, reply -> {
@@ -219,9 +257,13 @@ public final class SimMembership {
                             && answer.status() < 300) {
                         world.oracle.onManagerStopped(host);
                     }
-                    leaving.remove(host.number);
-                    host.deleteMembership();
+                    endLeave(host, plan);
                 });
+    }
+
+    private void endLeave(SimHost host, LeavePlan plan) {
+        leaving.remove(host.number);
+        host.deleteMembership(plan.keepsKey(host.epochs.saved().isForcedBesideRival(host.node)));
     }
 
     /// Whether a raft member can be lost without losing the quorum: all voters have their

@@ -10,6 +10,7 @@ import sim.SimDisk;
 import sim.SimHost;
 import swarm.core.agent.AgentInput;
 import swarm.core.engine.Container;
+import swarm.core.roles.DirectoryOrigin;
 
 /// The faults of the cluster world: how long each lasts, and how it is repaired.
 public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
@@ -19,7 +20,7 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
         PAUSE_LEADER, PARTITION, ISOLATE, ONE_WAY, LOSS, DELAY, SLOW_DISK, FAILED_SYNC,
         CLOCK_LEAP, CLOCK_PACE, ENGINE_AWAY, ENGINE_HANGS, ENGINE_LOSSY, CONTAINER_DIES,
         CONTAINER_REMOVED, TRANSFER_LEADERSHIP, LOSE_DISK, LEAVE, FLAP, SLOW, STOP, REBOOT,
-        WALL_CLOCK_JUMP, CONTAINER_PAUSED, PRUNE
+        WALL_CLOCK_JUMP, CONTAINER_PAUSED, PRUNE, COPY_STATE
     }
 
     private final ClusterWorld world;
@@ -40,6 +41,7 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             host.changeClock(1_000_000, 0);
             host.resume();
             host.agent().ifPresent(agent -> agent.stall(false));
+            host.confirmCopy();
             host.start();
         }
     }
@@ -69,6 +71,7 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             case TRANSFER_LEADERSHIP -> leader.ifPresent(world.membership::transferLeadership);
             case LOSE_DISK -> loseDisk(likely, lastsUs);
             case LEAVE -> leave(likely);
+            case COPY_STATE -> copyState(victim, lastsUs);
             case FLAP -> stallAgents(new StallPattern(5 * SECOND_US, 1_500_000), lastsUs);
             case SLOW -> stallAgents(new StallPattern(4 * SECOND_US, 100_000), lastsUs);
             case KILL_AT_OUTPUT, POWER_AT_DISK, SLOW_DISK, FAILED_SYNC, CLOCK_LEAP, CLOCK_PACE,
@@ -211,6 +214,22 @@ public final class ClusterFaults extends FaultSchedule<ClusterFaults.Kind> {
             }
             later(lastsUs, host::start);
         }
+    }
+
+    /// Replaces a node's state directory by a copy. Half of these nodes leave after their start.
+    private void copyState(SimHost host, long lastsUs) {
+        if (!host.inSwarm) {
+            return;
+        }
+        host.kill("its state directory is copied", false);
+        host.origin = DirectoryOrigin.ofCopy(random.nextBoolean(), random.nextBoolean(), true);
+        boolean leaves = random.nextBoolean();
+        later(lastsUs, () -> {
+            host.start();
+            if (leaves) {
+                leave(host);
+            }
+        });
     }
 
     private void leave(SimHost host) {

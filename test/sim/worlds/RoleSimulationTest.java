@@ -5,6 +5,8 @@ import org.junit.jupiter.api.Test;
 import sim.SimHost;
 import sim.oracles.Violation;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.roles.DirectoryOrigin;
 import swarm.core.store.View;
 import swarm.json.Json;
 import swarm.json.JsonView;
@@ -15,6 +17,7 @@ import swarm.json.RecordCodec;
 final class RoleSimulationTest {
     /// Longer than a node waits after its start before it asks for its record without a hint.
     private static final long QUIET_MS = 25_000;
+    private static final long REJOIN_MS = 3_000;
 
     private final ClusterWorld world = new ClusterWorld(1);
 
@@ -58,6 +61,22 @@ final class RoleSimulationTest {
         world.splits.pass(QUIET_MS);
         host.portTaken = false;
         world.awaitRest("the port is free");
+    }
+
+    @Test void hostGetsANewIdOnlyIfItLeavesAsACopy() {
+        SimHost host = workerOfQuietSwarm();
+        for (DirectoryOrigin origin : DirectoryOrigin.values()) {
+            NodeId before = host.node;
+            host.origin = origin;
+            host.restart();
+            world.splits.pass(REJOIN_MS);
+            world.membership.leave(host);
+            world.splits.pass(REJOIN_MS);
+            boolean copy = origin == DirectoryOrigin.MOVED || origin == DirectoryOrigin.CLONED;
+            Violation.unless(host.inSwarm && host.node.equals(before) != copy,
+                    origin + " is " + host.node);
+            Violation.unless(!view().node(before).orElseThrow().left(), origin + " is expelled");
+        }
     }
 
     @Test void everyNodeGetsACertificateOfANewRoot() {
