@@ -112,6 +112,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
                 + "`man swarm-service`). Then restart it, and replace the tasks."),
         /// No node has the build that the service names, so the task runs another one.
         BUILD_DELETED,
+        /// The registry of the task's image demands a login, or refuses the one that was sent.
+        LOGIN_REFUSED,
         /// The task's program never ran.
         START_FAILED,
         /// The task has ended through no fault of its own, and uses up no restart attempt.
