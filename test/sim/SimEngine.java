@@ -25,7 +25,8 @@ import swarm.core.model.Resources;
 /// decides what it does: `run` (forever), `exit N MS`, `stubborn` (ignores the stop signal),
 /// `sick MS` (becomes unhealthy), `well MS` (becomes healthy), `broken` (cannot be started).
 /// With `polite` as its last word it exits with 0 when it is asked to stop. The image `missing`
-/// cannot be pulled. `greedy N MS` exits for lack of memory. `stubborn` may follow the others.
+/// cannot be pulled, and `…/private` needs a login. `greedy N MS` exits for lack of memory.
+/// `stubborn` may follow the others.
 ///
 /// The engine survives the agent, and counts what oracles need. Owned by one thread.
 public final class SimEngine {
@@ -419,6 +420,9 @@ public final class SimEngine {
     private EngineAnswer pull(String image) {
         if (image.equals("missing")) {
             return notFound("No such image: missing");
+        }
+        if (image.endsWith("/private")) {
+            return notFound("No such image: " + image + " (no basic auth credentials)");
         }
         images.add(image);
         return new EngineAnswer.Done();

@@ -163,6 +163,7 @@ final class IncidentSite implements AutoCloseable {
                 .replaceAll("(?s)(/(?:absent|private):1\\s+\\().*?\\);", "$1ERROR OF THE PULL);")
                 .replaceAll("(whole swarm:)(,?\\s+[\\d.]+:2377)+", "$1 ADDRESSES")
                 .replaceAll(":\\d+/private", ":PORT/private")
+                .replaceAll("(docker login [\\d.]+):\\d+", "$1:PORT")
                 .replaceAll("\\b[0-9a-z]{25}\\b", "ID")
                 .replaceAll("\\d{4}-\\S+Z", "TIME").replaceAll("(free\\s+is\\s+)[\\d.]+", "$1N")
                 .replaceAll("(process |log-|byte )\\w+", "$1N");

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import swarm.core.model.ImageReference;
 import swarm.http.Headers;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -29,9 +30,8 @@ final class RegistryLogin {
 
     /// Returns the name under which Docker stores the login for an image.
     static String server(String image) {
-        String first = image.substring(0, Math.max(0, image.indexOf('/')));
-        return first.matches(".*[.:A-Z].*|localhost") && !host(first).equals(HUB) ? first
-                : HUB_SERVER;
+        String first = ImageReference.of(image).registry();
+        return first.isEmpty() || host(first).equals(HUB) ? HUB_SERVER : first;
     }
 
     /// Returns the header with the login. Without a login, prints a warning and returns none.

@@ -305,9 +305,11 @@ final class TaskMachine {
         return settled() && (observed.alive() || boot.confirmed() && !awaitsResult);
     }
 
-    /// Whether the exit code is needed even if the container was removed.
+    /// Whether the exit code is needed even if the container was removed. It is a task's result, or
+    /// the error of one whose container was seen to run and is removed by hand.
     private boolean needsExitCode() {
-        return run.mayHaveFinished(task) && !forgotten && !state().terminal();
+        boolean wasSeenToRun = observed.id().isPresent() && run.mayHaveRun() && !mustEnd();
+        return wasSeenToRun || run.mayHaveFinished(task) && !forgotten && !state().terminal();
     }
 
     private boolean servesLastClients(long now) {
@@ -562,7 +564,7 @@ final class TaskMachine {
     }
 
     private boolean end(Instant wallClock, TaskState state, String err, long now) {
-        return enter(status().ended(wallClock, state, err), now);
+        return enter(RefusedLogin.explained(task, status.ended(wallClock, state, err)), now);
     }
 
     private boolean enter(TaskStatus next, long now) {
@@ -581,7 +583,7 @@ final class TaskMachine {
 
     /// Reports what a task that is being prepared waits for.
     void explainWait(String why) {
-        explain(status.withErr(why));
+        explain(RefusedLogin.explained(task, status.withErr(why)));
     }
 
     /// Reports a status with the present state, if it adds to the last one.

@@ -59,6 +59,12 @@ public record ImageReference(String name, String tag, String digest) {
         return hasDigest(text) ? of(text).digest : text;
     }
 
+    /// Returns the host of the registry; empty for the default one.
+    public String registry() {
+        String first = name.substring(0, Math.max(0, name.indexOf('/')));
+        return first.matches(".*[.:A-Z].*|localhost") ? first : "";
+    }
+
     public boolean hasTag() {
         return !tag.isEmpty();
     }

@@ -1,5 +1,6 @@
 package swarm.core.model;
 
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +23,11 @@ public final class Phrases {
 
     private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
 
+    /// An engine passes on the words of a registry that demands or refuses a login.
+    private static final Pattern LOGIN_REFUSED = Pattern.compile("(?is)No such image: \\S+ \\(.*"
+            + "(no basic auth credentials|unauthorized|authentication required|access denied"
+            + "|denied: |authorization failed|403 Forbidden).*");
+
     private Phrases() { }
 
     /// Whether a node's status message says that it has left.
@@ -37,6 +43,11 @@ public final class Phrases {
     /// Whether an error is Docker's for a socket at which no daemon listens.
     public static boolean saysNoDocker(String error) {
         return error.contains(NO_DOCKER);
+    }
+
+    /// Whether the error of a task says that the registry of its image wants another login.
+    public static boolean saysLoginRefused(String error) {
+        return LOGIN_REFUSED.matcher(error).matches();
     }
 
     /// Returns what to append to those errors of Docker's API that lack our remedy. Docker's

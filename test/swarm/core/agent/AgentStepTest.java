@@ -349,8 +349,9 @@ class AgentStepTest extends SteppedAgent {
     void renamedContainerIsInspectedAfterItsEvent() {
         grant("s");
         run(3);
-        assertEquals(List.of(new EngineCall.Inspect("id-t1")), calls(step(new AgentInput.FromEngine(
-                new EngineEvent.ContainerChanged("id-t1", "mine"))), EngineCall.Inspect.class));
+        assertEquals(List.of(new EngineCall.Inspect("id-t1", true)), calls(step(
+                new AgentInput.FromEngine(new EngineEvent.ContainerChanged("id-t1", "mine"))),
+                EngineCall.Inspect.class));
     }
 
     /// The list gives them their name server again.

@@ -61,6 +61,16 @@ class AgentTest {
                 RestartPolicy.DEFAULTS));
         assertEquals("REJECTED preparing No such image: missing", reportedStatus("t1"));
         assertTrue(host.engine().containers().isEmpty());
+        assertTrue(world.task("t1").problem().isEmpty());
+    }
+
+    @Test
+    void imageThatNeedsALoginNamesItsRegistry() {
+        begin(TestObjects.task("t1", "n1", TestObjects.container("r.example:5000/private", "run"),
+                RestartPolicy.DEFAULTS));
+        String remedy = world.task("t1").problem().orElseThrow().remedy();
+        assertTrue(remedy.contains("`docker login r.example:5000`")
+                && remedy.contains("--with-registry-auth"), remedy);
     }
 
     @Test
@@ -227,7 +237,7 @@ class AgentTest {
         begin(TestObjects.task("t1", "n1", "run"));
         host.engine().removeByHand("web.1.t1");
         world.run(100);
-        assertEquals("FAILED started No such container: web.1.t1", reportedStatus("t1"));
+        assertEquals("FAILED started task: non-zero exit (137)", reportedStatus("t1"));
     }
 
     @Test
