@@ -22,6 +22,8 @@ final class StatusProblems {
     /// The number of workers to promote, so that a swarm survives the loss of its only manager.
     private static final int PROMOTED = 2;
     private static final int NAMES_MAX = 5;
+    private static final String WITHOUT_QUORUM =
+            "the tasks on other nodes go on running, but nothing can be changed or moved.";
 
     private final SwarmState state;
     /// By id, in the order of the table.
@@ -84,7 +86,7 @@ final class StatusProblems {
                 .filter(id -> stateOf(id).equals("ready")).limit(PROMOTED).toList();
         if (managers.size() == 1 && workers.size() == PROMOTED) {
             return List.of(new Finding(Kind.ONLY_MANAGER.of(names(managers) + " is the only "
-                    + "manager. The swarm stops if it fails.")
+                    + "manager. If it fails, " + WITHOUT_QUORUM)
                     .withRemedy("Run `swarm node promote " + arguments(workers) + "`."), self, ""));
         }
         List<String> lost = managers.stream().filter(id -> nodes.get(id).obj("ManagerStatus")
@@ -93,7 +95,7 @@ final class StatusProblems {
         String cause = lost.size() + " of " + managers.size() + " managers" + verb(lost)
                 + "unreachable: " + names(lost) + ". " + (spare > 0
                 ? "The swarm survives the loss of " + spare + " more."
-                : "The swarm stops if another one fails.");
+                : "If another one fails, " + WITHOUT_QUORUM);
         return lost.stream().map(id ->
                 new Finding(Kind.MANAGER_UNREACHABLE.about(hostname(id), cause), id, "")).toList();
     }
