@@ -54,7 +54,7 @@ final class InspectTemplates {
         {{if .NanoCPUs}}  CPU:\t\t{{nano .NanoCPUs}}\n{{end}}\
         {{if .MemoryBytes}}  Memory:\t{{size .MemoryBytes}}\n{{end}}\
         {{if .Pids}}  PIDs:\t\t{{.Pids}}\n{{end}}{{end}}\
-        Endpoint Mode:\t{{.Spec.EndpointSpec.Mode}}
+        Endpoint Mode:\t{{or .Spec.EndpointSpec.Mode "vip"}}
         {{with .Endpoint.Ports}}Ports:
         {{range .}} PublishedPort = {{.PublishedPort}}
           Protocol = {{.Protocol}}

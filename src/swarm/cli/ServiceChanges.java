@@ -87,6 +87,18 @@ final class ServiceChanges {
         return Json.arr(names.contains(ALL) ? List.of(ALL) : List.copyOf(names));
     }
 
+    /// Returns whether `--host-rm` with this value removes a name.
+    static boolean hasHost(Json.Obj spec, String removed) {
+        for (Json line : SpecPatch.at(spec, CONTAINER + "Hosts").asArr()) {
+            List<String> words = List.of(line.asStr().split(" +"));
+            if (words.stream().skip(1).anyMatch(name -> removed.equals(name)
+                    || removed.equals(name + ":" + words.getFirst()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Removes host names from the lines of the hosts file, `address name...`: `name` from every
     /// line, `name:address` from the lines of that address. A line without names is removed.
     private static Json.Obj withoutHosts(Json.Obj spec, List<String> removed) {

@@ -4,6 +4,7 @@ import static swarm.cli.command.Flag.flag;
 import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import swarm.cli.command.Args;
@@ -55,7 +56,10 @@ final class ServiceCommands {
                     "Scale one or multiple replicated services", ServiceCommands::scale,
                     List.of(DETACH)),
             new Command("update", "SERVICE", "Change a service", ServiceCommands::change,
-                    ServiceFlags.of(ServiceFlags.Scope.UPDATE)));
+                    ServiceFlags.of(ServiceFlags.Scope.UPDATE)),
+            new Command("wait", "[SERVICE...]",
+                    "Wait until the last deployment runs; exit with 1 if it fails",
+                    context -> new WaitCommand(context).run(), WaitCommand.FLAGS));
 
     private ServiceCommands() {
     }
@@ -81,6 +85,7 @@ final class ServiceCommands {
         Json.Obj spec = Json.obj().with("Mode", mode(args));
         // Without a placement, Docker's client crashes in `update --replicas-max-per-node`.
         spec = SpecPatch.put(spec, "TaskTemplate.Placement", Json.obj());
+        spec = SpecPatch.put(spec, "EndpointSpec.Mode", new Json.Str("vip"));
         spec = SpecPatch.put(spec, SpecPatch.IMAGE,
                 ValueParser.read(ValueType.IMAGE, args.first(), context.environment));
         spec = SpecPatch.put(spec, "TaskTemplate.ContainerSpec.Args",
@@ -123,8 +128,14 @@ final class ServiceCommands {
         if (!args.isSet("rollback")) {
             ResolvedImage image = args.has("image")
                     ? ResolvedImage.of(context, args.last("image").asStr()) : ResolvedImage.NONE;
-            done(context, image.warned(context.update("/services/", args.first(), "", spec ->
-                    image.into(changed(context, spec)))), args.first());
+            // The change is made again after a conflict, but each warning is printed once.
+            LinkedHashSet<String> warnings = new LinkedHashSet<>();
+            Json.Obj answer = context.update("/services/", args.first(), "", spec -> {
+                warnings.addAll(UnmatchedRemovals.of(context, spec));
+                return image.into(changed(context, spec));
+            });
+            warnings.forEach(warning -> context.environment.printError(warning + "\n"));
+            done(context, image.warned(answer), args.first());
             watch(context, List.of(args.first()));
         } else if (args.hasOnly("rollback", "detach", "quiet", "no-resolve-image")) {
             rollBack(context);

@@ -1,11 +1,14 @@
 package swarm.cli;
 
+import static swarm.core.model.Units.NANOS_PER_MS;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
+import swarm.core.model.Service;
 import swarm.core.replies.NodeSlot;
 import swarm.core.replies.SlotMove;
 import swarm.http.Request;
@@ -37,7 +40,7 @@ final class SlotCommands {
                 context.post(route + Request.escaped(node), Json.obj()));
         context.print(name + "\n");
         context.environment.onInterrupt("Operation continuing in background.\n");
-        long monitorMs = ServiceProgress.monitor(found);
+        long monitorMs = CommandContext.read(Service.class, found).monitorNs() / NANOS_PER_MS;
         try (var _ = context.waitFor(name + " to run on " + node + " and be stable")) {
             while (!context.args.isSet("detach")) {
                 List<Json.Obj> tasks = tasks(context, service, slot);

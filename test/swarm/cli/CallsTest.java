@@ -394,16 +394,20 @@ class CallsTest {
         assertEquals("prog2\n", out.replaceAll("(?s)\u001b\\[\\?7l.*?\u001b\\[\\?7h", ""));
     }
 
+    private static Json firstSlot(Json.Obj status) {
+        return Json.obj().with("Slot", 1).with("NodeID", "aaaaone0123456789abcdefgh")
+                .with("CreatedAt", "2026-11-22T20:40:00Z").with("UpdatedAt", "2026-11-22T20:40:00Z")
+                .with("DesiredState", "running").with("Status", status);
+    }
+
     @Test
     void slowImageIsNotCalledAFailure() {
-        Json.Obj task = Json.obj().with("Slot", 1).with("NodeID", "aaaaone0123456789abcdefgh")
-                .with("DesiredState", "running");
         Json.Obj runs = Json.obj().with("State", "running");
         Json.Obj pulls = runs.with("State", "preparing").with("Err", "still pulling: web");
         world.respondWith("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
                 + "\"service\":{\"prog2prog20123456789abcde\":true}}", 200,
-                new Json.Arr(List.of(task.with("Status", pulls))),
-                new Json.Arr(List.of(task.with("Status", runs))));
+                new Json.Arr(List.of(firstSlot(pulls))),
+                new Json.Arr(List.of(firstSlot(runs))));
         assertEquals(0, run("service", "update", "prog2"), world.err.toString());
         String out = ScriptedEnvironment.text(world.out);
         assertTrue(out.contains("\nwaiting: task 1 on node1: still pulling: web\n"), out);
@@ -416,9 +420,7 @@ class CallsTest {
             Json.Obj runs = Json.obj().with("State", "running")
                     .with("Timestamp", "2026-11-22T20:40:00Z");
             Json.Obj failed = runs.with("State", "failed").with("Err", "task: non-zero exit (3)");
-            tasks.add(new Json.Arr(List.of(Json.obj().with("Slot", 1)
-                    .with("NodeID", "aaaaone0123456789abcdefgh").with("DesiredState", "running")
-                    .with("Status", i % 2 > 0 ? runs : failed))));
+            tasks.add(new Json.Arr(List.of(firstSlot(i % 2 > 0 ? runs : failed))));
         }
         world.respondWith("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
                 + "\"service\":{\"prog2prog20123456789abcde\":true}}", 200,

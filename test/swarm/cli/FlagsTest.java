@@ -43,8 +43,10 @@ class FlagsTest {
         ScriptedEnvironment world = new ScriptedEnvironment("flags.json");
         List<String> words = ValueParser.words(call.command());
         int exit = world.run(words.toArray(new String[0]));
-        // The calls were recorded without the warnings about a missing digest or login.
-        String err = world.err.toString().replaceFirst("(?s)^(image .* could not be accessed"
+        // The calls were recorded without the warnings about a missing digest or login, and about
+        // a removal that matches nothing.
+        String err = world.err.toString().replaceAll("Warning: .* removes nothing.*\n", "");
+        err = err.replaceFirst("(?s)^(image .* could not be accessed"
                 + "|Warning: --with-registry-auth sends nothing).*", "");
         assertEquals(call.err().isBlank(), err.isEmpty(), call.command() + err);
         assertEquals(call.exit(), exit, call.command());

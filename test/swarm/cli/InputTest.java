@@ -145,7 +145,7 @@ class InputTest {
     @ParameterizedTest
     @ValueSource(strings = {"service ps --no-trunc s", "service ps --format {{.Error}}{{.Node}} s",
             "node ls", "node inspect --pretty n", "node inspect -f {{.Description.Hostname}} n",
-            "service inspect refused", "service update s", "status"})
+            "service inspect refused", "service update s", "service wait s", "status"})
     void textOfOthersHasNoControlCharacters(String command)
             throws CommandException, JsonException {
         String time = "2026-11-22T20:44:00Z";
@@ -153,9 +153,11 @@ class InputTest {
                 .bytes()).asArr().getFirst().asObj();
         Json.Obj node = known.with("ID", "n").with("CreatedAt", time)
                 .with("Description", known.obj("Description").with("Hostname", HOSTILE));
-        Json.Obj service = Json.obj().with("ID", "s").with("Spec", Json.obj().with("Name", "web"));
+        Json.Obj service = Json.obj().with("ID", "s").with("Spec", Json.obj().with("Name", "web"))
+                .with("UpdateStatus", Json.obj().with("State", "paused"));
         Json tasks = new Json.Arr(List.of(Json.obj().with("ServiceID", "s").with("NodeID", "n")
-                .with("CreatedAt", time).with("Status", Json.obj().with("Timestamp", time)
+                .with("CreatedAt", time).with("UpdatedAt", time).with("DesiredState", "running")
+                .with("Status", Json.obj().with("Timestamp", time).with("State", "pending")
                         .with("Err", HOSTILE))));
         world.respondWith("GET /nodes", 200, new Json.Arr(List.of(node)));
         world.respondWith("GET /nodes/n", 200, node);

@@ -111,7 +111,7 @@ final class MemorySwarm implements Api {
         }
         ApiResponse answer = new MemoryApi(leader.view,
                 new QuorumStatus(id(""), Optional.empty(), new TreeMap<>(), Optional.empty(),
-                        Instant.EPOCH),
+                        leader.wallClock()),
                 new Moment(leader.now, leader.wallClock(), random), changes -> {
                     leader.write(changes);
                     agents.run();

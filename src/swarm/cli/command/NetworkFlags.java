@@ -53,6 +53,14 @@ public final class NetworkFlags {
         return SpecPatch.put(spec.without("Networks"), PATH, new Json.Arr(networks));
     }
 
+    /// Returns whether a spec has the network with this name or id.
+    public static boolean isAttached(CommandContext context, Json.Obj spec, String name)
+            throws CommandException {
+        List<String> names = List.of(id(context, name), name);
+        return SpecPatch.at(spec, PATH).asArr().stream().map(NetworkFlags::target)
+                .anyMatch(names::contains);
+    }
+
     private static String target(Json network) {
         return network.asObj().str("Target");
     }

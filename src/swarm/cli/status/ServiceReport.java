@@ -15,6 +15,7 @@ import swarm.core.model.Problem.Kind;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
 import swarm.core.planner.Action.Wait;
+import swarm.core.replies.Deployment;
 import swarm.core.replies.ServiceSummary;
 import swarm.core.replies.ServiceSummary.Waiting;
 import swarm.core.replies.TaskError;
@@ -68,20 +69,19 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
         List<String> causes = lacksTasks() ? causes() : List.of();
         String running = !lacksTasks() ? ""
                 : service.serviceStatus().runningTasks() + " of " + desiredTasks() + " tasks run. ";
-        Optional<UpdateStatus> paused = service.updateStatus().filter(UpdateStatus::isPaused);
-        if (paused.isPresent()) {
-            List<String> all = Stream.concat(reason.stream(), causes.stream()).distinct().toList();
-            Problem problem = Kind.UPDATE_PAUSED.about("", name + ": " + paused.get().message()
-                    + ". " + running + String.join("; ", all), name);
-            boolean canRollBack = paused.get().state() == UpdateStatus.State.PAUSED;
-            return Optional.of(canRollBack ? problem : problem.withRemedy(remedy(last)));
+        if (isPaused()) {
+            Optional<TaskError> failed = failureOfUpdate().or(() -> last);
+            List<String> all = Stream.concat(last.or(() -> failed).map(this::reason).stream(),
+                    causes.stream()).distinct().toList();
+            return Optional.of(paused(running + String.join("; ", all), failed));
         }
         if (!causes.isEmpty()) {
             return Optional.of(Kind.TASKS_FAIL.of(name + ": " + running + String.join("; ", causes))
                     .withRemedy(remedyForWaits()));
         }
         if (!lacksTasks() && last.filter(task -> task.has(Kind.ROLLED_BACK)).isPresent()) {
-            return reason.map(why -> Kind.ROLLED_BACK.of(name + " was rolled back, after " + why));
+            return reason.map(why -> Kind.ROLLED_BACK.of(name + " was rolled back, after " + why)
+                    .withRemedy(loginRemedy(failureOfUpdate()).orElse("")));
         }
         if (last.isPresent() || lacksTasks() && !waitsForData) {
             boolean isPast = !lacksTasks() && service.jobStatus().isEmpty()
@@ -91,6 +91,37 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
                     .withRemedy(remedy(last) + (isPast ? PAST : "")));
         }
         return Optional.empty();
+    }
+
+    /// A leader of 0.9.0 sends no deployment, so each of its pauses counts.
+    private boolean isPaused() {
+        return service.deployment().map(found -> found.stage() == Deployment.Stage.PAUSED)
+                .orElse(service.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+    }
+
+    private Optional<TaskError> failureOfUpdate() {
+        return service.deployment().flatMap(Deployment::failure).map(Deployment.Failure::task);
+    }
+
+    private Problem paused(String details, Optional<TaskError> failed) {
+        UpdateStatus update = service.updateStatus().orElseThrow();
+        Problem problem = Kind.UPDATE_PAUSED.about("",
+                service.name() + ": " + update.message() + ". " + details, service.name());
+        if (update.state() != UpdateStatus.State.PAUSED || loginRemedy(failed).isPresent()) {
+            return problem.withRemedy(remedy(failed));
+        }
+        // A rollback would run tasks again that have done their work.
+        if (service.deployment().filter(found -> found.counts().completed() > 0).isPresent()) {
+            return problem.withRemedy("If its tasks are meant to end, run `swarm service update "
+                    + "--detach --update-failure-action continue " + service.name()
+                    + "`. Otherwise deploy a corrected version.");
+        }
+        return problem;
+    }
+
+    private static Optional<String> loginRemedy(Optional<TaskError> failed) {
+        return failed.filter(task -> task.has(Kind.LOGIN_REFUSED)).flatMap(TaskError::problem)
+                .map(Problem::remedy);
     }
 
     private boolean lacksTasks() {

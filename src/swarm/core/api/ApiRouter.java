@@ -153,7 +153,7 @@ public final class ApiRouter {
             case "GET services" -> ServiceApi.list(request);
             case "POST services/create" -> ServiceWrites.create(request);
             case "POST services/import" -> ServiceImport.route(request);
-            case "GET services/*" -> ServiceApi.inspect(id, request.flag("insertDefaults"));
+            case "GET services/*" -> ServiceApi.inspect(id, request);
             case "POST services/*/update" -> ServiceWrites.update(id, request);
             case "POST services/*/move" -> SlotApi.move(id, request);
             case "DELETE services/*" -> ServiceWrites.remove(id);

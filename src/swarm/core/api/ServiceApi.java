@@ -10,6 +10,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
+import swarm.core.replies.Deployment;
 import swarm.core.replies.ServiceSummary.Counts;
 import swarm.core.store.View;
 import swarm.json.Json;
@@ -89,9 +90,18 @@ final class ServiceApi {
                 .isPresent();
     }
 
-    static Route inspect(String id, boolean defaults) {
-        return new Route.Read((view, _) -> ApiResponse.json(200,
-                json(IngressNetwork.shown(view, Lookup.service(view, id)), defaults)));
+    static Route inspect(String id, ApiRequest request) {
+        return new Route.Read((view, quorum) -> {
+            Service service = Lookup.service(view, id);
+            Json.Obj json =
+                    json(IngressNetwork.shown(view, service), request.flag("insertDefaults"));
+            if (request.flag("deployment")) {
+                Deployment deployment = new StoredDeployments(view, quorum.asOf())
+                        .of(service, view.tasksOf(service.id()));
+                json = json.with("Deployment", RecordCodec.toJson(deployment, JsonView.API));
+            }
+            return ApiResponse.json(200, json);
+        });
     }
 
     private static Json.Obj json(Service service, boolean defaults) {

@@ -2,11 +2,14 @@ package swarm.core.api;
 
 import java.util.Optional;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.core.replies.TaskError;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotState;
@@ -70,6 +73,21 @@ final class ShownTask {
                 new VersionStep(SlotState.of(service.get(), Slot.of(task), view)).anticipated();
         boolean isCurrent = slot.roles().current().equals(Optional.of(task.id()));
         return !(isCurrent && slot.isOutdated());
+    }
+
+    /// Returns the members of a task that describe its error, with this status.
+    static TaskError error(View view, Task task, TaskStatus status) {
+        return new TaskError(slotNumber(task), nodeId(task), desiredState(view, task),
+                TaskError.Status.of(status));
+    }
+
+    /// The slots of jobs count from 0.
+    static long slotNumber(Task task) {
+        return Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0));
+    }
+
+    static String nodeId(Task task) {
+        return task.nodeId().map(NodeId::text).orElse("");
     }
 
     /// Returns a task's slot; empty if its service was removed.

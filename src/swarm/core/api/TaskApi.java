@@ -34,7 +34,8 @@ final class TaskApi {
 
     static Route list(ApiRequest request) throws ApiException {
         if (request.flag("summary")) {
-            return Filters.list(request, List.of(), _ -> (view, _) -> TaskSummary.list(view));
+            return Filters.list(request, List.of(),
+                    _ -> (view, quorum) -> TaskSummary.list(view, quorum.asOf()));
         }
         return Filters.list(request, FILTERS, filters -> (view, _) -> resolved(view, filters));
     }

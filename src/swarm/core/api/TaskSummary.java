@@ -1,5 +1,6 @@
 package swarm.core.api;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import swarm.core.model.Node;
-import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
 import swarm.core.model.RestartPolicy;
@@ -25,6 +25,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.UpdateStatus;
 import swarm.core.planner.Action.Wait;
+import swarm.core.replies.Deployment;
 import swarm.core.replies.ServiceSummary;
 import swarm.core.replies.TaskError;
 import swarm.core.scheduler.UnmetDemands;
@@ -39,20 +40,22 @@ final class TaskSummary {
 
     private final View view;
     private final UnmetDemands demands;
+    private final StoredDeployments deployments;
 
-    private TaskSummary(View view) {
+    private TaskSummary(View view, Instant now) {
         this.view = view;
         this.demands = new UnmetDemands(view);
+        this.deployments = new StoredDeployments(view, now);
     }
 
     /// Walks the tasks once, which is several times as fast as looking up those of each service.
     /// The items are in the order of their names, which leaves the client little to sort.
-    static ApiResponse list(View view) {
+    static ApiResponse list(View view, Instant now) {
         Map<String, List<Task>> byService = new LinkedHashMap<>();
         for (Task task : view.tasks()) {
             byService.computeIfAbsent(task.serviceId().text(), _ -> new ArrayList<>()).add(task);
         }
-        TaskSummary summary = new TaskSummary(view);
+        TaskSummary summary = new TaskSummary(view, now);
         return ApiResponse.records(() -> view.serviceTable().withNamePrefix("").map(service ->
                 summary.of(service, byService.getOrDefault(service.key(), List.of()))));
     }
@@ -71,8 +74,11 @@ final class TaskSummary {
         long lostSlots = lost.isEmpty() ? 0 : ofLost.desiredTasks() - ofLost.runningTasks();
         List<Task> others = tasks.stream().filter(isLost.negate()).toList();
         List<TaskError> errors = withErrors(service, others).stream().map(this::error).toList();
+        Optional<Deployment> deployment = service.updatePaused() || service.isRolledBack()
+                ? Optional.of(deployments.of(service, tasks)) : Optional.empty();
         return new ServiceSummary(service.key(), spec(service.spec()), update, service.jobStatus(),
-                counts, byNode(tasks), doneSlots(service, tasks), lostSlots, errors, waits(others));
+                counts, byNode(tasks), doneSlots(service, tasks), lostSlots, errors, waits(others),
+                deployment);
     }
 
     private List<ServiceSummary.Waiting> waits(List<Task> tasks) {
@@ -103,7 +109,7 @@ final class TaskSummary {
         SlotWait one = alike.stream().filter(wait -> wait.failure().isPresent()).findFirst()
                 .orElse(alike.getFirst());
         return new ServiceSummary.Waiting(one.name(), one.message(), alike.size(),
-                shownSlot(one.task()), nodeId(one.task()),
+                ShownTask.slotNumber(one.task()), ShownTask.nodeId(one.task()),
                 one.failure().map(this::error));
     }
 
@@ -167,11 +173,11 @@ final class TaskSummary {
         }
         TaskStatus status = failed.status();
         String cause = status.problem().map(Problem::cause).orElse(status.err());
-        boolean wasRequested = service.previousSpec().isPresent();
         return service.updateStatus().flatMap(update -> switch (update.state()) {
             case COMPLETED -> Optional.empty();
-            case ROLLBACK_COMPLETED -> wasRequested ? Optional.empty() : Optional.of(
-                    failed.withStatus(status.explainedBy(Problem.Kind.ROLLED_BACK.of(cause))));
+            case ROLLBACK_COMPLETED -> Optional.of(
+                    failed.withStatus(status.explainedBy(Problem.Kind.ROLLED_BACK.of(cause))))
+                    .filter(_ -> service.isRolledBackAutomatically());
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of(failed);
         });
     }
@@ -181,16 +187,6 @@ final class TaskSummary {
         if (task.state() == TaskState.PENDING && status.problem().isEmpty()) {
             status = demands.of(task).map(status::explainedBy).orElse(status);
         }
-        return new TaskError(shownSlot(task), nodeId(task), ShownTask.desiredState(view, task),
-                TaskError.Status.of(status));
-    }
-
-    /// The slots of jobs count from 0.
-    private static long shownSlot(Task task) {
-        return Math.max(0, task.slot() - (task.jobIteration().isPresent() ? 1 : 0));
-    }
-
-    private static String nodeId(Task task) {
-        return task.nodeId().map(NodeId::text).orElse("");
+        return ShownTask.error(view, task, status);
     }
 }

@@ -119,6 +119,16 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
                 || updateIs(UpdateStatus.State.ROLLBACK_COMPLETED);
     }
 
+    /// Returns whether the swarm has rolled back by itself. Only then is no previous spec left.
+    public boolean isRolledBackAutomatically() {
+        return isRolledBack() && previousSpec.isEmpty();
+    }
+
+    /// Returns how long a task of the present spec is monitored, in nanoseconds. A job's is not.
+    public long monitorNs() {
+        return isJob() ? 0 : (isRolledBack() ? spec.rollback() : spec.update()).monitorNs();
+    }
+
     /// Returns the previous spec while the update from it has paused, or would be rolled back by a
     /// failure.
     public Optional<ServiceSpec> rollbackTarget() {

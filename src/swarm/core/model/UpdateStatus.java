@@ -2,10 +2,25 @@ package swarm.core.model;
 
 import java.time.Instant;
 import java.util.Optional;
+import swarm.json.Internal;
+import swarm.json.Since;
 
-/// The status of an update or rollback, as Docker's API shows it.
+/// The status of an update or rollback, as Docker's API shows it. `failure` is the task that has
+/// paused it, or has led to the rollback. It is a copy, because the task history is trimmed.
 public record UpdateStatus(State state, Optional<Instant> startedAt,
-        Optional<Instant> completedAt, String message) {
+        Optional<Instant> completedAt, String message,
+        @Internal @Since(9) Optional<FailedTask> failure) {
+
+    public record FailedTask(long slot, Optional<NodeId> node, TaskStatus status) {
+        public static FailedTask of(Task task) {
+            return new FailedTask(task.slot(), task.nodeId(), task.status());
+        }
+    }
+
+    public UpdateStatus(State state, Optional<Instant> startedAt, Optional<Instant> completedAt,
+            String message) {
+        this(state, startedAt, completedAt, message, Optional.empty());
+    }
 
     /// The states in Docker's API.
     public enum State {

@@ -20,6 +20,7 @@ import swarm.core.model.UpdateStatus.State;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.VersionStep;
 import swarm.core.store.ControlLoop;
+import swarm.core.store.Moment;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
@@ -30,6 +31,10 @@ import swarm.core.store.View;
 /// All progress is stored in the slots. This class only counts them, and reads those that changed.
 /// It is replaced whenever the service changes.
 final class RollingUpdate {
+    /// The least duration of an automatic rollback. Docker's client polls five times a second, and
+    /// prints the reason only if it sees the rollback in progress.
+    private static final long ROLLBACK_MIN_MS = 1_000;
+
     private final Service service;
     private final DirtySlots dirty;
     /// The slots that the update concerns, and the same slots by state.
@@ -39,9 +44,13 @@ final class RollingUpdate {
     private final SequencedMap<Slot, TaskId> failures = new LinkedHashMap<>();
     /// Whether each slot has been read once. Before that the failure ratio is not known.
     private boolean surveyed;
+    /// The update does not complete before this time, in monotonic ms.
+    private final long earliestEndMs;
 
-    RollingUpdate(Service service, View view) {
+    RollingUpdate(Service service, View view, long nowMs) {
         this.service = service;
+        boolean isAutomaticRollback = service.rollingBack() && service.isRolledBackAutomatically();
+        this.earliestEndMs = nowMs + (isAutomaticRollback ? ROLLBACK_MIN_MS : 0);
         this.dirty = new DirtySlots(service.id());
         dirty.touchAll(view);
     }
@@ -51,8 +60,13 @@ final class RollingUpdate {
         return dirty;
     }
 
+    long earliestEndMs() {
+        return earliestEndMs;
+    }
+
     /// Returns the next changes. Empty while the update only waits, or has slots left to read.
-    List<Transaction> step(View view, Instant now) {
+    List<Transaction> step(View view, Moment moment) {
+        Instant now = moment.wallClock();
         for (int i = 0; i < ControlLoop.CHECKS_MAX && dirty.hasDirty(); i++) {
             read(dirty.takeDirty(view), view);
         }
@@ -70,9 +84,9 @@ final class RollingUpdate {
             return giveTurns(view);
         }
         if (count(UpdateState.GIVEN_UP) > 0) {
-            return pause(cause(), now);
+            return pause(cause(), view, now);
         }
-        return awaitsFirstNode() ? List.of() : complete(now);
+        return awaitsFirstNode() || moment.nowMs() < earliestEndMs ? List.of() : complete(now);
     }
 
     /// Returns whether a change of a slot may give this update something to do.
@@ -175,14 +189,14 @@ final class RollingUpdate {
     private List<Transaction> fail(View view, Instant now) {
         Optional<ServiceSpec> previous = service.rollbackTarget();
         if (previous.isEmpty()) {
-            return pause(cause(), now);
+            return pause(cause(), view, now);
         }
         Optional<String> obstacle = Rollback.obstacle(service, view);
         if (obstacle.isPresent()) {
-            return pause(cause() + "; " + obstacle.get(), now);
+            return pause(cause() + "; " + obstacle.get(), view, now);
         }
         UpdateStatus status = new UpdateStatus(State.ROLLBACK_STARTED, Optional.of(now),
-                Optional.empty(), "update rolled back" + cause());
+                Optional.empty(), "update rolled back" + cause(), failedTask(view));
         return List.of(Transaction.update(
                 PortAllocator.allocate(service.rolledBack(previous.get(), status), view)));
     }
@@ -191,15 +205,24 @@ final class RollingUpdate {
         return " due to failure or early termination of task " + failures.lastEntry().getValue();
     }
 
-    private List<Transaction> pause(String cause, Instant now) {
-        return status(new UpdateStatus(service.rollingBack() ? State.ROLLBACK_PAUSED : State.PAUSED,
-                startedAt(now), Optional.empty(), name() + " paused" + cause));
+    private Optional<UpdateStatus.FailedTask> failedTask(View view) {
+        return view.task(failures.lastEntry().getValue()).map(UpdateStatus.FailedTask::of);
     }
 
+    private List<Transaction> pause(String cause, View view, Instant now) {
+        return status(new UpdateStatus(service.rollingBack() ? State.ROLLBACK_PAUSED : State.PAUSED,
+                startedAt(now), Optional.empty(), name() + " paused" + cause, failedTask(view)));
+    }
+
+    /// Departs: an automatic rollback that had no task to replace keeps its reason in the message.
+    /// It is over before `docker stack deploy` has waited for the services ahead of this one.
     private List<Transaction> complete(Instant now) {
         State state = service.rollingBack() ? State.ROLLBACK_COMPLETED : State.COMPLETED;
-        return status(
-                new UpdateStatus(state, startedAt(now), Optional.of(now), name() + " completed"));
+        String reason = service.isRolledBackAutomatically() && concerned() == 0
+                ? "; " + service.updateStatus().orElseThrow().message() : "";
+        return status(new UpdateStatus(state, startedAt(now), Optional.of(now),
+                name() + " completed" + reason,
+                service.updateStatus().flatMap(UpdateStatus::failure)));
     }
 
     private String name() {

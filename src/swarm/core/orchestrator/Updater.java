@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import static swarm.runtime.Deadline.NEVER;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ public final class Updater implements ControlLoop {
     /// Services to check, because they or one of their slots changed, in order.
     private final SequencedSet<ServiceId> touched = new LinkedHashSet<>();
     private final NodeSweep<Task> sweep = new NodeSweep<>(View::tasksOn);
+    /// Services to check at a later time, by that time in monotonic ms.
+    private final TreeMap<Long, List<ServiceId>> due = new TreeMap<>();
 
     @Override public void onStart(Service service, View view, Moment moment) {
         if (mayBeOutdated(service)) {
@@ -66,6 +69,9 @@ public final class Updater implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
+        while (!due.isEmpty() && due.firstKey() <= moment.nowMs()) {
+            touched.addAll(due.pollFirstEntry().getValue());
+        }
         if (touched.size() < CHECKS_MAX) {
             sweep.next(view).forEach(task -> onNodeOf(task, view));
         }
@@ -76,10 +82,10 @@ public final class Updater implements ControlLoop {
                 continue;
             }
             if (!updates.containsKey(id)) {
-                updates.put(id, new RollingUpdate(service.get(), view));
+                begin(service.get(), view, moment.nowMs());
                 checks += view.tasksOf(id).size();
             }
-            List<Transaction> wanted = updates.get(id).step(view, moment.wallClock());
+            List<Transaction> wanted = updates.get(id).step(view, moment);
             if (!wanted.isEmpty() || updates.get(id).slots().hasDirty()) {
                 touched.add(id);
                 return wanted;
@@ -91,8 +97,19 @@ public final class Updater implements ControlLoop {
         return List.of();
     }
 
+    private void begin(Service service, View view, long nowMs) {
+        RollingUpdate update = new RollingUpdate(service, view, nowMs);
+        updates.put(service.id(), update);
+        if (update.earliestEndMs() > nowMs) {
+            due.computeIfAbsent(update.earliestEndMs(), _ -> new ArrayList<>()).add(service.id());
+        }
+    }
+
     @Override public long deadline() {
-        return touched.isEmpty() && sweep.isEmpty() ? NEVER : 0;
+        if (!touched.isEmpty() || !sweep.isEmpty()) {
+            return 0;
+        }
+        return due.isEmpty() ? NEVER : due.firstKey();
     }
 
     /// Returns false for a service that never had another spec. Its slots need not be read.

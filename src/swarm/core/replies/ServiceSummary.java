@@ -21,11 +21,12 @@ import swarm.json.WriteEmpty;
 /// - `tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
 ///   task that should run and of one that should not.
 /// - `waits`: why slots do not serve, unless `tasks` has that as a wait for data.
+/// - `deployment`: set if the update has paused or was rolled back, but not by a leader of 0.9.0.
 public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
         Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
         @WriteEmpty long doneSlots, long lostSlots, @WriteEmpty List<TaskError> tasks,
-        List<Waiting> waits) {
+        List<Waiting> waits, Optional<Deployment> deployment) {
 
     /// The members of a service's spec that the column REPLICAS needs.
     public record Spec(String name, Optional<ServiceMode> mode, Optional<Template> taskTemplate) {
@@ -55,7 +56,13 @@ public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         }
 
         public boolean lastsUntilUpdate() {
-            return is(Wait.NO_ATTEMPT_LEFT) || is(Wait.NOT_REPEATED);
+            return lastsUntilUpdate(name);
+        }
+
+        /// Returns whether only an update ends the wait with this name.
+        public static boolean lastsUntilUpdate(String name) {
+            return name.equalsIgnoreCase(Wait.NO_ATTEMPT_LEFT.name())
+                    || name.equalsIgnoreCase(Wait.NOT_REPEATED.name());
         }
     }
 

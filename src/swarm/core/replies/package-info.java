@@ -2,5 +2,5 @@
 /// reads them, both with [swarm.json.RecordCodec]. Their members are public: see swarm-api(7).
 ///
 /// Start with [swarm.core.replies.ServiceSummary].
-/// Next: `core.api`.
+/// Next: `core.deployment`.
 package swarm.core.replies;

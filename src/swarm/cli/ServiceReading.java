@@ -1,0 +1,56 @@
+package swarm.cli;
+
+import java.util.Optional;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.cli.command.Text;
+import swarm.core.model.Problem;
+import swarm.core.model.Service;
+import swarm.core.replies.Deployment;
+import swarm.http.Request;
+import swarm.json.Json;
+
+/// A service and its deployment, at one moment. The leader answers, so a reading on any manager has
+/// every write that was acknowledged before.
+record ServiceReading(Service service, Deployment deployment) {
+    /// Reads the service with this name or id.
+    static ServiceReading of(CommandContext context, String name) throws CommandException {
+        Json.Obj reply = context.get("/services/" + Request.escaped(name) + "?deployment=1");
+        Optional<Json> deployment = reply.find("Deployment");
+        if (deployment.isEmpty()) {
+            return ListedDeployment.read(context, reply.str("ID"), name);
+        }
+        return new ServiceReading(CommandContext.read(Service.class, reply),
+                CommandContext.read(Deployment.class, deployment.get()));
+    }
+
+    String name() {
+        return service.spec().name();
+    }
+
+    /// Returns the command that shows the output of the service's tasks.
+    String logsCommand(CommandContext context) {
+        return context.environment.program() + " service logs " + name();
+    }
+
+    /// Returns the paragraph about a deployment that has failed.
+    String failureText(CommandContext context) {
+        String cause = deployment.cause();
+        if (deployment.rolledBack()) {
+            cause = "the update was rolled back" + (deployment.isStuck() ? ", and " + cause : "");
+        }
+        return "service " + name() + " failed: " + cause + details(context);
+    }
+
+    /// Returns indented lines with the deployment's failure, its remedy, and the command for logs.
+    String details(CommandContext context) {
+        StringBuilder lines = new StringBuilder();
+        deployment.failure().ifPresent(failure -> {
+            lines.append("\n  ").append(failure.heading()).append(": ")
+                    .append(Text.line(failure.text()));
+            failure.task().problem().map(Problem::remedy).filter(remedy -> !remedy.isEmpty())
+                    .ifPresent(remedy -> lines.append("\n  remedy: ").append(remedy));
+        });
+        return lines + "\n  its output: " + logsCommand(context);
+    }
+}
