@@ -159,7 +159,8 @@ public final class Cli {
         String hint = "\n\nRun '" + path + " --help' for more information";
         throw name.startsWith("-") ? CommandException.badFlags("unknown flag: " + name + hint)
                 : CommandException.of("swarm: unknown command: " + path + " " + name
-                        + Suggestion.of(name, known(path, group)) + hint);
+                        + Suggestion.of(name, known(path, group))
+                        + (path.equals(PROGRAM.name()) ? Suggestion.ofDocker(name) : "") + hint);
     }
 
     private static void version(CommandContext context) {

@@ -368,6 +368,14 @@ class CallsTest {
     }
 
     @Test
+    void commandOfTheEngineNamesDocker() {
+        assertEquals(1, run("node", "volume"));
+        assertFalse(world.err.toString().contains("docker"), world.err.toString());
+        assertEquals(1, run("volume", "ls"));
+        assertTrue(world.err.toString().contains("run 'docker volume'"), world.err.toString());
+    }
+
+    @Test
     void interruptedWaitReportsThatTheUpdateContinues() {
         assertEquals(0, run("service", "update", "prog1"));
         assertTrue(world.events.contains("interrupt Operation continuing in background.\n"

@@ -10,6 +10,11 @@ public final class Suggestion {
     /// One typing error is tolerated in this many letters.
     private static final int LETTERS_PER_ERROR = 4;
     private static final int SHOWN_MAX = 4;
+    /// The commands of Docker's client that concern one engine, and that this program lacks.
+    private static final List<String> OF_DOCKER = List.of("build", "builder", "buildx", "compose",
+            "container", "context", "cp", "image", "images", "inspect", "kill", "login", "logout",
+            "logs", "plugin", "ps", "pull", "push", "restart", "rm", "rmi", "run", "start", "stats",
+            "system", "tag", "top", "volume");
 
     private Suggestion() {
     }
@@ -33,6 +38,12 @@ public final class Suggestion {
             }
         }
         return nearest.isEmpty() ? "" : "\n\nDid you mean " + String.join(" or ", nearest) + "?";
+    }
+
+    /// Returns a paragraph that names Docker's command with the typed name; "" if it has none.
+    public static String ofDocker(String typed) {
+        return OF_DOCKER.contains(typed)
+                ? "\n\nFor the engine of this host, run 'docker " + typed + "'." : "";
     }
 
     /// Returns the number of letters to insert, remove, replace or swap with their neighbour.
