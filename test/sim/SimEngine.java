@@ -418,11 +418,9 @@ public final class SimEngine {
     }
 
     private EngineAnswer pull(String image) {
-        if (image.equals("missing")) {
-            return notFound("No such image: missing");
-        }
-        if (image.endsWith("/private")) {
-            return notFound("No such image: " + image + " (no basic auth credentials)");
+        if (image.equals("missing") || image.endsWith("/private")) {
+            String why = image.equals("missing") ? "" : " (no basic auth credentials)";
+            return notFound("No such image: " + image + why);
         }
         images.add(image);
         return new EngineAnswer.Done();
