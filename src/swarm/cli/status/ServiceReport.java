@@ -71,8 +71,9 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
                 : service.serviceStatus().runningTasks() + " of " + desiredTasks() + " tasks run. ";
         if (isPaused()) {
             Optional<TaskError> failed = failureOfUpdate().or(() -> last);
-            List<String> all = Stream.concat(last.or(() -> failed).map(this::reason).stream(),
-                    causes.stream()).distinct().toList();
+            Optional<String> why = reason.or(() ->
+                    failed.filter(task -> !task.status().err().isEmpty()).map(this::reason));
+            List<String> all = Stream.concat(why.stream(), causes.stream()).distinct().toList();
             return Optional.of(paused(running + String.join("; ", all), failed));
         }
         if (!causes.isEmpty()) {

@@ -55,7 +55,8 @@ public record Deployment(Stage stage, boolean rolledBack, String cause, Counts c
 
         /// Returns which task it is, where it ran, and its error.
         public String text() {
-            String error = task.status().err().isEmpty() ? "exited with 0" : task.status().err();
+            String end = task.status().state() == TaskState.COMPLETE ? "exited with 0" : "stopped";
+            String error = task.status().err().isEmpty() ? end : task.status().err();
             return "task" + (task.slot() > 0 ? " " + task.slot() : "")
                     + (hostname.isEmpty() ? "" : " on " + hostname) + ": " + error;
         }
