@@ -154,8 +154,9 @@ class GuideSoak {
     }
 
     @Order(3)
-    @Test void unhealthyVersionIsRolledBack() throws IOException {
+    @Test void unhealthyVersionIsRolledBackAndAPipelineDeploys() throws IOException {
         follow("UPDATE WITH A HEALTH CHECK");
+        follow("DEPLOY FROM A PIPELINE");
     }
 
     @Order(4)
