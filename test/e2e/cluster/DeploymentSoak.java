@@ -113,7 +113,8 @@ class DeploymentSoak {
     }
 
     private static String errors(String service) throws IOException {
-        return lab.swarm("service", "ps", "--no-trunc", "--format", "{{.Error}}", service).text();
+        return lab.swarm("service", "ps", "--no-trunc", "--format", "{{.Error}}", service).out()
+                .strip();
     }
 
     @Test void pipelineOfTheGuideStopsAtTheStepThatFails() throws IOException {
