@@ -10,6 +10,7 @@ import swarm.core.api.ApiRouter;
 import swarm.core.api.Route;
 import swarm.core.store.View;
 import swarm.io.engine.docker.DockerEngine;
+import swarm.io.engine.docker.DockerImages;
 import swarm.json.Json;
 import swarm.node.images.BuildKeeper;
 import swarm.node.manager.CurrentManager;
@@ -36,20 +37,26 @@ final class BuildSweeps implements AutoCloseable {
     }
 
     void start() {
-        DockerEngine.of(self.host.engine()).ifPresent(docker ->
-                thread.execute(() -> run(new BuildKeeper(docker.images(), this::latestView))));
+        DockerEngine.of(self.host.engine())
+                .ifPresent(docker -> thread.execute(() -> run(docker.images())));
     }
 
-    private void run(BuildKeeper keeper) {
-        for (Time.pause(PERIOD_MS); !thread.isShutdown(); Time.pause(PERIOD_MS)) {
-            Optional<LocalManager> manager = current.get();
+    private void run(DockerImages images) {
+        BuildKeeper keeper = new BuildKeeper(images, this::latestView);
+        long due = Time.now() + PERIOD_MS;
+        for (images.holds().awaitPrune(due); !thread.isShutdown(); images.holds().awaitPrune(due)) {
+            boolean isDue = Time.now() >= due;
+            Optional<View> view = current.get().map(LocalManager::view);
             try {
-                if (manager.isPresent()) {
-                    keeper.sweep(manager.get().view());
+                if (view.isPresent() && isDue) {
+                    keeper.sweep(view.get());
+                } else if (view.isPresent()) {
+                    keeper.holdRunning(view.get(), self.state().node());
                 }
             } catch (IOException e) {
                 self.host.log().warnRateLimited("cannot hold or release a built image", e);
             }
+            due = isDue ? Time.now() + PERIOD_MS : due;
         }
     }
 

@@ -2,8 +2,10 @@ package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.CommandResult;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +28,7 @@ import swarm.http.Endpoint;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.node.images.BuildKeeper;
 
-/// Which builds a manager holds in an engine with the containerd store, sweep by sweep.
+/// Which builds a manager holds, sweep by sweep. The shared engine has the containerd store.
 class BuildKeeperSlow {
     private static TestEngine dockerd;
 
@@ -106,26 +108,56 @@ class BuildKeeperSlow {
         assertTrue(exists());
     }
 
-    @Test void classicStoreKeepsOnlyAHoldThatIsTheLastTag(@TempDir Path state) throws IOException {
+    @Test void holdOfAnEarlierVersionGetsItsPresentName() throws IOException {
+        dockerd.docker("tag", id, "swarm-held:" + shortId(id)).ok();
+        engine.images().origins().rememberBuild(id);
+        dockerd.docker("rmi", hold(id)).ok();
+        dockerd.build("app", 1);
+        leader.service("app", spec("app:latest@" + id));
+        keeper.sweep(leader.view);
+        assertEquals("[" + hold(id) + "]",
+                dockerd.docker("inspect", "-f", "{{.RepoTags}}", id).ok().text());
+    }
+
+    @Test void equalBuildKeepsTheTagOnlyWhileItRuns(@TempDir Path files) throws IOException {
+        String build = "echo 'FROM busybox:lab' | DOCKER_HOST=%s %s build -q -t equal:1 -"
+                .formatted(dockerd.host(), TestEngine.buildx(files));
+        String first = CommandResult.run("sh", "-c", build).ok().text();
+        engine.images().origins().rememberBuild(first);
+        String second = CommandResult.run("sh", "-c", build).ok().text();
+        assertNotEquals(first, second);
+        String container = dockerd.docker("run", "-d", "equal:1", "sleep", "1d").ok().text();
+        engine.images().origins().giveTagBack("equal:1@" + first);
+        assertEquals(second, engine.images().origins().own("equal:1").orElseThrow().id());
+        dockerd.docker("rm", "-f", container).ok();
+        engine.images().origins().giveTagBack("equal:1@" + first);
+        assertEquals(first, engine.images().origins().own("equal:1").orElseThrow().id());
+    }
+
+    @Test void classicStorePrunesNeitherThePreviousBuildNorTheUsersTag(@TempDir Path state)
+            throws IOException {
         try (TestEngine classic = TestEngine.start(Map.of("SWARM_TEST_DOCKERD", "installed"));
                 DockerEngine adapter = new DockerEngine(Endpoint.parse(classic.host()), "test",
                         state.resolve("test"), Path.of("s.sock"))) {
             String previous = classic.build("app", 1);
+            adapter.images().origins().rememberBuild(previous);
             String current = classic.build("app", 1);
-            for (String build : List.of(previous, current)) {
-                classic.docker("tag", build, hold(build)).ok();
-                adapter.images().origins().rememberBuild(build);
-            }
-            leader.update(leader.service("app", spec("app:latest@" + previous)),
-                    spec("app:latest@" + current));
-            new BuildKeeper(adapter.images(), () -> latest).sweep(leader.view);
-            assertEquals(previous,
-                    classic.docker("images", "-q", "--no-trunc", "swarm-held").text());
+            adapter.images().origins().rememberBuild(current);
+            classic.docker("system", "prune", "-f").ok();
+            assertTrue(adapter.images().inspect(previous).isPresent());
+
+            classic.docker("create", "app").ok();
+            classic.docker("image", "prune", "-af").ok();
+            assertEquals(current, classic.docker("images", "-q", "--no-trunc", "app").text());
         }
     }
 
     private static String hold(String build) {
-        return "swarm-held:" + build.replace("sha256:", "").substring(0, 12);
+        return "0.invalid/swarm-held:" + shortId(build);
+    }
+
+    private static String shortId(String build) {
+        return build.replace("sha256:", "").substring(0, 12);
     }
 
     private static ServiceSpec spec(String image) {

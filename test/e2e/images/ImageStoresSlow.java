@@ -191,13 +191,22 @@ class ImageStoresSlow {
         assertNotEquals(first, buildx(image, "1"));
         service(CONTAINERD, "update -d --image " + image + " attested");
         assertEquals(image + "@" + first, spec("attested", "ContainerSpec.Image"));
+        assertEquals(first, idOf(CONTAINERD, image), "the tag is on the image of the tasks");
 
-        sh(CONTAINERD, "docker rm -f $(docker ps -q -f name=^attested[.])");
-        awaitEverywhere("attested", "1");
+        service(CONTAINERD, "update -d --constraint-add node.role==worker attested");
+        Lab.await("only the worker runs it", () -> versions(CONTAINERD, "attested").isEmpty()
+                && service(CONTAINERD, "ls -f name=attested").out().contains("1/1"));
         sh(CONTAINERD, "docker rmi -f " + first);
+        String equal = buildx(image, "1");
         assertTrue(service(CONTAINERD, "update -d --image " + image + " attested").err()
                 .contains("can no longer send"));
         assertEquals(image + "@" + first, spec("attested", "ContainerSpec.Image"));
+
+        service(CONTAINERD, "update -d --constraint-add node.id==none attested");
+        Lab.await("no task runs", () -> !service(CONTAINERD,
+                "ps --format {{.CurrentState}} attested").out().contains("Running"));
+        service(CONTAINERD, "update -d --image " + image + " attested");
+        assertEquals(image + "@" + equal, spec("attested", "ContainerSpec.Image"));
 
         String second = buildx(image, "2");
         service(CONTAINERD, "update -d --image " + image + " attested");

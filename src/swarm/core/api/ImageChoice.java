@@ -12,7 +12,7 @@ import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 
 /// Decides which image an update runs if no registry answers for the service's tag. `spec` is the
-/// new spec as the client has sent it. Neither tasks nor the times of the service take part.
+/// new spec as the client has sent it. The times of the service take no part.
 ///
 /// Source: swarm-service(1), IMAGES. Departs: Docker records no digest for a build, so each of its
 /// nodes runs whatever has the tag there.
@@ -38,6 +38,10 @@ public record ImageChoice(Service service, Json.Obj spec) {
     /// That manager's build of the tag, other than the service's image, and the origin of the
     /// service's image there.
     public record Build(String id, Placement.Platform platform, Origin recorded) { }
+
+    /// Where an image is known to be, as seen from the manager at which an update arrives. It is
+    /// `ELSEWHERE` if that manager has deleted its build, and a task runs it on another node.
+    public enum Presence { HERE, ELSEWHERE, DELETED }
 
     /// The spec for the leader. `warning` is for the client, or empty.
     public record Choice(Json.Obj spec, String warning) { }
@@ -83,12 +87,16 @@ public record ImageChoice(Service service, Json.Obj spec) {
                 && !wanted().equals(recorded()) && !isForced();
     }
 
-    /// Keeps the service's image instead of a build with the same content, so no task restarts.
-    /// `lost` says that this manager has built the service's image, and no longer has it.
-    public Choice keepEqualBuild(boolean lost) {
-        return keep(!lost ? "" : "the build of image " + tag() + " is unchanged, but this manager "
-                + "can no longer send the service's copy to other nodes; run `swarm service update "
-                + "--force " + service.spec().name() + "`");
+    /// Decides an update to a build with the content of the service's image. The service keeps its
+    /// image, so no task restarts. If that is deleted it takes the build, so that tasks can move.
+    public Choice decideEqualBuild(Presence recorded) {
+        return switch (recorded) {
+            case HERE -> keep("");
+            case ELSEWHERE -> keep("the build of image " + tag() + " is unchanged, but this "
+                    + "manager can no longer send the service's copy to other nodes; run `swarm "
+                    + "service update --force " + service.spec().name() + "`");
+            case DELETED -> new Choice(spec, "");
+        };
     }
 
     public Choice decide(Optional<Build> build) {

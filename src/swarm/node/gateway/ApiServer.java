@@ -70,8 +70,9 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
 
     /// Returns the resolver of images; empty unless this node is a manager with a Docker engine.
     private Optional<ImageResolver> images() {
-        return lifecycle.member().flatMap(SwarmNode::manager).flatMap(manager -> gateway.docker()
-                .map(docker -> new ImageResolver(docker.images().origins(), manager.view())));
+        return lifecycle.member().flatMap(node -> node.manager().flatMap(manager ->
+                gateway.docker().map(docker -> new ImageResolver(docker.images().origins(),
+                        manager.view(), node.state().node()))));
     }
 
     private void digest(Exchange exchange, ApiRequest request) throws IOException {

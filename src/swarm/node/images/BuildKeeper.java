@@ -8,8 +8,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.ImageReference;
+import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.TaskState;
 import swarm.core.store.View;
 import swarm.io.engine.docker.DockerImages;
 
@@ -28,6 +30,8 @@ public final class BuildKeeper {
     /// The digests that the view with the index `namedAt` names. The index is -1 before the first.
     private Set<String> named = new TreeSet<>();
     private long namedAt = -1;
+    /// Whether the holds of earlier versions have their present name.
+    private boolean renamed;
 
     public BuildKeeper(DockerImages images, Supplier<Optional<View>> latest) {
         this.images = images;
@@ -40,7 +44,11 @@ public final class BuildKeeper {
         if (builds.isEmpty()) {
             return;
         }
-        Set<String> held = new TreeSet<>(images.holds().refresh());
+        if (!renamed) {
+            images.holds().renameFormer();
+            renamed = true;
+        }
+        Set<String> held = new TreeSet<>(images.holds().all());
         held.retainAll(builds);
         for (String build : builds) {
             if (named(view).contains(build) && !held.contains(build)) {
@@ -58,6 +66,18 @@ public final class BuildKeeper {
         }
     }
 
+    /// Holds the builds that run on a node again, after a prune. The next build may come before the
+    /// next sweep. Other builds are left to that sweep, because the prune may be deleting them.
+    public void holdRunning(View view, NodeId node) throws IOException {
+        Set<String> running = new TreeSet<>();
+        view.tasksOn(node).stream().filter(task -> task.state() == TaskState.RUNNING)
+                .forEach(task -> digest(task.spec()).ifPresent(running::add));
+        running.retainAll(images.origins().rememberedBuilds());
+        for (String build : running) {
+            images.holds().hold(build);
+        }
+    }
+
     private Set<String> named(View view) {
         if (view.index() != namedAt) {
             namedAt = view.index();
@@ -72,7 +92,10 @@ public final class BuildKeeper {
     }
 
     private void add(TaskSpec spec) {
-        spec.containerSpec().map(ContainerSpec::image)
-                .map(ImageReference::digestOrWhole).ifPresent(named::add);
+        digest(spec).ifPresent(named::add);
+    }
+
+    private static Optional<String> digest(TaskSpec spec) {
+        return spec.containerSpec().map(ContainerSpec::image).map(ImageReference::digestOrWhole);
     }
 }

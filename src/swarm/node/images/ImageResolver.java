@@ -11,7 +11,10 @@ import swarm.core.api.ApiResponse;
 import swarm.core.api.ImageChoice;
 import swarm.core.api.Lookup;
 import swarm.core.model.ImageReference;
+import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
+import swarm.core.model.Service;
+import swarm.core.model.TaskState;
 import swarm.core.store.View;
 import swarm.io.engine.docker.ImageOrigins;
 import swarm.json.Json;
@@ -22,7 +25,7 @@ import swarm.json.JsonException;
 ///
 /// Clients ask for the digest when the user names an image. For an update this class asks the
 /// engine and the registry for the facts from which [ImageChoice] decides.
-public record ImageResolver(ImageOrigins origins, View view) {
+public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
     private static final String AUTH = "x-registry-auth";
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 
@@ -78,24 +81,15 @@ public record ImageResolver(ImageOrigins origins, View view) {
     }
 
     private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
-        Revised unchanged = new Revised(update, "");
         if (update.value("rollback").equals("previous")) {
-            String image = rule.service().previousSpec()
-                    .map(spec -> spec.taskTemplate().container().image()).orElse(rule.recorded());
-            return !origins.isLostBuild(image) ? unchanged : new Revised(update, "the previous "
-                    + "build was deleted on this manager; unless another node has it, the rollback "
-                    + "cannot bring it back, and you must build that version again");
+            return new Revised(update, rollbackWarning(rule.service()));
         }
         String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
                 : rule.service().spec().taskTemplate().container().registryAuth();
-        if (rule.changesDigest() && isBuild(rule.wanted())
+        if (rule.changesDigest() && origins.isBuild(rule.wanted())
                 && origins.sameContent(rule.recorded(), rule.wanted())
                 && origins.published(rule.tag(), auth).isEmpty()) {
-            if (isBuild(rule.recorded())) {
-                // Otherwise the unchanged builds would push it out of the remembered ones.
-                origins.rememberBuild(ImageReference.digestOrWhole(rule.recorded()));
-            }
-            return revised(update, rule.keepEqualBuild(origins.isLostBuild(rule.recorded())));
+            return revised(update, decideEqualBuild(rule));
         }
         if (rule.intent() == ImageChoice.Intent.OTHER) {
             return new Revised(update, rule.absentBuildWarning(view.nodes()));
@@ -104,14 +98,38 @@ public record ImageResolver(ImageOrigins origins, View view) {
                 origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));
         if (other.isEmpty() && rule.intent() != ImageChoice.Intent.DROP_DIGEST
                 || origins.published(rule.tag(), auth).isPresent()) {
-            return unchanged;
+            return new Revised(update, "");
         }
         return revised(update, rule.decide(other.isPresent() && origins.built(other.get())
                 ? Optional.of(build(other.get(), rule.recorded())) : Optional.empty()));
     }
 
-    private boolean isBuild(String image) throws IOException {
-        return origins.rememberedBuilds().contains(ImageReference.digestOrWhole(image));
+    private String rollbackWarning(Service service) throws IOException {
+        String image = service.previousSpec().orElse(service.spec()).taskTemplate().container()
+                .image();
+        return presence(image, service) != ImageChoice.Presence.DELETED ? ""
+                : "the previous build was deleted on this manager; unless another node has it, the "
+                + "rollback cannot bring it back, and you must build that version again";
+    }
+
+    private ImageChoice.Choice decideEqualBuild(ImageChoice rule) throws IOException {
+        if (origins.isBuild(rule.recorded())) {
+            // Otherwise the unchanged builds would push it out of the remembered ones.
+            origins.rememberBuild(ImageReference.digestOrWhole(rule.recorded()));
+            origins.giveTagBack(rule.recorded());
+        }
+        return rule.decideEqualBuild(presence(rule.recorded(), rule.service()));
+    }
+
+    private ImageChoice.Presence presence(String image, Service service) throws IOException {
+        if (!origins.isDeletedBuild(image)) {
+            return ImageChoice.Presence.HERE;
+        }
+        boolean runsElsewhere = view.tasksOf(service.id()).stream()
+                .filter(task -> task.state() == TaskState.RUNNING)
+                .filter(task -> !task.nodeId().equals(Optional.of(self)))
+                .anyMatch(task -> task.spec().container().image().equals(image));
+        return runsElsewhere ? ImageChoice.Presence.ELSEWHERE : ImageChoice.Presence.DELETED;
     }
 
     private static Revised revised(ApiRequest update, ImageChoice.Choice choice) {
@@ -132,7 +150,7 @@ public record ImageResolver(ImageOrigins origins, View view) {
             return origins.built(own.get()) ? ImageChoice.Origin.BUILT : ImageChoice.Origin.PULLED;
         }
         String digest = ImageReference.digestOrWhole(recorded);
-        if (isBuild(recorded)) {
+        if (origins.isBuild(recorded)) {
             return ImageChoice.Origin.BUILT;
         }
         return origins.receivedAt(digest).map(at -> at.isBefore(build.namedAt())

@@ -113,6 +113,16 @@ class ImageChoiceTest {
                 + (choice.warning().isEmpty() ? "" : " warned"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"HERE, app:1@a, false", "ELSEWHERE, app:1@a, true", "DELETED, app:1@b, false"})
+    void equalBuildReplacesOnlyAnImageThatIsDeleted(ImageChoice.Presence recorded, String image,
+            boolean warns) throws JsonException {
+        ImageChoice.Choice choice =
+                new ImageChoice(service("a"), sent("deploy", "b")).decideEqualBuild(recorded);
+        assertEquals(image, choice.spec().obj("TaskTemplate").obj("ContainerSpec").str("Image"));
+        assertEquals(warns, !choice.warning().isEmpty());
+    }
+
     @Test
     void lastTwentyDigestsAreStoredSoThatTheOldestPeerReadsThem() throws JsonException {
         Service service = service("a b c d e f g h i j k l m n o p q r s t u v v v");

@@ -36,9 +36,9 @@ public final class DockerApi {
     private final Optional<SocketActivation> activation;
     /// Whether an engine has answered since the start of this program. Set by any thread.
     private volatile boolean answered;
-    /// The prefix of each path, such as `/v1.41`. Empty until the version is known, and for engines
-    /// that report none: these use their own newest version. Set by any thread.
-    private volatile String prefix = "";
+    /// The newest version that the engine supports, such as `1.41`. Empty until it is known, and
+    /// for engines that report none: these use their own newest version. Set by any thread.
+    private volatile String engineVersion = "";
     /// This engine's last description. Set by any thread.
     private volatile Optional<EngineResponse> info = Optional.empty();
 
@@ -132,22 +132,15 @@ public final class DockerApi {
         }
     }
 
-    /// Whether the engine keeps its images in containerd, by its last description.
-    boolean hasContainerdStore() throws IOException {
-        Optional<EngineResponse> last = info;
-        return (last.isPresent() ? last.get() : info()).object("ServerVersion").arr("DriverStatus")
-                .stream().anyMatch(row -> row.text().contains("io.containerd.snapshotter"));
-    }
-
     /// Sends a query as it is. Without a version the engine answers in its newest.
     EngineResponse get(String target) throws IOException {
         return EngineResponse.by(
                 send(QUESTION, new Request("GET", target, Headers.NONE), new byte[0]));
     }
 
-    /// Whether the engine is spoken to in this version, 1.MINOR, or a later one.
+    /// Whether the engine supports this version, 1.MINOR, even if it is spoken to in an older one.
     public boolean since(int minor) throws IOException {
-        return HttpReader.number(version().replaceFirst("^/v1[.]", ""), 10) >= minor;
+        return minor(engineVersion()) >= minor;
     }
 
     /// Whether the engine was stopped, and a connection would start it again. An engine that has
@@ -156,15 +149,22 @@ public final class DockerApi {
         return answered && activation.filter(SocketActivation::idle).isPresent();
     }
 
+    /// Returns the prefix of each path, such as `/v1.41`.
     private String version() throws IOException {
+        return prefix(engineVersion());
+    }
+
+    private String engineVersion() throws IOException {
         if (stopped()) {
             throw new ConnectException("the engine was stopped");
         }
-        if (prefix.isEmpty()) {
-            prefix = prefix(get("/_ping").headers().value("Api-Version"));
+        String known = engineVersion;
+        if (minor(known) < 0) {
+            known = get("/_ping").headers().value("Api-Version");
+            engineVersion = known;
             answered = true;
         }
-        return prefix;
+        return known;
     }
 
     /// Returns the result of a call without a response, or with one that cannot be read.
@@ -178,7 +178,7 @@ public final class DockerApi {
     /// Forgets the API version and the description, because another engine may respond from now on.
     void forget() {
         info = Optional.empty();
-        prefix = "";
+        engineVersion = "";
     }
 
     public static String prefix(String version) {

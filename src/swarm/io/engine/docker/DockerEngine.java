@@ -98,7 +98,7 @@ public final class DockerEngine implements Engine {
     }
 
     @Override public Watch watch(Consumer<EngineEvent> listener) {
-        EngineEvents events = new EngineEvents(api, label, listener);
+        EngineEvents events = new EngineEvents(api, label, images.holds(), listener);
         events.start();
         return events;
     }

@@ -139,12 +139,14 @@ public final class DockerImages {
                 .chain(digest, id);
     }
 
-    /// Returns the name from which to create a container of an image. `image prune -a` keeps the
-    /// tag in that name, so the id is the last choice.
+    /// Returns the name from which to create a container of an image. It leads to that very image,
+    /// because only a container protects an image from `image prune -a`. The containerd store also
+    /// keeps the tag in that name, so the id is the last choice.
     String localName(String image) throws IOException {
         if (!hasDigest(image)) {
             return image;
         }
+        origins().giveTagBack(image);
         String digest = digestOrWhole(image);
         boolean pulled = !received.builds().contains(digest)
                 && received.withDigest(digest).isEmpty();
@@ -152,10 +154,11 @@ public final class DockerImages {
                 && api.ask(path(image) + "/json").status() == 200) {
             return image;
         }
-        if (origins().sameContent(image, name(image)) || origins().isLostBuild(image)) {
-            return name(image);
+        Optional<String> id = id(image);
+        if (id.isEmpty()) {
+            return origins().isLostBuild(image) ? name(image) : image;
         }
-        return id(image).orElse(image);
+        return id.equals(id(name(image))) ? name(image) : id.get();
     }
 
     /// Returns that local name if its image has other content.
@@ -305,13 +308,18 @@ public final class DockerImages {
             }
         }
         received.add(loaded, chain);
-        int tag = name.lastIndexOf(':') > name.lastIndexOf('/') ? name.lastIndexOf(':')
-                : name.length();
         if (origins().own(name).isEmpty()) {
-            api.call(TRANSFER, "POST", path(loaded.id()) + "/tag?repo="
-                    + Request.escaped(name.substring(0, tag)) + "&tag="
-                    + Request.escaped(name.substring(Math.min(name.length(), tag + 1))));
+            tag(loaded.id(), name);
         }
+        origins().onReceived(loaded.id());
+    }
+
+    /// Gives an image a name, which any other image loses. The engine's refusal is ignored: a task
+    /// can do without the name.
+    void tag(String id, String name) throws IOException {
+        ImageReference parts = ImageReference.of(name);
+        api.call(TRANSFER, "POST", path(id) + "/tag?repo=" + Request.escaped(parts.name())
+                + "&tag=" + Request.escaped(parts.tag()));
     }
 
     private static String name(String image) {

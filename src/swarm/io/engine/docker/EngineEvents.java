@@ -17,15 +17,16 @@ import swarm.runtime.Backoff;
 /// Reads an engine's event stream. Each time the stream starts, it first reports a `Resync`.
 /// Earlier events are not replayed.
 final class EngineEvents implements Engine.Watch {
-    /// The events that change the result of an inspect, or the list of volumes. Others, such as
-    /// the commands of health checks, are not requested.
+    /// The events that change the result of an inspect, the list of volumes, or the holds of
+    /// images. Others, such as the commands of health checks, are not requested.
     private static final List<String> WANTED = List.of("create", "start", "die", "destroy",
-            "pause", "unpause", "restart", "rename", "oom", "health_status", "prune");
+            "pause", "unpause", "restart", "rename", "oom", "health_status", "prune", "untag");
     private static final long RETRY_MIN_MS = 100;
     private static final long RETRY_MAX_MS = 2_000;
 
     private final DockerApi api;
     private final String label;
+    private final ImageHolds holds;
     private final Consumer<EngineEvent> listener;
     /// The current stream, if there is one. Guarded by this.
     private Optional<ClientResponse> stream = Optional.empty();
@@ -37,9 +38,10 @@ final class EngineEvents implements Engine.Watch {
     /// Set when the watch is closed, so that no new stream is opened. Guarded by this.
     private boolean closed;
 
-    EngineEvents(DockerApi api, String label, Consumer<EngineEvent> listener) {
+    EngineEvents(DockerApi api, String label, ImageHolds holds, Consumer<EngineEvent> listener) {
         this.api = api;
         this.label = label;
+        this.holds = holds;
         this.listener = listener;
     }
 
@@ -118,7 +120,8 @@ final class EngineEvents implements Engine.Watch {
 
     /// Has no filter for labels, because the engine would demand all of them at once.
     private String target() {
-        Json.Obj filters = Json.obj().with("type", Json.arr(List.of("container", "volume")))
+        Json.Obj filters = Json.obj()
+                .with("type", Json.arr(List.of("container", "volume", "image")))
                 .with("event", Json.arr(WANTED));
         return "/events?filters=" + Request.escaped(filters.text());
     }
@@ -127,7 +130,10 @@ final class EngineEvents implements Engine.Watch {
         for (Optional<Json.Obj> line = lines.next(); line.isPresent(); line = lines.next()) {
             retry.succeeded();
             Json.Obj event = line.get();
-            if (!event.str("Type").equals("volume")) {
+            if (event.str("Type").equals("image")) {
+                holds.onEvent(event.str("Action"),
+                        event.obj("Actor").obj("Attributes").str("name"));
+            } else if (!event.str("Type").equals("volume")) {
                 reportContainer(event.str("Action"), event.obj("Actor"));
             } else if (DockerVolumes.isNamed(event.obj("Actor").str("ID"))) {
                 listener.accept(new EngineEvent.VolumesChanged());

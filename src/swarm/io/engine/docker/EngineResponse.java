@@ -1,6 +1,7 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.util.stream.IntStream;
 import swarm.core.engine.EngineAnswer;
 import swarm.http.ClientResponse;
 import swarm.http.Headers;
@@ -64,6 +65,16 @@ record EngineResponse(int status, Headers headers, byte[] body) {
     /// the call would not help.
     EngineAnswer asRefusal() {
         return failed(EngineAnswer.Cause.REFUSED);
+    }
+
+    /// Returns this response.
+    ///
+    /// @throws IOException with the engine's message if it has another status
+    EngineResponse expect(int... statuses) throws IOException {
+        if (IntStream.of(statuses).noneMatch(expected -> expected == status)) {
+            throw new IOException(message());
+        }
+        return this;
     }
 
     private EngineAnswer failed(EngineAnswer.Cause otherwise) {

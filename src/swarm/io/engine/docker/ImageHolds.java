@@ -2,88 +2,104 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import swarm.core.model.Ids;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
+import swarm.runtime.Time;
 
-/// Keeps builds in the engine, each with a further tag: `swarm-held:` and its short id. With the
-/// containerd store, BuildKit deletes an image whose only tag goes to the next build, even under a
-/// running container. (moby builder/builder-next/exporter/wrapper.go)
+/// Keeps builds in the engine, each with a further tag: its *hold*. A build without one is lost
+/// once the next build takes its tag. The classic store deletes it in any prune, unless a container
+/// has it. With the containerd store BuildKit deletes it at once, even under a running container.
+/// (moby builder/builder-next/exporter/wrapper.go)
 ///
-/// The classic store keeps such an image by itself, and a hold does harm there: `image prune -a`
-/// leaves a used image only one of its tags. (moby daemon/images/image_prune.go)
+/// `image prune -a` removes the tags of a used image in the order of their names, and leaves the
+/// last. So a hold's name sorts before the user's tags, and the hold must be added again after
+/// such a prune. (moby daemon/images/image_prune.go, daemon/containerd/image_prune.go)
 ///
 /// The time of an image's last tag decides which build is newer, and a hold must not change that.
 /// So the earlier time is recorded for [ImageOrigins#own].
 public final class ImageHolds {
-    private static final String REPOSITORY = "swarm-held";
+    /// No registry can have this host name (RFC 2606 §2).
+    private static final String REPOSITORY = "0.invalid/swarm-held";
+    /// The name until version 0.9.0, for which a prune removed most tags of users.
+    private static final String FORMER_REPOSITORY = "swarm-held";
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
 
     private final DockerApi api;
     private final ReceivedImages files;
+    private final Object events = new Object();
+    /// Whether the engine has reported a prune since the last [#awaitPrune]. Guarded by `events`.
+    private boolean pruned;
 
     ImageHolds(DockerApi api, ReceivedImages files) {
         this.api = api;
         this.files = files;
     }
 
-    /// Returns the ids of the images that have the tag now; a prune may remove it at any time. In
-    /// the classic store it first removes the tag from each image that has another.
-    public List<String> refresh() throws IOException {
-        Json filters = Json.obj().with("reference", Json.arr(List.of(REPOSITORY)));
-        EngineResponse listed = api.ask("/images/json?filters=" + Request.escaped(filters.text()));
-        List<String> held = new ArrayList<>();
-        for (Json image : expect(listed, 200).json().asArr()) {
-            String id = image.asObj().str("Id");
-            if (!api.hasContainerdStore() && inspect(id).arr("RepoTags").size() > 1) {
-                release(id);
-            } else {
-                held.add(id);
+    /// Returns the ids of the images that are held now.
+    public List<String> all() throws IOException {
+        return taggedIn(REPOSITORY);
+    }
+
+    /// Holds an image, unless it is held or gone.
+    public synchronized void hold(String id) throws IOException {
+        String path = DockerImages.path(id);
+        EngineResponse found = api.ask(path + "/json").expect(200, 404);
+        Json name = new Json.Str(REPOSITORY + ":" + tag(id));
+        if (found.status() == 200 && !found.object("Id").arr("RepoTags").contains(name)) {
+            Instant namedAt = files.namedAt(id, ImageOrigins.taggedAt(found.object("Id")));
+            api.call(CALL, "POST", path + "/tag?repo=" + Request.escaped(REPOSITORY) + "&tag="
+                    + tag(id)).expect(200, 201);
+            files.addNamedAt(id, ImageOrigins.taggedAt(api.ask(path + "/json").object("Id")),
+                    namedAt);
+        }
+    }
+
+    /// Removes the hold, and with it an image that has no other tag. The engine refuses that while
+    /// a container has the image, which then remains held.
+    public synchronized void release(String id) throws IOException {
+        untag(REPOSITORY, id);
+    }
+
+    /// Gives the holds of earlier versions their present name.
+    public synchronized void renameFormer() throws IOException {
+        for (String id : taggedIn(FORMER_REPOSITORY)) {
+            hold(id);
+            untag(FORMER_REPOSITORY, id);
+        }
+    }
+
+    /// Notes an event about an image. The classic store reports the end of a prune. The containerd
+    /// store of Docker 28 reports each removed tag by its name, and that of Docker 26 nothing.
+    void onEvent(String action, String name) {
+        boolean holdIsRemoved = action.equals("untag") && name.startsWith(REPOSITORY + ":");
+        if (action.equals("prune") || holdIsRemoved) {
+            synchronized (events) {
+                pruned = true;
+                events.notifyAll();
             }
         }
-        return held;
     }
 
-    /// Gives an image of the containerd store the tag, unless it has the tag or is gone.
-    public synchronized void hold(String id) throws IOException {
-        if (!api.hasContainerdStore()) {
-            return;
-        }
-        String path = DockerImages.path(id);
-        EngineResponse found = expect(api.ask(path + "/json"), 200, 404);
-        if (found.status() == 200
-                && !found.object("Id").arr("RepoTags").contains(new Json.Str(name(id)))) {
-            Instant namedAt = files.namedAt(id, ImageOrigins.taggedAt(found.object("Id")));
-            expect(api.call(CALL, "POST", path + "/tag?repo=" + REPOSITORY + "&tag=" + tag(id)),
-                    200, 201);
-            files.addNamedAt(id, ImageOrigins.taggedAt(inspect(id)), namedAt);
+    /// Waits until a prune may have removed holds, but no longer than the deadline.
+    public void awaitPrune(long deadline) {
+        synchronized (events) {
+            Time.await(events, deadline, () -> pruned);
+            pruned = false;
         }
     }
 
-    /// Removes the tag, and with it an image that has no other. The engine refuses that while a
-    /// container has the image, which then remains held.
-    public synchronized void release(String id) throws IOException {
-        expect(api.call(CALL, "DELETE", DockerImages.path(name(id))), 200, 404, 409);
+    private List<String> taggedIn(String repository) throws IOException {
+        Json filters = Json.obj().with("reference", Json.arr(List.of(repository)));
+        return api.ask("/images/json?filters=" + Request.escaped(filters.text())).expect(200)
+                .json().asArr().stream().map(image -> image.asObj().str("Id")).toList();
     }
 
-    private Json.Obj inspect(String id) throws IOException {
-        return api.ask(DockerImages.path(id) + "/json").object("Id");
-    }
-
-    private static EngineResponse expect(EngineResponse response, int... statuses)
-            throws IOException {
-        if (IntStream.of(statuses).noneMatch(status -> status == response.status())) {
-            throw new IOException(response.message());
-        }
-        return response;
-    }
-
-    private static String name(String id) {
-        return REPOSITORY + ":" + tag(id);
+    private void untag(String repository, String id) throws IOException {
+        api.call(CALL, "DELETE", DockerImages.path(repository + ":" + tag(id)))
+                .expect(200, 404, 409);
     }
 
     private static String tag(String id) {

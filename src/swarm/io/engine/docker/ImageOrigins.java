@@ -10,6 +10,7 @@ import java.util.Optional;
 import swarm.core.model.ImageReference;
 import swarm.http.ClientResponse;
 import swarm.http.Headers;
+import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 
@@ -20,6 +21,8 @@ public final class ImageOrigins {
     private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
     /// The containerd store adds it to an image that was pulled or pushed.
     private static final String SOURCE = "\"containerd.io/distribution.source.";
+    /// When the user has named an image that came from another node.
+    private static final Instant NEVER = Instant.EPOCH.minusSeconds(1);
 
     /// An image that was built or pulled on this machine. `namedAt` is when it got its name here,
     /// and `digests` are those that the engine lists for it.
@@ -36,16 +39,31 @@ public final class ImageOrigins {
         this.received = received;
     }
 
-    /// Returns the engine's image; empty if it has none, or the image came from another node.
+    /// Returns the engine's image; empty if it has none, or the image came from another node. A
+    /// build that has come back counts once it gets a tag again, as from a build with a cache.
     public Optional<Own> own(String image) throws IOException {
         Optional<Json.Obj> found = images.inspect(image);
-        if (found.isEmpty() || received.hasId(found.get().str("Id"))) {
+        if (found.isEmpty()) {
             return Optional.empty();
         }
-        Instant named = received.namedAt(found.get().str("Id"), taggedAt(found.get()));
-        return found.map(here -> new Own(here.str("Id"), named,
+        String id = found.get().str("Id");
+        Instant named = received.namedAt(id, taggedAt(found.get()));
+        if (received.hasId(id) && (!isBuild(id) || named.equals(NEVER))) {
+            return Optional.empty();
+        }
+        return found.map(here -> new Own(id, named,
                 here.str("Os"), here.str("Architecture"), here.num("Size"),
                 here.arr("RepoDigests").stream().map(Json::asStr).toList()));
+    }
+
+    /// Holds an image from another node if it is a build of this one, and records that its tags do
+    /// not come from the user.
+    void onReceived(String id) throws IOException {
+        Optional<Json.Obj> build = isBuild(id) ? images.inspect(id) : Optional.empty();
+        if (build.isPresent()) {
+            received.addNamedAt(id, taggedAt(build.get()), NEVER);
+            images.holds().hold(id);
+        }
     }
 
     /// Returns when the engine last gave an image any tag.
@@ -74,6 +92,28 @@ public final class ImageOrigins {
         images.holds().hold(id);
     }
 
+    /// Moves the tag in the name of a build back to that build, if a build with the same content
+    /// has taken it. Otherwise the tasks would have one image and the tag another, and a prune
+    /// would delete either. The tag stays on a build that runs, because it is safe there.
+    public void giveTagBack(String image) throws IOException {
+        ImageReference named = ImageReference.of(image);
+        if (!named.hasTag() || !isBuild(image)) {
+            return;
+        }
+        Optional<Own> other =
+                own(named.withoutDigest()).filter(tagged -> !tagged.id().equals(named.digest()));
+        boolean isEqual = other.isPresent() && sameContent(image, other.get().id());
+        if (isEqual && !isDeletedBuild(image) && !runs(other.get()) && built(other.get())) {
+            images.tag(named.digest(), named.withoutDigest());
+        }
+    }
+
+    private boolean runs(Own image) throws IOException {
+        Json filters = Json.obj().with("ancestor", Json.arr(List.of(image.id())));
+        return !api.ask("/containers/json?filters=" + Request.escaped(filters.text())).found()
+                .asArr().isEmpty();
+    }
+
     /// Whether two images give the same container. Their ids may differ: with the containerd store,
     /// buildx adds a dated attestation to each build, even if nothing has changed.
     public boolean sameContent(String image, String other) throws IOException {
@@ -92,12 +132,21 @@ public final class ImageOrigins {
         return Optional.of(VerifiedArchive.sha256(content.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// Whether this is a build of this node that the engine has deleted, while another image has
-    /// its tag. A task then runs that image, as in Docker, unless another node has the build.
-    public boolean isLostBuild(String image) throws IOException {
+    /// Whether an image is among the [#rememberedBuilds].
+    public boolean isBuild(String image) throws IOException {
+        return rememberedBuilds().contains(ImageReference.digestOrWhole(image));
+    }
+
+    /// Whether this is a build of this node that the engine has deleted.
+    public boolean isDeletedBuild(String image) throws IOException {
+        return isBuild(image) && images.inspect(image).isEmpty();
+    }
+
+    /// Whether this is a deleted build whose tag another image has. A task then runs that image, as
+    /// in Docker, unless another node has the build.
+    boolean isLostBuild(String image) throws IOException {
         ImageReference named = ImageReference.of(image);
-        return named.hasTag() && rememberedBuilds().contains(named.digest())
-                && images.inspect(image).isEmpty() && own(named.withoutDigest()).isPresent();
+        return named.hasTag() && isDeletedBuild(image) && own(named.withoutDigest()).isPresent();
     }
 
     /// Returns the ids that were last passed to [#rememberBuild].

@@ -20,8 +20,8 @@ import swarm.io.disk.Directories;
 /// Each image has a file `DIGEST_ID` with its [VerifiedArchive#chain]. The loss of a file only
 /// makes the node receive the image again. The file `builds` has the id and the content of images
 /// that began here instead. `tags` has the origin of each copy that was received for a tag, and
-/// `versions` the versions of services that have got their image. `tag-times` belongs to
-/// [ImageHolds]. These files have their latest line first.
+/// `versions` the versions of services that have got their image. `tag-times` has when the user
+/// last named a build. These files have their latest line first.
 record ReceivedImages(Path dir) {
     /// More than a manager builds between two deployments of one service.
     private static final int BUILDS_MAX = 1_000;
