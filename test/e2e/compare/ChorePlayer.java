@@ -31,9 +31,8 @@ final class ChorePlayer {
     /// Returns what our swarm loses and Docker's keeps. The engine is the first that
     /// `SWARM_TEST_DOCKERD` names, or else one with each image store in turn.
     static List<String> failures() throws IOException {
-        String named = System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "").split(" ")[0];
         List<String> failures = new ArrayList<>();
-        for (String engine : named.isEmpty() ? BOTH_STORES : List.of(named)) {
+        for (String engine : Hosts.namedEngineOr(BOTH_STORES)) {
             List<String> ours = play(engine, true);
             List<String> dockers = play(engine, false);
             ours.removeIf(loss -> dockers.contains(loss) && !loss.contains(NO_RECOVERY));

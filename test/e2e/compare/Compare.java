@@ -5,12 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import run.Argument;
 
 /// `make compare`: plays the same on Docker's swarm and on ours, and fails where ours does more
 /// harm. `NAME` selects one [Trouble], `chores`, `maintenance` or `membership`. The last two are N
-/// random scripts from SEED on. The seed reproduces the script, but not the timing of the machine.
+/// random scripts from SEED on. So is `builds`, which `chores` plays before its table. The seed
+/// reproduces the script, but not the timing of the machine.
 ///
 /// `build/compare` has a log of each play. It also keeps Docker's harms for each script; remove it
 /// after changing the engine, or what an operation does.
@@ -23,7 +25,8 @@ public final class Compare {
     public static void main(String[] words) throws IOException {
         long first = Argument.of("SEED", words, 0).seed();
         long scripts = Argument.of("N", words, 1).number(1, SCRIPTS_MAX, 1);
-        List<String> names = new ArrayList<>(List.of("chores", "maintenance", "membership"));
+        List<String> names = new ArrayList<>(
+                List.of("builds", "chores", "maintenance", "membership"));
         Stream.of(Trouble.values()).map(Trouble::word).forEach(names::add);
         List<String> chosen = Argument.of("NAME", words, 2).among(names);
         boolean held = !chosen.contains("maintenance") || scriptsHold(first, scripts);
@@ -33,8 +36,24 @@ public final class Compare {
         for (Trouble trouble : Trouble.values()) {
             held &= !chosen.contains(trouble.word()) || holds(trouble);
         }
+        if (chosen.contains("builds") || chosen.contains("chores")) {
+            held &= buildsHold(first, scripts);
+        }
         held &= !chosen.contains("chores") || choresHold();
         System.exit(held ? 0 : 1);
+    }
+
+    private static boolean buildsHold(long first, long scripts) throws IOException {
+        List<List<BuildStep>> sequences =
+                LongStream.range(first, first + scripts).mapToObj(BuildStep::sequence).toList();
+        List<String> failures = new ArrayList<>();
+        for (String engine : Hosts.namedEngineOr(BuildPlayer.BOTH_STORES)) {
+            failures.addAll(BuildPlayer.failures(engine, sequences));
+        }
+        failures.forEach(failure -> System.out.println("FAILED on " + failure));
+        System.out.printf("%d sequences of builds break a promise, in make compare NAME=builds "
+                + "SEED=%d N=%d%n", failures.size(), first, scripts);
+        return failures.isEmpty();
     }
 
     private static boolean choresHold() throws IOException {

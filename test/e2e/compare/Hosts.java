@@ -35,6 +35,12 @@ final class Hosts implements AutoCloseable {
         engines = DockerSwarm.unformed(count - 1, engine);
     }
 
+    /// Returns the first engine that `SWARM_TEST_DOCKERD` names, or else the usual ones.
+    static List<String> namedEngineOr(List<String> usual) {
+        String named = System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "").split(" ")[0];
+        return named.isEmpty() ? usual : List.of(named);
+    }
+
     static String name(int host) {
         return "node" + (host + 1);
     }
