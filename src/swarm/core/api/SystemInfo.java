@@ -78,6 +78,11 @@ public final class SystemInfo {
         return info.with(SWARM, ProblemsJson.added(swarm, problems).with("Error", texts));
     }
 
+    /// Returns `/info` with these problems, which are not in `Error`.
+    public static Json.Obj withAdvice(Json.Obj info, List<Problem> advice) {
+        return info.with(SWARM, ProblemsJson.added(info.obj(SWARM), advice));
+    }
+
     /// Returns `/info` of a manager with a problem for each missing node that has one of the
     /// addresses from which handshakes fail at a certificate, and with the `outdated` nodes.
     /// These are not errors of this node.

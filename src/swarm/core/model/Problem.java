@@ -95,7 +95,7 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The certificate for remote clients, or their CA, is not valid now.
         API_PORT("Renew it, and restart the daemon there."),
         /// The host has systemd, but no unit starts the daemon.
-        NOT_AT_BOOT,
+        NOT_AT_BOOT("Run `swarm install` as root."),
 
         /// The kernel has killed a process of the task. The cause is Docker's error, which does not
         /// say so.

@@ -108,7 +108,8 @@ public final class Daemon {
         try (TcpPorts ports = new TcpPorts(settings, log)) {
             lifecycle.resume(settings.advertise(), settings.listen());
             HttpServer server = new HttpServer(socket.channel(), ServerLimits.STANDARD,
-                    new ApiServer(lifecycle, gateway), e -> log.warn("request failed", e));
+                    new ApiServer(lifecycle, gateway, new BootAdvice(settings)::find),
+                    e -> log.warn("request failed", e));
             stopOnSignal();
             lifecycle.awaitLeader();
             memory.endLoading();

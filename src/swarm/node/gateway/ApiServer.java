@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.api.ApiRequest;
@@ -43,7 +44,9 @@ import swarm.runtime.Time;
 
 /// Docker's API on the daemon's socket. Requests about the swarm are answered by the manager, all
 /// others are forwarded to the engine. Runs on the thread of each connection, which may wait.
-public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements Handler {
+/// `advice` has the problems of a member's host that only `/info` shows.
+public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<List<Problem>> advice)
+        implements Handler {
     /// The maximum size of a request body. Docker's only limit is the memory; a config may have
     /// 1,000 KiB, in base 64 and JSON.
     private static final int BODY_BYTES_MAX = 4 << 20;
@@ -178,6 +181,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway) implements H
     private Json.Obj info(Json.Obj engine) {
         Json.Obj info = SystemInfo.withProblems(
                 memberInfo(engine).with("Name", lifecycle.hostname()), problems());
+        info = lifecycle.member().isEmpty() ? info : SystemInfo.withAdvice(info, advice.get());
         return lifecycle.member().filter(SwarmNode::refused).isEmpty() ? info
                 : info.with("Swarm", info.obj("Swarm").with("LocalNodeState", "error"));
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.io.disk.StateDir;
@@ -26,7 +27,7 @@ class ApiServerTest {
                 EventLog log = new EventLog(System.err, _ -> { });
                 Lifecycle lifecycle = new Lifecycle(new NodeContext(state,
                         new SecureRandom(), gateway.engine(), "one", log, _ -> { }))) {
-            assertEquals("one", new ApiServer(lifecycle, gateway).info().str("Name"));
+            assertEquals("one", new ApiServer(lifecycle, gateway, List::of).info().str("Name"));
         }
     }
 }
