@@ -32,6 +32,7 @@ CLASSES := build/classes
 TESTS   := build/test-classes
 CACHES  := build/caches/swarm.jar
 SOURCES := $(shell find src -name '*.java')
+CARRIED := $(wildcard src/install/* man/*.[1-9])
 TESTED  := $(shell find test -name '*.java')
 
 JUNIT_VERSION := 1.13.4
@@ -42,9 +43,9 @@ CACHE         := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/swarm
 JUNIT         := $(CACHE)/$(JUNIT_NAME)
 
 BUNDLE        := build/swarm-linux-$(shell uname -m).tar.gz
-COMPLETIONS   := bash-completion/completions/swarm zsh/site-functions/_swarm
 DAEMON_FLAGS   = $(shell sed -n 's/^ *-/-/p' src/swarm/cli/JvmFlags.java)
-LAUNCHER       = sed 's|@DAEMON_FLAGS@|$(DAEMON_FLAGS)|' src/install/swarm.sh
+INSTALLING     = JAR=swarm.jar DAEMON_FLAGS='$(DAEMON_FLAGS)'
+PLACE          = DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) UNITDIR=$(UNITDIR)
 
 # How a test class is run: against the classes and the jar, knowing where the tree is.
 ON_PATH = $(JAVA) -Xshare:auto -cp $(CLASSES):$(TESTS):$(JUNIT) \
@@ -90,51 +91,23 @@ clean:                    ## remove what the build made
 ## Install
 
 install: swarm.jar        ## install jar, launcher, systemd unit and manual under PREFIX
-	install -d $(DESTDIR)$(PREFIX)/lib/swarm $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(UNITDIR)
-	install -m 644 swarm.jar src/install/jdk.sh src/install/stop-tasks.sh \
-		src/install/await-clients.sh src/install/docker-socket.sh $(DESTDIR)$(PREFIX)/lib/swarm
-	@$(LAUNCHER) | sed 's|@LIB@|$(PREFIX)/lib/swarm|' > $(DESTDIR)$(PREFIX)/bin/swarm
-	chmod 755 $(DESTDIR)$(PREFIX)/bin/swarm
-	sed 's|@BIN@|$(PREFIX)/bin|; s|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm.service \
-		> $(DESTDIR)$(UNITDIR)/swarm.service
-	sed 's|@LIB@|$(PREFIX)/lib/swarm|' src/install/swarm-tasks.service \
-		> $(DESTDIR)$(UNITDIR)/swarm-tasks.service
-	[ -n "$(DESTDIR)" ] || sh src/install/cache.sh $(JAVA) $(PREFIX)/lib/swarm
-	for page in $(wildcard man/*.[1-9]); do \
-		install -D -m 644 $$page $(DESTDIR)$(PREFIX)/share/man/man$${page##*.}/$${page#man/}; \
-	done
-	install -d $(addprefix $(DESTDIR)$(PREFIX)/share/,$(dir $(COMPLETIONS)))
-	for file in $(COMPLETIONS); do \
-		$(JAVA) -jar swarm.jar completion $${file%%[/-]*} > $(DESTDIR)$(PREFIX)/share/$$file; \
-	done
-	@[ -n "$(DESTDIR)" ] || sh src/install/next.sh
+	@$(INSTALLING) $(PLACE) JAVA=$(JAVA) sh src/install/install.sh copy
 
 uninstall:                ## stop the systemd unit, remove what `make install` put there
-	@[ -n "$(DESTDIR)" ] || sh src/install/stop.sh $(PREFIX) $(UNITDIR)
-	rm -rf $(DESTDIR)$(PREFIX)/lib/swarm
-	rm -f $(DESTDIR)$(PREFIX)/bin/swarm $(DESTDIR)$(UNITDIR)/swarm.service
-	rm -f $(DESTDIR)$(UNITDIR)/swarm-tasks.service
-	rm -f $(patsubst man/%,$(DESTDIR)$(PREFIX)/share/man/man*/%,$(wildcard man/*.[1-9]))
-	rm -f $(DESTDIR)$(PREFIX)/share/man/man7/swarm-faults.7 # installed up to version 0.6.0
-	rm -f $(addprefix $(DESTDIR)$(PREFIX)/share/,$(COMPLETIONS))
+	@$(PLACE) sh src/install/install.sh remove
 
 bundle: $(BUNDLE)         ## make an archive with its own Java runtime, for hosts without a JDK
 
 # An installation that finds its files wherever it is unpacked, and a runtime with those modules of
 # the JDK that the jar uses.
-$(BUNDLE): swarm.jar $(wildcard src/install/* man/*)
+$(BUNDLE): swarm.jar
 	@rm -rf build/bundle
-	@$(MAKE) --silent install DESTDIR=build/bundle PREFIX=/usr/local \
-		UNITDIR=/usr/local/lib/systemd/system
-	@mv build/bundle/usr/local build/bundle/swarm
 	@$(JDK)/bin/jlink --add-modules $$($(JDK)/bin/jdeps --print-module-deps swarm.jar) \
 		--strip-java-debug-attributes --no-header-files --no-man-pages \
-		--output build/bundle/swarm/lib/swarm/java
-	@sh src/install/cache.sh build/bundle/swarm/lib/swarm/java/bin/java build/bundle/swarm/lib/swarm
-	@JDK_TOOL=javac; . src/install/jdk.sh; \
-		echo 'JDK=$$lib/java' feature=$$feature > build/bundle/swarm/lib/swarm/jdk.sh
-	@$(LAUNCHER) | sed 's|@LIB@|$$(dirname "$$(readlink -f "$$0")")/../lib/swarm|' \
-		> build/bundle/swarm/bin/swarm
+		--output build/bundle/lib/swarm/java
+	@$(INSTALLING) DESTDIR=build/bundle PREFIX=/usr/local UNITDIR=/usr/local/lib/systemd/system \
+		JAVA=build/bundle/lib/swarm/java/bin/java sh src/install/install.sh copy
+	@mv build/bundle/usr/local build/bundle/swarm
 	@tar -C build/bundle --owner=0 --group=0 -czf $@ swarm
 	@echo "made $@: $$(wc -c < $@) bytes"
 
@@ -172,7 +145,7 @@ man:                      ## check that the manual pages format without a warnin
 		| sed "s|^|$$page: |" | grep . && exit 1; \
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
-examples: build/tests.stamp $(CACHES) ## run the commands of README.md, the manual pages and examples/
+examples: build/tests.stamp $(CACHES) ## run the commands of README.md, section 1 of the manual and examples/
 	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
 
 ## Long runs
@@ -210,23 +183,30 @@ bench: build/tests.stamp  ## run the benchmarks, or one of them: make bench NAME
 	@$(APART) $(ON_PATH) -XX:MaxRAMPercentage=40 -Dbench.form='$(FORM)' -Dbench.n='$(N)' \
 		bench.Bench '$(NAME)'
 
-# The jar: class files in sorted order with one fixed date, so that equal sources give equal bytes.
 # The way in is compiled for Java 8, last, so that an old Java can read it and say what is missing.
 WAY_IN = $(filter src/swarm/Main.java src/swarm/Relaunch.java,$(SOURCES))
-swarm.jar: $(SOURCES) Makefile
-	@rm -rf $(CLASSES) && mkdir -p $(CLASSES)
-	@$(JAVAC) --release 25 -d $(CLASSES) $(filter-out $(WAY_IN),$(SOURCES))
-	@$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) $(WAY_IN)
+define COMPILE
+rm -rf $(CLASSES) && mkdir -p $(CLASSES)
+$(JAVAC) --release 25 -d $(CLASSES) $(filter-out $(WAY_IN),$(SOURCES))
+$(JAVAC) --release 8 -Xlint:-options -d $(CLASSES) -cp $(CLASSES) $(WAY_IN)
+endef
+
+# The jar: files in sorted order with one fixed date, so that equal sources give equal bytes. It
+# carries the installer and the manual, whose changes need no compiler.
+swarm.jar: $(SOURCES) Makefile $(CARRIED)
+	@$(if $(filter-out $(CARRIED),$?),$(COMPILE),$(if $(wildcard $(CLASSES)),,$(COMPILE)))
+	@rm -rf $(CLASSES)/META-INF && mkdir -p $(CLASSES)/META-INF/install
+	@tar -cf - $(CARRIED) | tar -C $(CLASSES)/META-INF/install -xf -
 	@printf 'Main-Class: swarm.Main\nImplementation-Version: $(VERSION)\nCreated-By: make\n' \
 		> build/manifest
 	@echo 'Enable-Native-Access: ALL-UNNAMED' >> build/manifest
-	@cd $(CLASSES) && find . -name '*.class' | sed 's|^\./||' | LC_ALL=C sort > ../entries
+	@cd $(CLASSES) && find . -type f | sed 's|^\./||' | LC_ALL=C sort > ../entries
 	@cd $(CLASSES) && $(JDK)/bin/jar --create --file ../swarm.jar --date=2000-01-01T00:00:00Z \
 		--manifest ../manifest @../entries
 	@mv build/swarm.jar $@
 	@echo "made swarm.jar: $$(wc -c < $@) bytes, with $(JDK)"
 
-build/tests.stamp: $(JUNIT) swarm.jar $(TESTED)
+build/tests.stamp: $(JUNIT) $(SOURCES) Makefile $(TESTED) | swarm.jar
 	@rm -rf $(TESTS) && mkdir -p $(TESTS)
 	@$(JAVAC) --release 25 -d $(TESTS) -cp $(CLASSES):$(JUNIT) $(TESTED)
 	@touch $@

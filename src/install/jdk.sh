@@ -1,8 +1,10 @@
 # shellcheck shell=sh disable=SC2034 # JDK is for the script that sources this
 # Finds a JDK 25 or newer and sets JDK to its home, and feature to its major version; to be sourced.
 # Returns 1 after one sentence when there is none.
-# Looks at JAVA_HOME, /usr/lib/jvm, /opt, ~/.sdkman and the path's java, in this order;
-# the first that is new enough wins. Reads each JDK's `release` file and starts none of them.
+# Looks at JAVA_HOME, INSTALLED_WITH, /usr/lib/jvm, /opt, ~/.sdkman and the path's java, in this
+# order; the first that is new enough wins. Reads each JDK's `release` file and starts none of them.
+# INSTALLED_WITH is the home of the Java that has installed swarm. An update may have changed the
+# version in its name, so the directories next to it come last.
 # JDK_TOOL is what its bin/ must hold: java to run swarm, javac to build it.
 
 jdk_feature() {
@@ -20,7 +22,8 @@ jdk_feature() {
 
 find_jdk() {
     JDK=
-    for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/* "${HOME:-/root}"/.sdkman/candidates/java/*; do
+    for home in "${JAVA_HOME:-}" "${INSTALLED_WITH:-}" /usr/lib/jvm/* /opt/* \
+        "${HOME:-/root}"/.sdkman/candidates/java/*; do
         [ -n "$home" ] || continue
         jdk_feature "$home"
         [ "$feature" -lt 25 ] || { JDK=$home; return 0; }
@@ -29,6 +32,12 @@ find_jdk() {
         home=${java%/bin/java}
         jdk_feature "$home"
         [ "$feature" -lt 25 ] || { JDK=$home; return 0; }
+    fi
+    if [ -n "${INSTALLED_WITH:-}" ]; then
+        for home in "${INSTALLED_WITH%/*}"/*; do
+            jdk_feature "$home"
+            [ "$feature" -lt 25 ] || { JDK=$home; return 0; }
+        done
     fi
     echo "swarm needs a JDK 25 or newer: none in JAVA_HOME, /usr/lib/jvm, /opt, ~/.sdkman or PATH;" \
         "install one (on Debian 13: apt-get install openjdk-25-jdk-headless), or set JAVA_HOME." >&2

@@ -4,6 +4,8 @@
 # flags; where it is only a name, that costs a command some milliseconds.
 lib="@LIB@"
 [ "${1:-}" != docker-socket ] || exec sh "$lib/docker-socket.sh" "${2:-}"
+# shellcheck disable=SC2034 # for jdk.sh
+[ ! -r "$lib/java-home" ] || read -r INSTALLED_WITH < "$lib/java-home"
 # shellcheck source=src/install/jdk.sh
 . "$lib/jdk.sh" || exit 1
 # A command ends before compiling pays. A later JDK silently ignores the flags that it has dropped.
@@ -16,7 +18,7 @@ flags='-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
 cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
-    # The Makefile takes them from cli/JvmFlags.java.
+    # They are those of cli/JvmFlags.java.
     daemon) flags='@DAEMON_FLAGS@' cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done

@@ -34,7 +34,8 @@ public final class Cli {
             new Command("docker-socket", "on, off",
                     "Let the daemon listen on Docker's socket, or the engine again", _ -> {
                         throw CommandException.of("docker-socket is a command of an installed "
-                                + "swarm: run `make install && swarm docker-socket`");
+                                + "swarm: run `swarm install`, then `/usr/local/bin/swarm "
+                                + "docker-socket`");
                     }),
             new Command("events", "", "Show events as they happen (runs docker)", DOCKER),
             new Command("exec", "TASK COMMAND", "Run a command in a task on any node (runs docker)",

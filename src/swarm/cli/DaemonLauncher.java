@@ -162,8 +162,10 @@ final class DaemonLauncher {
                 .matcher(Files.readString(Path.of("/proc/locks"))).find();
     }
 
-    private static Process launch(File log, GlobalFlags global) throws IOException {
-        ArrayList<String> command = new ArrayList<>(List.of("setsid",
+    private static Process launch(File log, GlobalFlags global)
+            throws IOException, InterruptedException {
+        ArrayList<String> command = new ArrayList<>(SystemdUnit.outsideSession());
+        command.addAll(List.of("setsid",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(JvmFlags.DAEMON);
         Path program = Path.of(System.getProperty("java.class.path"));
@@ -185,6 +187,8 @@ final class DaemonLauncher {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .redirectError(ProcessBuilder.Redirect.appendTo(log));
         daemon.environment().remove(SystemdUnit.NOTIFY_SOCKET);
+        // The caller's unit, such as cloud-init, will not start the daemon at the next boot.
+        daemon.environment().remove(SystemdUnit.INVOCATION_ID);
         // Without a locale the daemon could not name the file of a secret outside ASCII.
         if (Charset.forName(System.getProperty("native.encoding"), StandardCharsets.UTF_8)
                 .equals(StandardCharsets.US_ASCII)) {

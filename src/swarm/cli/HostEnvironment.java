@@ -314,6 +314,12 @@ final class HostEnvironment implements Environment {
     }
 
     @Override
+    public int runInstaller(String verb) throws CommandException {
+        requireLinux();
+        return Installer.run(verb, global, program());
+    }
+
+    @Override
     public void runDaemon(List<String> flags) throws CommandException {
         requireLinux();
         DaemonLauncher.serveUnit(global);

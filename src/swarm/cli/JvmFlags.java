@@ -2,8 +2,8 @@ package swarm.cli;
 
 import java.util.List;
 
-/// The flags of the daemon's JVM. The Makefile copies the lines that begin with `-` into the
-/// installed launcher.
+/// The flags of the daemon's JVM. The installed launcher has them too: the Makefile gives the
+/// installer the lines that begin with `-`.
 ///
 /// The flags only tune the JVM, so a JDK that does not know one of them ignores it.
 final class JvmFlags {

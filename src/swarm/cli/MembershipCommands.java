@@ -80,7 +80,9 @@ final class MembershipCommands {
         if (args.isSet("autolock")) {
             SwarmCommands.printKey(context, false);
         }
-        offerProcesses(context, context.get("/info").obj("Swarm"));
+        Json.Obj info = context.get("/info");
+        offerProcesses(context, info.obj("Swarm"));
+        InstallCommands.warnIfNotAtBoot(context, info);
     }
 
     static void join(CommandContext context) throws CommandException {
@@ -100,11 +102,13 @@ final class MembershipCommands {
                     back(context, started, refused)
                     + "; to join another one, run `swarm leave` first");
         }
-        Json.Obj swarm = context.get("/info").obj("Swarm");
+        Json.Obj info = context.get("/info");
+        Json.Obj swarm = info.obj("Swarm");
         context.print((!back.isEmpty() ? back : "This node joined a swarm as a "
                 + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
         SwarmCommands.warn(context, swarm);
         offerProcesses(context, swarm);
+        InstallCommands.warnIfNotAtBoot(context, info);
     }
 
     static void leave(CommandContext context) throws CommandException {
@@ -145,6 +149,7 @@ final class MembershipCommands {
             throws CommandException {
         Json.Obj info = started ? context.get("/info") : Json.obj();
         Json.Obj swarm = info.obj("Swarm");
+        InstallCommands.warnIfNotAtBoot(context, info);
         List<Problem> problems = ReportedProblems.ofInfo(info);
         if (Problem.Kind.SPLIT.isIn(problems) || Problem.Kind.COPY.isIn(problems)) {
             return "The daemon is started, but this node's membership has a problem: run `"

@@ -3,26 +3,43 @@ package swarm.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
-/// The systemd unit that runs this host's daemon, if `make install` has installed it.
+/// The systemd unit that runs this host's daemon, if swarm is installed.
 ///
 /// An edge. The unit is the only one that starts root's usual daemon: a daemon beside it would lock
 /// the state directory, and the unit could not start.
 ///
-/// Source: sd_booted(3), sd_notify(3), systemctl(1).
+/// Source: sd_booted(3), sd_notify(3), systemctl(1), systemd-run(1).
 final class SystemdUnit {
     static final String NAME = "swarm.service";
     /// The variable that systemd sets for a service that reports when it is ready.
     static final String NOTIFY_SOCKET = "NOTIFY_SOCKET";
+    /// The variable that systemd sets for the processes of any unit.
+    static final String INVOCATION_ID = "INVOCATION_ID";
+    /// Becomes the command that follows, in a control group of its own.
+    private static final String SCOPE = "systemd-run --scope --quiet --collect --description=swarm";
 
     private SystemdUnit() {
     }
 
     /// Returns whether systemd has started this host and can start the unit.
     static boolean exists() throws IOException, InterruptedException {
-        return Files.isDirectory(Path.of("/run/systemd/system"))
-                && run("sh", "-c", "systemctl show --property=LoadState " + NAME
+        return isBooted() && run("sh", "-c", "systemctl show --property=LoadState " + NAME
                 + " | grep -q =loaded");
+    }
+
+    /// Returns the words that run a command of root outside its login session, at whose end systemd
+    /// may kill it (logind.conf(5), `KillUserProcesses`). None if there is no such session.
+    static List<String> outsideSession() throws IOException, InterruptedException {
+        boolean inSession = isBooted() && System.getProperty("user.name").equals("root")
+                && Files.readString(Path.of("/proc/self/cgroup")).contains("/user.slice/");
+        return inSession && run("sh", "-c", SCOPE + " true") ? List.of(SCOPE.split(" "))
+                : List.of();
+    }
+
+    private static boolean isBooted() {
+        return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
     /// Starts the unit and waits until its daemon is ready or has failed. Returns whether it is

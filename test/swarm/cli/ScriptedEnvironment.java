@@ -270,6 +270,12 @@ final class ScriptedEnvironment implements Environment {
     }
 
     @Override
+    public int runInstaller(String verb) {
+        events.add(verb);
+        return output.status();
+    }
+
+    @Override
     public String env(String name) {
         return variables.getOrDefault(name, "");
     }

@@ -115,6 +115,9 @@ public interface Environment extends Api {
     /// Runs Docker's client against the daemon, with the user's terminal. Returns its exit status.
     int runDocker(List<String> words) throws CommandException;
 
+    /// Runs the installer with `install` or `uninstall`, and returns its exit status.
+    int runInstaller(String verb) throws CommandException;
+
     /// Runs the daemon in this process until it ends, with these additional flags.
     void runDaemon(List<String> flags) throws CommandException;
 

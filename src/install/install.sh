@@ -1,0 +1,141 @@
+#!/bin/sh
+# The installer. The jar carries it, with the files that it installs.
+#
+#     install.sh install      for `swarm install`: copy, and let systemd run the daemon
+#     install.sh uninstall    for `swarm uninstall`: remove
+#     install.sh copy         for `make install` and `make bundle`: only put the files in place
+#     install.sh remove       for `make uninstall`: stop the unit, and remove the files
+#
+# The first two find this host's installation themselves. The others take PREFIX, UNITDIR and
+# DESTDIR. To install, it also needs JAR, JAVA and DAEMON_FLAGS, the flags of the daemon's JVM.
+# files.sh has the work on files, and node.sh that on the daemon which already runs.
+set -eu
+umask 022
+
+verb=$1
+here=$(dirname "$0")
+# shellcheck source=src/install/files.sh
+. "$here/files.sh"
+# shellcheck source=src/install/node.sh
+. "$here/node.sh"
+
+case $verb in uninstall | remove) action=uninstall ;; *) action=install ;; esac
+fail() { echo "cannot $action swarm: $*" >&2; exit 1; }
+
+has_systemd() { [ -d /run/systemd/system ]; }
+unit_property() { systemctl show --value --property="$1" "${2:-swarm.service}" 2>/dev/null; }
+
+# Sets `unit` to the file of swarm.service, and `unit_prefix` to the installation that it starts.
+# Each is empty if there is none.
+find_unit() {
+    unit='' unit_prefix=''
+    has_systemd || return 0
+    unit=$(unit_property FragmentPath) || return 0
+    [ -e "$unit" ] || { unit=; return 0; }
+    unit_prefix=$(sed -n 's|^ExecStart=\(.*\)/bin/swarm daemon$|\1|p' "$unit")
+    [ -e "$unit_prefix/lib/swarm/swarm.jar" ] || unit_prefix=
+}
+
+# Chooses the installation that systemd starts, or else the one in /usr/local.
+choose_installation() {
+    [ "$(id -u)" = 0 ] || fail "permission denied; run \`sudo $PROGRAM $action\`"
+    ! has_systemd || systemctl daemon-reload
+    find_unit
+    DESTDIR='' PREFIX=${unit_prefix:-/usr/local}
+    UNITDIR=$PREFIX/lib/systemd/system
+    # If both files exist, the one that systemd uses is the administrator's copy.
+    [ -z "$unit_prefix" ] || [ -e "$UNITDIR/swarm.service" ] || UNITDIR=${unit%/*}
+}
+
+install_and_start() {
+    [ -z "$unit" ] || [ -n "$unit_prefix" ] \
+        || fail "systemd has another unit of that name; remove $unit, and try again"
+    java_outlasts_a_boot \
+        || fail "the Java in $java_home may be gone after a boot; move it to /opt, and try again"
+    find_daemon
+    if has_systemd; then
+        refuse_other_unit
+        refuse_lost_settings
+        # Before the slow part, which the user can interrupt without harm.
+        { is_current && has_this_jar; } || warn_of_restart
+    fi
+    copy_files
+    if has_systemd; then start_unit; else name_command; fi
+}
+
+start_unit() {
+    systemctl daemon-reload
+    systemctl --quiet enable swarm.service
+    if is_current; then
+        echo "The daemon already runs this version, and starts at each boot."
+        return
+    fi
+    if [ -n "$pid" ]; then
+        echo "Restarting the daemon. Its tasks keep running."
+    else
+        echo "Starting the daemon."
+    fi
+    systemctl restart swarm.service \
+        || fail "its files are in place, but the daemon does not start; see \`journalctl -u swarm\`"
+    echo "The daemon runs, and starts at each boot."
+    [ -e "$(unit_setting SWARM_DATA_DIR)/node.json" ] \
+        || echo "Next: \`swarm init\`, or \`swarm join\`."
+}
+
+name_command() {
+    settings=$(lost_settings | tr '\n' ' ')
+    echo "This host has no systemd. Let its supervisor run this command as root, at each boot and" \
+        "after a failure:"
+    printf '\n    %s\n\n' "${settings:+env $settings}$PREFIX/bin/swarm daemon"
+    [ -z "$pid" ] || echo "A daemon already runs, and keeps its version until it is restarted."
+}
+
+name_next_step() {
+    if ! has_systemd; then
+        echo "Next: \`swarm init\`, or \`swarm join\`. An older daemon runs on until" \
+            "\`swarm daemon --stop\`."
+    elif systemctl daemon-reload && systemctl --quiet is-active swarm.service; then
+        echo "Next: \`systemctl restart swarm\` starts the new version. Tasks keep running."
+    else
+        echo "Next: \`systemctl enable --now swarm\` starts the daemon now and at each boot. Then" \
+            "\`swarm init\`, or \`swarm join\`."
+    fi
+}
+
+# Stops the daemon that systemd runs from this installation, and removes the files.
+stop_and_remove() {
+    find_unit
+    state=$(unit_setting SWARM_DATA_DIR)
+    if [ "$unit_prefix" = "$PREFIX" ]; then
+        [ ! -e /etc/systemd/system/swarm.socket ] || sh "$here/docker-socket.sh" off
+        systemctl --quiet disable --now swarm.service
+        systemctl --quiet stop swarm-tasks.service
+    fi
+    remove_files
+    [ "$unit_prefix" != "$PREFIX" ] || systemctl daemon-reload
+    echo "Removed swarm from $PREFIX. No state directory and no container was removed."
+    [ "$unit_prefix" != "$PREFIX" ] || [ ! -e "$state/node.json" ] \
+        || echo "This host is still a node of its swarm: its tasks keep running, and $state has" \
+            "its state. To end both, install swarm again, and run \`swarm leave --force\` first."
+    name_remaining_daemons
+}
+
+case $verb in
+install)
+    choose_installation
+    install_and_start
+    ;;
+uninstall)
+    choose_installation
+    [ -e "$PREFIX/lib/swarm" ] || [ -e "$PREFIX/lib/swarm.new" ] \
+        || { echo "swarm is not installed in $PREFIX."; exit; }
+    stop_and_remove
+    ;;
+copy)
+    copy_files
+    [ -n "$DESTDIR" ] || name_next_step
+    ;;
+remove)
+    if [ -n "$DESTDIR" ]; then remove_files; else stop_and_remove; fi
+    ;;
+esac

@@ -1,0 +1,173 @@
+# shellcheck shell=sh
+# The daemon that already runs on this host, and its settings; to be sourced by install.sh.
+#
+# A daemon does not save its settings, so they are read from its process (proc(5)). A setting is
+# named by its variable: SWARM_DATA_DIR also stands for --data-dir. The options of the command
+# `install` arrive as these variables.
+
+settings='SWARM_HOST SWARM_DATA_DIR SWARM_ENGINE SWARM_HOSTNAME SWARM_GROUP SWARM_API_ADDR
+    SWARM_TLSCACERT SWARM_TLSCERT SWARM_TLSKEY SWARM_METRICS_ADDR DOCKER_HOST DOCKER_CONTEXT
+    DOCKER_TLS DOCKER_TLS_VERIFY DOCKER_CERT_PATH JDK_JAVA_OPTIONS'
+# The time for the user to read a warning, and to interrupt.
+warning_s=10
+
+options=$(env | grep '^SWARM_' || true)
+# The daemons that make the class caches must not get them.
+for name in $settings; do
+    case $name in SWARM_*) unset "$name" ;; esac
+done
+
+# Prints the value $2 of the setting $1, or root's default if that is empty.
+or_default() {
+    case $1=$2 in
+    SWARM_HOST=) echo unix:///run/swarm.sock ;;
+    SWARM_DATA_DIR=) echo /var/lib/swarm ;;
+    SWARM_ENGINE=) echo docker ;;
+    SWARM_HOSTNAME=) cat /proc/sys/kernel/hostname ;;
+    DOCKER_HOST= | DOCKER_HOST=unix:///run/docker.sock) echo unix:///var/run/docker.sock ;;
+    *) printf '%s\n' "$2" ;;
+    esac
+}
+
+# Prints the last value that the lines of standard input give to the name $1.
+last_value() { sed -n "s/^ *$1=//p" | tail -n 1; }
+
+# Prints the value $2 of the setting $1, with a path made absolute from the directory $3.
+absolute() {
+    case $1=$2 in
+    SWARM_DATA_DIR=[!/]* | SWARM_TLS*=[!/]* | DOCKER_CERT_PATH=[!/]*) printf '%s\n' "$3/$2" ;;
+    *) printf '%s\n' "$2" ;;
+    esac
+}
+
+# Prints a setting as the unit's daemon gets it: from a drop-in, or else from the unit's file.
+unit_setting() {
+    has_systemd || { or_default "$1" ''; return; }
+    or_default "$1" "$({
+        unit_property Environment | tr ' ' '\n'
+        cat /etc/default/swarm 2>/dev/null
+    } | last_value "$1" | sed "s/ *\$//; s/^\([\"']\)\(.*\)\1\$/\2/")"
+}
+
+# Prints a setting of the process $pid. Each option is first joined with its value.
+daemon_setting() {
+    flag=$(echo "${1#SWARM_}" | tr 'A-Z_' 'a-z-')
+    value=$(tr '\0' '\n' < "/proc/$pid/cmdline" \
+        | sed "s/^-H\$/--host/; s/^-H=*/--host=/; /^--$flag\$/{N; s/\n/=/;}" | last_value "--$flag")
+    [ -n "$value" ] || value=$(tr '\0' '\n' < "/proc/$pid/environ" | last_value "$1")
+    or_default "$1" "$(absolute "$1" "$value" "$(readlink "/proc/$pid/cwd")")"
+}
+
+# Prints an option of the command `install`; nothing if it has its default.
+option() {
+    value=$(absolute "$1" "$(echo "$options" | last_value "$1")" "$PWD")
+    [ "$value" = "$(or_default "$1" '')" ] || printf '%s\n' "$value"
+}
+
+# Prints the process id of each daemon of any user, and of some other processes.
+possible_daemons() {
+    grep -lsa daemon /proc/[0-9]*/cmdline | while read -r file; do
+        case $(tr '\0' ' ' < "$file") in
+        *java\ *.jar\ *daemon*) file=${file#/proc/} && echo "${file%/*}" ;;
+        esac
+    done 2>/dev/null
+}
+
+# Whether the process $pid is root's daemon with the socket or the state directory of the unit, or
+# of the options. The daemon of a container or of a lab is not.
+is_this_hosts_daemon() {
+    # shellcheck disable=SC3013 # POSIX has -ef since 2024
+    [ "$(stat -c %u "/proc/$pid")" = 0 ] && [ "/proc/$pid/root" -ef / ] || return
+    [ "$(cat "$(daemon_setting SWARM_DATA_DIR)/lock")" = "$pid" ] || return
+    for name in SWARM_HOST SWARM_DATA_DIR; do
+        case $(daemon_setting $name) in
+        "$(unit_setting $name)" | "$(or_default $name "$(option $name)")") return 0 ;;
+        esac
+    done
+    return 1
+} 2>/dev/null
+
+# Sets `pid` to this host's daemon, or to nothing.
+find_daemon() {
+    for pid in $(possible_daemons); do
+        ! is_this_hosts_daemon || return 0
+    done
+    pid=
+}
+
+is_in_unit() { has_systemd && [ "$pid" = "$(unit_property MainPID)" ]; }
+
+# Whether the unit's daemon runs from the jar that is installed now. Java keeps its jar open.
+is_current() {
+    is_in_unit || return
+    for file in "/proc/$pid/fd"/*; do
+        # shellcheck disable=SC3013
+        [ ! "$file" -ef "$PREFIX/lib/swarm/swarm.jar" ] || return 0
+    done
+    return 1
+}
+
+# Prints a line for each option, and each setting of a daemon outside the unit, that the unit lacks.
+lost_settings() {
+    for name in $settings; do
+        wanted=$(option "$name")
+        [ -n "$wanted" ] || [ -z "$pid" ] || is_in_unit || wanted=$(daemon_setting "$name")
+        case $wanted in
+        '' | "$(unit_setting "$name")") ;;
+        *[!A-Za-z0-9_./:@=,+-]*) echo "$name='$wanted'" ;;
+        *) echo "$name=$wanted" ;;
+        esac
+    done
+}
+
+refuse_lost_settings() {
+    lost=$(lost_settings | sed 's/^/    /')
+    [ -z "$lost" ] || fail "the unit would start the daemon with other settings; add these lines" \
+        "to /etc/default/swarm, and try again:
+$lost"
+}
+
+# Another unit would start its daemon again, beside that of swarm.service.
+refuse_other_unit() {
+    [ -n "$pid" ] || return 0
+    other=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$pid/cgroup" | tail -n 1)
+    [ "${other:-swarm.service}" = swarm.service ] || [ "$(unit_property MainPID "$other")" != "$pid" ] \
+        || fail "the unit $other runs the daemon; run \`systemctl disable --now $other\`, and try" \
+            "again. Containers keep running"
+}
+
+# Whether the daemon is a manager without which the reachable ones are not a majority.
+quorum_needs_daemon() {
+    managers=$(run_java -jar "$JAR" --host "$(daemon_setting SWARM_HOST)" node ls \
+        --filter role=manager --format '{{.ManagerStatus}}' 2>/dev/null) || return
+    all=$(echo "$managers" | grep -c .)
+    others=$(($(echo "$managers" | grep -cE 'Leader|Reachable') - 1))
+    [ $((2 * others)) -le "$all" ]
+}
+
+warn_of_restart() {
+    [ -n "$pid" ] || return 0
+    warnings=$(
+        [ ! -e "$(daemon_setting SWARM_DATA_DIR)/locked.keys" ] \
+            || echo "Warning: this manager will be locked after its restart, until" \
+                "\`swarm unlock\` gets the unlock key."
+        ! quorum_needs_daemon \
+            || echo "Warning: the quorum needs this manager, so the swarm accepts no changes" \
+                "until it is back."
+    )
+    [ -n "$warnings" ] || return 0
+    echo "$warnings" >&2
+    [ -t 2 ] || return 0
+    echo "Press Ctrl-C within $warning_s seconds to change nothing." >&2
+    sleep $warning_s
+}
+
+# Names the daemons that still run from the removed jar. A bundle's launcher has the second path.
+name_remaining_daemons() {
+    for pid in $(possible_daemons); do
+        if grep -qsaF -e "$PREFIX/lib/swarm/swarm.jar" -e "$PREFIX/bin/../lib/swarm/swarm.jar" \
+            "/proc/$pid/cmdline"; then
+            echo "The daemon of user $(stat -c %U "/proc/$pid") keeps running; stop it with: kill $pid"
+        fi
+    done
+}
