@@ -6,6 +6,7 @@
 #     debian.sh start DIR NAME NETNS    start a host in that network namespace, wait for its boot
 #     debian.sh run DIR SCRIPT          run a shell script on the host
 #     debian.sh stop DIR                power the host off
+#     debian.sh kill DIR                end all its processes at once, as a loss of power does
 #     debian.sh copy DIR OTHER          make a new host with the files of a stopped one
 #
 # The tree comes from this machine's Debian mirror. A host has no way out, so the tree's cache of apt
@@ -16,7 +17,7 @@ set -eu
 
 tree=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm/debian-13
 readme='docker.io docker-cli iproute2 iptables make openjdk-25-jdk-headless'
-others='ufw firewalld nftables wireguard-tools wireguard-go podman curl openssh-server busybox'
+others='ufw firewalld nftables wireguard-tools wireguard-go podman curl openssh-server sudo busybox'
 self=$(readlink -f "$0")
 
 fail() { echo "debian.sh: $*" >&2; exit 1; }
@@ -117,13 +118,17 @@ stop)
     kill -s RTMIN+4 "$(first_process "$2")"
     flock "$2" true
     ;;
+kill)
+    kill -s KILL "$(first_process "$2")"
+    flock "$2" true
+    ;;
 copy)
     mkdir -p "$3"
     cp -a "$2/files" "$2/docker" "$3"
     : > "$3/files/etc/machine-id"
     ;;
 *)
-    sed -n '4,9s/^# \{0,4\}//p' "$0" >&2
+    sed -n '4,10s/^# \{0,4\}//p' "$0" >&2
     exit 2
     ;;
 esac

@@ -13,11 +13,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Types the commands of README.md that have a host's prompt. Each must succeed, and print the
-/// output that is shown, if any.
+/// Types the commands of README.md, or of the guide, that have a host's prompt. Each must succeed,
+/// and print the output that is shown, if any.
 ///
 /// @param address the address of node1
 public record ReadmeReader(String address, Hosts hosts) {
+    /// The titles of the guide's recipes that continue the README.
+    public static final String REBOOT = "HOSTS WITHOUT AN INSTALLATION";
+    public static final String RETIRE = "RETIRE A HOST";
     private static final Path PAGE =
             Path.of(System.getProperty("test.dir")).resolveSibling("README.md");
 
@@ -32,6 +35,14 @@ public record ReadmeReader(String address, Hosts hosts) {
                 .matcher(Files.readString(PAGE));
         assertTrue(block.find(), heading);
         return block.group(1);
+    }
+
+    /// Returns the first example in a section of the guide.
+    public static String recipe(String title) throws IOException {
+        Matcher block = Pattern.compile("(?s)\\.SH " + title + "\n.*?\\.EX\n(.*?)\\.EE")
+                .matcher(Files.readString(PAGE.resolveSibling("man/swarm-guide.7")));
+        assertTrue(block.find(), title);
+        return Document.plain(block.group(1));
     }
 
     public void type(String session) throws IOException {

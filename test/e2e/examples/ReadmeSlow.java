@@ -46,8 +46,8 @@ class ReadmeSlow {
         return documents;
     }
 
-    /// The hosts share this machine, and a killed daemon stands for the reboot. `FirstRunSoak` has
-    /// real ones.
+    /// The hosts share this machine and have no installation, and a killed daemon stands for the
+    /// reboot. `FirstRunSoak` has real ones.
     @Test
     void readerFormsThreeHostsRestartsOneAndRetiresAnother() throws IOException {
         String engine = TestEngine.address();
@@ -63,8 +63,9 @@ class ReadmeSlow {
             Lab.await("the stack answers on the third host", () -> CommandResult.run("busybox",
                     "wget", "-qO-", "http://127.0.0.3:8080").text().matches("[0-9a-f]{12}"));
             second.kill();
-            reader.type(ReadmeReader.session("After a reboot"));
-            reader.type(ReadmeReader.session("Retire a host"));
+            reader.type(ReadmeReader.recipe(ReadmeReader.REBOOT));
+            reader.type(ReadmeReader.recipe(ReadmeReader.RETIRE)
+                    .replace("uninstall", "daemon --stop"));
             assertEquals(List.of("node1", "node2"),
                     first.swarm("node", "ls", "--format", "{{.Hostname}}").ok().lines());
             second.swarm("leave", "--force").ok();

@@ -62,6 +62,25 @@ class BuildSlow {
     }
 
     @Test
+    void stagedInstallationNamesItsFinalPlaceAndNotThisMachine() throws IOException {
+        String[] place = {"DESTDIR=" + scratch, "PREFIX=/usr", "UNITDIR=/etc/units"};
+        make("install", place[0], place[1], place[2]);
+        assertTrue(Files.readString(scratch.resolve("etc/units/swarm.service"))
+                .contains("ExecStart=/usr/bin/swarm daemon\n"));
+        assertEquals("await-clients.sh\ndocker-socket.sh\njdk.sh\nstop-tasks.sh\nswarm.jar",
+                CommandResult.run("ls", scratch + "/usr/lib/swarm").text());
+        make("uninstall", place[0], place[1], place[2]);
+        assertEquals("", CommandResult.run("find", scratch.toString(), "-type", "f").text());
+    }
+
+    @Test
+    void jarHasTheSizeThatTheReadmeStates() throws IOException {
+        long megabytes = Math.round(Files.size(Path.of(JAR)) / 1e6);
+        assertTrue(Files.readString(ROOT.resolve("README.md"))
+                .contains("The jar has about " + megabytes + " MB"));
+    }
+
+    @Test
     void interruptedInstallationLeavesNoDaemon() throws IOException {
         Files.copy(Path.of(JAR), scratch.resolve("swarm.jar"));
         CommandResult.run(Map.of("TMPDIR", scratch.toString()), List.of("sh", "-c", """

@@ -24,7 +24,8 @@ class BuildSoak {
     void sameSourcesGiveTheSameBytes() throws IOException {
         Path copy = scratch.resolve("elsewhere");
         Files.createDirectories(copy);
-        CommandResult.run("cp", "-r", ROOT + "/Makefile", ROOT + "/src", copy.toString()).ok();
+        CommandResult.run("cp", "-r", ROOT + "/Makefile", ROOT + "/src", ROOT + "/man",
+                copy.toString()).ok();
         CommandResult.run(Map.of("TZ", "Asia/Tokyo", "LC_ALL", "C"),
                 List.of("make", "-C", copy.toString())).ok();
         try (JarFile jar = new JarFile(copy.resolve("swarm.jar").toFile())) {

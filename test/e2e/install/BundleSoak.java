@@ -61,6 +61,13 @@ class BundleSoak {
                 swarm/bin/swarm init --advertise-addr 127.0.0.1
                 swarm/bin/swarm service create --name web x sleep 1d
                 pidof sleep
+                : 'without systemd it installs its Java too, and names the command'
+                TMPDIR=/nonexistent swarm/bin/swarm install > /installed
+                grep -Fx '    env SWARM_ENGINE=process /usr/local/bin/swarm daemon' /installed
+                rm -r swarm
+                /usr/local/bin/swarm node ls
+                /usr/local/bin/swarm uninstall
+                [ -z "$(find /usr/local -type f)" ]
                 """);
         assertEquals(0, result.status(), result.out() + result.err());
         TempDirectory.remove(host);
@@ -86,7 +93,7 @@ class BundleSoak {
         TempDirectory.remove(host);
     }
 
-    private static Path archive() throws IOException {
+    static Path archive() throws IOException {
         CommandResult.run("make", "-C", ROOT.toString(), "bundle").ok();
         try (Stream<Path> made = Files.list(ROOT.resolve("build"))) {
             return made.filter(file -> file.toString().endsWith(".tar.gz")).findFirst()

@@ -51,18 +51,25 @@ record DebianHost(TestNetwork net, int number, Path dir) {
     /// The same with the bundle, which the host builds itself before it loses its Java.
     void installFromBundle() throws IOException {
         installPackages();
-        sh("cd swarm; " + readme("In the clone").replace("scp", "cp").replace("$host:", "/root"));
+        installBuildTools();
+        sh("make -C swarm bundle; mv swarm/build/swarm-linux-*.tar.gz .");
         sh("rm -r swarm; apt-get autopurge -y make 'openjdk-25-*'");
-        sh(readme("On each host"));
+        for (Recipe.Command command : Recipe.of(GuideSoak.BUNDLE).commands()) {
+            sh(command.text());
+        }
     }
 
-    /// Starts a new host with a clone that has the jar, the README's packages without Maven, and
-    /// the image `busybox`.
+    /// Starts a new host with a clone that has the jar, the packages that the README names for
+    /// every host, and the image `busybox`.
     void installPackages() throws IOException {
         startWithClone("swarm.jar");
-        sh(find("README.md", "sudo (apt-get .*?) maven"));
-        sh(readme("On every host"));
+        sh(readme("On every host").lines().findFirst().orElseThrow());
         sh(IMAGE);
+    }
+
+    /// Adds the packages that the README names for the clone, without Maven.
+    void installBuildTools() throws IOException {
+        sh(find("README.md", "sudo (apt-get .*?) maven"));
     }
 
     /// Lets this host and its copies node1 to node3 reach each other with ssh, by one key.
@@ -96,6 +103,14 @@ record DebianHost(TestNetwork net, int number, Path dir) {
 
     void reboot() throws IOException {
         stop();
+        startAgain();
+    }
+
+    void losePower() throws IOException {
+        CommandResult.run("sh", SCRIPT, "kill", dir.toString()).ok();
+    }
+
+    void startAgain() throws IOException {
         // The test's network namespace outlives the host.
         net.sh(number, "nft flush ruleset; for link in $(ip -br link | grep -oE "
                 + "'^(swarm|vx|br-|docker)[^ @]*'); do ip link del $link; done");

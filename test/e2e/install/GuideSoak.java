@@ -10,6 +10,7 @@ import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestEngine;
 import e2e.TestNetwork;
+import e2e.examples.ReadmeReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 class GuideSoak {
     static final Path PAGE =
             Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+    /// The title of the recipe by which the hosts are installed.
+    static final String BUNDLE = "HOSTS WITHOUT JAVA";
     private static final Path TRAEFIK = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
             System.getenv("HOME") + "/.cache"), "swarm/traefik/bin/traefik");
     /// The addresses of the client, which is the hosts' router: in their subnet, and outside it.
@@ -230,7 +233,8 @@ class GuideSoak {
 
     @Order(12)
     @Test void everyRecipeWithoutATestOfItsOwnWasTried() {
-        assertEquals(List.of(NewAddressesSoak.TITLE), List.copyOf(UNTRIED.keySet()));
+        assertEquals(List.of(ReadmeReader.REBOOT, BUNDLE, NewAddressesSoak.TITLE,
+                ReadmeReader.RETIRE), List.copyOf(UNTRIED.keySet()));
     }
 
     private static DebianHost node(int number) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// An installed swarm on a host that systemd has started (`systemd.sh`).
 class InstallSlow {
     static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
-    private static final String JDK = System.getProperty("java.home");
+    static final String JDK = System.getProperty("java.home");
     /// What an administrator does first. The unit's daemon does not see the shell's variables.
     private static final String INSTALL = """
             set -eux
@@ -42,9 +42,15 @@ class InstallSlow {
     void initStartsTheUnitAndARestartReturnsWhenTheDaemonAnswers() throws IOException {
         run("""
             grep -F 'Next: `systemctl enable --now swarm`' /installed
-            swarm init --advertise-addr 127.0.0.1
-            [ "$(main)" = "$(cat /var/lib/swarm/lock)" ]
-            systemctl enable --now swarm
+            swarm init --advertise-addr 127.0.0.1 2> /warned
+            grep -F 'this node will not start at boot. Run `swarm install`' /warned
+            first=$(main)
+            [ "$first" = "$(cat /var/lib/swarm/lock)" ]
+            : 'the jar has the same files as make, and enables the unit'
+            swarm install | grep -Fx 'All files are already in place.'
+            systemctl is-enabled swarm
+            [ "$(main)" = "$first" ]
+            swarm status | grep -F 'no problems'
             systemctl restart swarm
             swarm node ls
             kill -KILL "$(main)"
@@ -110,11 +116,16 @@ class InstallSlow {
     /// Runs an installation and the first script on a new host, and each other script after
     /// another start of the host.
     static void run(String... scripts) throws IOException {
+        runAfter(INSTALL, scripts);
+    }
+
+    /// The same, with `first` in place of the installation.
+    static void runAfter(String first, String... scripts) throws IOException {
         boolean root = "root".equals(System.getProperty("user.name"));
         TestEngine.need(root && Files.exists(Path.of("/usr/lib/systemd/systemd")),
                 "this needs root and systemd");
         Path dir = TempDirectory.make("swi");
-        String before = INSTALL;
+        String before = first;
         for (String script : scripts) {
             Path file = Files.writeString(dir.resolve("script"), before + script);
             CommandResult result = CommandResult.run("sh", ROOT + "/test/e2e/systemd.sh",

@@ -42,9 +42,7 @@ class NewAddressesSoak {
             Lab.await("node" + asked + " names the loss first", () -> swarm(asked, "status --check")
                     .out().matches("(?s)[^!]*! this host has lost the address 10.77.0..,.*"));
         }
-        for (Recipe.Command command : Recipe.read(GuideSoak.PAGE).stream()
-                .filter(recipe -> recipe.title().equals(TITLE)).findFirst().orElseThrow()
-                .commands()) {
+        for (Recipe.Command command : Recipe.of(TITLE).commands()) {
             for (int number : command.hosts()) {
                 type(number, command);
             }

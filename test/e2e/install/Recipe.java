@@ -50,6 +50,12 @@ record Recipe(String title, List<Command> commands) {
                 .map(Recipe::parse).filter(recipe -> !recipe.commands.isEmpty()).toList();
     }
 
+    /// Returns the guide's section with this title.
+    static Recipe of(String title) throws IOException {
+        return read(GuideSoak.PAGE).stream().filter(recipe -> recipe.title.equals(title))
+                .findFirst().orElseThrow();
+    }
+
     private static Recipe parse(String section) {
         List<Command> commands = new ArrayList<>();
         Matcher example = EXAMPLE.matcher(section);
