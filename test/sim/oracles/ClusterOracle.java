@@ -163,9 +163,11 @@ public final class ClusterOracle {
                 + " stops its manager while raft still counts member " + id));
     }
 
-    /// Checks that a write that was acknowledged never gets another answer.
+    /// Checks that a write that was acknowledged never gets another answer. The status 202
+    /// acknowledges nothing: it has the request repeated, and never reaches a client.
     public void onAnswer(String requestId, ManagerOutput output) {
-        if (output instanceof ManagerOutput.Answer(long _, var answer) && answer.status() < 300) {
+        if (output instanceof ManagerOutput.Answer(long _, var answer) && answer.status() < 300
+                && answer.status() != 202) {
             String answered = answer.status() + new String(answer.body());
             String before = answers.putIfAbsent(requestId, answered);
             Violation.unless(before == null || before.equals(answered), "write " + requestId
