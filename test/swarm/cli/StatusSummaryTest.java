@@ -108,6 +108,14 @@ class StatusSummaryTest {
     }
 
     @Test
+    void remedyForASwarmWithoutAnActiveNodeIsToActivateOne() {
+        leader.view.nodes().forEach(node -> leader.setStatus(node.id(), Node.Availability.DRAIN));
+        run("web", 1, "'RestartPolicy':{}");
+        String shown = status("status");
+        assertTrue(shown.matches("(?s).*`swarm node update --availability active \\w+`.*"), shown);
+    }
+
+    @Test
     void tasksThatStayAgainstAConstraintAreNamedUntilTheyAreMoved() {
         String template = "'RestartPolicy':{'Condition':'none'},"
                 + "'Placement':{'Constraints':['node.labels.closed!=yes']}";

@@ -3,6 +3,7 @@ package swarm.core.scheduler;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -18,8 +19,8 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.store.View;
 
-/// Says which constraint or reservation keeps a task pending. Docker's error only counts the nodes.
-/// The answer is not stored, because it changes with every other task.
+/// Says which constraint, reservation or drain keeps a task pending. Docker's error only counts the
+/// nodes. The answer is not stored, because it changes with every other task.
 public final class UnmetDemands {
     private final View view;
     /// What is not reserved on each node that was looked at.
@@ -29,12 +30,12 @@ public final class UnmetDemands {
         this.view = view;
     }
 
-    /// Returns the problem of a pending task; empty if neither of the two is the reason.
+    /// Returns the problem of a pending task; empty if it has another reason.
     public Optional<Problem> of(Task task) {
         List<Node> left = view.nodeOf(task).map(List::of)
                 .orElseGet(() -> view.nodes().stream().filter(Node::schedulable).toList());
         if (left.isEmpty()) {
-            return Optional.empty();
+            return noActiveNode(task);
         }
         List<Node> allowed = left.stream().filter(node -> meets(node, task.spec())).toList();
         return allowed.isEmpty() ? Optional.of(unmet(task.serviceName(), task.spec()))
@@ -51,6 +52,14 @@ public final class UnmetDemands {
         Problem unmet = unmet(service.spec().name(), spec);
         return Optional.of(Problem.Kind.NO_NODE.of(service.spec().name() + " has " + unmet.cause())
                 .withRemedy(unmet.remedy()));
+    }
+
+    /// Names a node that is up, but drained or paused; one that meets the constraints if any does.
+    private Optional<Problem> noActiveNode(Task task) {
+        return view.nodes().stream().filter(node -> node.status().state() == Node.State.READY)
+                .max(Comparator.comparing(node -> meets(node, task.spec())))
+                .map(node -> problem("none is active", "Run `swarm node update --availability "
+                        + "active " + view.nameOrId(node) + "`."));
     }
 
     private static boolean meets(Node node, TaskSpec spec) {
