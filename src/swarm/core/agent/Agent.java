@@ -257,8 +257,10 @@ public final class Agent {
             }
             case AgentMessage.NotLeader not when session.asked(not.session()) ->
                 session.notLeading(not.leader(), now, out);
-            case AgentMessage.RoleAndManagers update when session.holds(update.session()) ->
+            case AgentMessage.RoleAndManagers update when session.holds(update.session()) -> {
+                session.onManagersChanged();
                 out.add(new AgentOutput.RoleAndManagers(update.role(), update.managers()));
+            }
             case AgentMessage.HeartbeatAck heard when session.holds(heard.session()) ->
                 session.heard(heard, now);
             case AgentMessage.TaskStatusAck stored when session.holds(stored.session()) ->

@@ -224,6 +224,11 @@ final class ManagerSession {
         }
     }
 
+    /// Drops the failed dials. An address that is no longer a manager's is not dialed again.
+    void onManagersChanged() {
+        unreachable.clear();
+    }
+
     /// Starts a session. The description is sent again: the manager may have got several
     /// registrations, over several links and in any order, and the session has the one of the last.
     void granted(AgentMessage.Session session, long now) {

@@ -52,6 +52,26 @@ class ManagerSessionTest {
         assertEquals(0, sent(AgentMessage.Register.class));
     }
 
+    /// A manager that was stopped, demoted and promoted again has not been dialed since.
+    @Test
+    void failedStandbyDialIsDroppedWhenTheManagersChange() {
+        grant();
+        session.onStandbyDialed(new AgentInput.StandbyDialed("b:2377", false));
+        assertEquals(List.of("b:2377"), nextUnreachable());
+        session.onManagersChanged();
+        assertEquals(List.of(), nextUnreachable());
+    }
+
+    private List<String> nextUnreachable() {
+        out.clear();
+        pass(1_000);
+        return out.stream().filter(AgentOutput.ToManager.class::isInstance)
+                .map(output -> ((AgentOutput.ToManager) output).message())
+                .filter(AgentMessage.Heartbeat.class::isInstance)
+                .map(heartbeat -> ((AgentMessage.Heartbeat) heartbeat).unreachable())
+                .toList().getLast();
+    }
+
     /// The leader changes faster than heartbeats are answered, after a time of refusals.
     @Test
     void nodeThatHadASessionAsksForTheNextWithinAHeartbeat() {
