@@ -135,12 +135,13 @@ public final class Acceptor implements AutoCloseable {
                 + "there (`ss -ltnp` names it), or choose another port" : e.getMessage()), e);
     }
 
-    /// Whether the host has the address, and any user may have the port. The system's message would
-    /// tell, but depends on the locale.
+    /// Whether the host has the address, and this user may have the port. The system's message
+    /// would tell, but depends on the locale.
     private static boolean mayBind(InetSocketAddress listen) {
         try (Socket probe = new Socket()) {
             probe.bind(new InetSocketAddress(listen.getAddress(), 0));
-            return listen.getPort() >= UNPRIVILEGED_PORT_MIN;
+            return listen.getPort() >= UNPRIVILEGED_PORT_MIN
+                    || System.getProperty("user.name").equals("root");
         } catch (IOException notHere) {
             return false;
         }
