@@ -13,7 +13,7 @@ import swarm.runtime.Time;
 /// Reports a state directory from another machine, until the operator confirms that this machine
 /// replaces that one. The confirmation is the removal of `origin.json`, which needs no restart.
 ///
-/// [StartPlan#problem] chooses the problem. It is not reported while the node is the only manager.
+/// [StartPlan#problem] chooses the problem. The only manager does not report it.
 final class CopyMonitor implements AutoCloseable {
     private static final long PERIOD_MS = 500;
 
@@ -42,31 +42,27 @@ final class CopyMonitor implements AutoCloseable {
                 + "and join again."));
     }
 
-    /// Reports the problem, which must precede the agent's first registration, and follows it.
+    /// Reports the problem, which must precede the agent's first registration, and awaits its end.
     void start(Problem problem) {
-        Problem first = unlessOnlyManager(problem);
-        self.problems.accept(first);
-        thread.execute(() -> follow(problem, first));
-    }
-
-    private void follow(Problem problem, Problem first) {
-        Problem reported = first;
-        while (Origin.isSaved(self.host)) {
-            Time.pause(PERIOD_MS);
-            if (thread.isShutdown()) {
-                return;
-            }
-            if (!reported.equals(unlessOnlyManager(problem))) {
-                reported = unlessOnlyManager(problem);
-                self.problems.accept(reported);
-            }
+        boolean beganAlone = isOnlyManager();
+        if (!beganAlone) {
+            self.problems.accept(problem);
         }
-        Origin.claim(self.host);
-        self.problems.accept(problem.withCause(""));
+        thread.execute(() -> {
+            while (!isConfirmed(beganAlone)) {
+                Time.pause(PERIOD_MS);
+                if (thread.isShutdown()) {
+                    return;
+                }
+            }
+            Origin.claim(self.host);
+            self.problems.accept(problem.withCause(""));
+        });
     }
 
-    private Problem unlessOnlyManager(Problem problem) {
-        return isOnlyManager() ? problem.withCause("") : problem;
+    /// The only manager is confirmed by a second one: the swarm has then gone on from this copy.
+    private boolean isConfirmed(boolean beganAlone) {
+        return !Origin.isSaved(self.host) || beganAlone && !isOnlyManager();
     }
 
     private boolean isOnlyManager() {
