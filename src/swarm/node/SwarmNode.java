@@ -168,8 +168,9 @@ public final class SwarmNode implements AutoCloseable {
         if (isClone()) {
             return Optional.empty();
         }
-        if (manager().isPresent()) {
-            return self.lostManagerAddress();
+        Optional<LocalManager> part = manager();
+        if (part.isPresent()) {
+            return self.lostManagerAddress(part.get().view());
         }
         return isCutOff() ? self.ownAddress.ofWorker() : Optional.empty();
     }

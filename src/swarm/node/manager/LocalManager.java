@@ -122,7 +122,7 @@ public final class LocalManager implements AutoCloseable {
         relay = context.relay();
         images = new ImageForwarder(streams, host.random());
         rpcServer = new RpcServer(this, streams, credentials, host.random(),
-                node::lostManagerAddress);
+                () -> node.lostManagerAddress(view()));
     }
 
     /// Starts the manager and opens its port.

@@ -12,6 +12,7 @@ import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
+import swarm.core.store.View;
 import swarm.io.disk.StateDir;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.wire.EpochTracker;
@@ -115,10 +116,10 @@ public final class LocalNode {
                         .map(_ -> Messages.DIVERGED));
     }
 
-    /// Returns the problem of a manager whose host has lost its address.
-    public Optional<Problem> lostManagerAddress() {
+    /// Returns the problem of a manager whose host has lost its address. `view` is its store.
+    public Optional<Problem> lostManagerAddress(View view) {
         return addresses.recorded().size() > 1 ? ownAddress.ofManager()
-                : ownAddress.ofOnlyManager();
+                : ownAddress.ofOnlyManager(view.nodes().size() == 1);
     }
 
     /// Whether this node is a manager that the others know at another address.

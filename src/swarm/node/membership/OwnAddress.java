@@ -68,38 +68,42 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
         return Optional.empty();
     }
 
-    /// Returns the problem of the only manager, if it has lost the address.
-    public Optional<Problem> ofOnlyManager() {
+    /// Returns the problem of the only manager, if it has lost the address. `isOnlyNode` says that
+    /// no other node has to reach it.
+    public Optional<Problem> ofOnlyManager(boolean isOnlyNode) {
         return problem("run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
-                + "services");
+                + "services", isOnlyNode);
     }
 
     /// The same for one of several managers, or for one whose daemon does not start.
     public Optional<Problem> ofManager() {
         return problem("stop the daemon, and start it once with "
-                + "`swarm daemon --advertise-addr %s`");
+                + "`swarm daemon --advertise-addr %s`", false);
     }
 
     /// The same for a worker that reaches no manager.
     public Optional<Problem> ofWorker() {
         return problem("if the managers have moved too, run `swarm join-token worker` on one of "
-                + "them, and its command here");
+                + "them, and its command here", false);
     }
 
-    private Optional<Problem> problem(String remedy) {
+    private Optional<Problem> problem(String remedy, boolean anyNetwork) {
         return !isLost() ? Optional.empty() : Optional.of(Problem.Kind.ADDRESS_LOST.of(
                 "this host has lost the address " + advertised.host() + ", which it advertises")
                 .withRemedy("If its interface or VPN is down, bring that up. Otherwise, "
-                        + remedy.formatted(suggestion())
+                        + remedy.formatted(suggestion(anyNetwork))
                         + " (see NEW ADDRESSES in `man swarm-guide`)."));
     }
 
-    /// Returns the address in the network of the lost one, or a placeholder, with an unusual port.
-    private String suggestion() {
+    /// Returns an address in place of the lost one, or a placeholder, with an unusual port.
+    private String suggestion(boolean anyNetwork) {
         String port = advertised.port() == AdvertiseAddress.PORT ? "" : ":" + advertised.port();
         try {
-            return inSubnetOf(advertised.host(), HostInterface.readAll()).orElse("ADDRESS") + port;
-        } catch (SocketException unreadable) {
+            Optional<String> near = inSubnetOf(advertised.host(), HostInterface.readAll());
+            return (near.isEmpty() && anyNetwork
+                    ? AdvertiseAddress.chooseForJoin("", "", advertised.text()).host()
+                    : near.orElse("ADDRESS")) + port;
+        } catch (IOException noneOrSeveral) {
             return "ADDRESS" + port;
         }
     }
