@@ -12,7 +12,6 @@ import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
 import swarm.core.api.NetworkAttachments;
-import swarm.core.api.NodeAdmission;
 import swarm.core.api.Route;
 import swarm.core.api.WriteOperation;
 import swarm.core.links.LeaderSearch;
@@ -214,8 +213,7 @@ public final class SimRpc {
             case RpcRequest.IssueCertificate _ -> decide(at, reply, view ->
                     reply.accept(RpcDecision.issueCertificate(view, caller.node,
                             _ -> certificate(view))));
-            case RpcRequest.Leave leave -> write(at, NodeAdmission.leave(
-                    new NodeAdmission.Requester(caller.node, leave.joinedMs())), reply);
+            case RpcRequest.Leave leave -> write(at, RpcDecision.leave(leave, caller.node), reply);
             case RpcRequest.AttachContainer attach ->
                 write(at, NetworkAttachments.attach(attach.network(), attach.container()), reply);
             case RpcRequest.DetachContainers gone ->

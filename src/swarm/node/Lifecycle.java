@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import swarm.ca.UnlockKey;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
@@ -98,6 +99,9 @@ public final class Lifecycle implements AutoCloseable {
     private final NewMembership newMembership;
     /// The number of clients' requests to change the membership that have no answer yet.
     private final AtomicInteger commands = new AtomicInteger();
+    /// The leave that the leader knows of, until the removal of its containers begins.
+    private final AtomicReference<Optional<SwarmLeave>> announced =
+            new AtomicReference<>(Optional.empty());
     /// Set by the current change, read by every connection.
     private volatile State state = new Outside();
 
@@ -118,7 +122,10 @@ public final class Lifecycle implements AutoCloseable {
             leftovers.awaitAttempt();
             ApiResponse response = change(command);
             if (command instanceof Route.Leave && member().isEmpty()) {
-                leftovers.remove();
+                Optional<SwarmLeave> leave = announced.getAndSet(Optional.empty());
+                if (leftovers.remove()) {
+                    leave.ifPresent(SwarmLeave::reportStopped);
+                }
             }
             member().ifPresent(SwarmNode::awaitEngine);
             return response;
@@ -239,8 +246,8 @@ public final class Lifecycle implements AutoCloseable {
         }
         List<String> attached = node.attachments();
         LeavePlan plan = leave.plan();
-        if (plan.announces()) {
-            leave.announce();
+        if (plan.announces() && leave.announce()) {
+            announced.set(Optional.of(leave));
         }
         end(node.state(), attached, host.dir()::wipe);
         SavedEpoch epoch = node.local().credentials.epochs().saved();
@@ -255,7 +262,8 @@ public final class Lifecycle implements AutoCloseable {
         Optional<String> leader = SwarmRestore.findLeader(wanted.backup(), host.random());
         if (leader.isPresent()) {
             return ApiResponse.error(503, "cannot restore the swarm: it still has a leader, at "
-                    + leader.get() + "; run `leave --force` on its managers first");
+                    + leader.get() + "; to give that swarm up, make a backup there, and run "
+                    + "`leave --force` on its managers");
         }
         String cluster = wanted.backup().cluster().orElseThrow().id();
         Route.Init init = wanted.init();

@@ -15,8 +15,8 @@ import swarm.node.membership.Origin;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
-/// The part of `swarm leave` that needs the running node: whether it may leave, and the notice to
-/// the managers. [Lifecycle] then stops the node and deletes its files.
+/// The part of `swarm leave` that needs the running node: whether it may leave, and the notices to
+/// the managers. Between these, [Lifecycle] stops the node, and deletes its files and containers.
 record SwarmLeave(SwarmNode node, LocalNode self) {
     private static final long RETRY_MS = 10;
 
@@ -44,13 +44,13 @@ record SwarmLeave(SwarmNode node, LocalNode self) {
 
     /// Notifies the managers that this node leaves, if one can be reached in time. A
     /// leader first transfers the leadership. A manager waits until raft has removed it, because a
-    /// member that stops before its removal counts as failed.
-    void announce() {
+    /// member that stops before its removal counts as failed. Returns whether the leader knows.
+    boolean announce() {
         saveSent();
         node.stopRoles();
         List<String> others = self.otherManagers();
         if (others.isEmpty()) {
-            return;
+            return false;
         }
         // A leader may be slow, but a node that has long had none does not expect one now.
         NodeTimeouts timeouts = node.isCutOff() ? NodeTimeouts.SHORTEST : self.timeouts();
@@ -58,8 +58,21 @@ record SwarmLeave(SwarmNode node, LocalNode self) {
         try {
             self.askLeader(others, new RpcRequest.Leave(self.state().joinedMs()),
                     RpcReply.Result.class, timeouts.leaderMs());
+            return true;
         } catch (IOException untold) {
             self.host.log().warn("the other managers may not know that this node leaves", untold);
+            return false;
+        }
+    }
+
+    /// Notifies the leader that the containers are gone. The node's files are deleted by then, so
+    /// this is tried only once, with the certificate in memory.
+    void reportStopped() {
+        try {
+            self.askLeader(self.otherAddresses(), new RpcRequest.Leave(self.state().joinedMs(),
+                    true), RpcReply.Result.class, self.timeouts().leaderMs());
+        } catch (IOException untold) {
+            self.host.log().warn("the managers may not know that the tasks have stopped", untold);
         }
     }
 

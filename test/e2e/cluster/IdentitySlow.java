@@ -10,6 +10,7 @@ import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -99,6 +100,33 @@ class IdentitySlow {
             lab.start(onMachine("new"), "--hostname", "new");
             Lab.await("the task runs", () -> lab.taskPids().size() == 1);
             assertEquals("", TestCluster.info(lab).str("Error"));
+        }
+    }
+
+    @Test
+    void onlyManagerOnAnotherMachineIsTheOriginalOnceItHasASecond() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab first = cluster.node(0);
+            first.kill();
+            cluster.start(0, onMachine("new"));
+            Path origin = first.state().resolve("origin.json");
+            String before = Files.readString(origin);
+            first.swarm("node", "promote", cluster.id(1)).ok();
+            Lab.await("it claims its directory", () -> !Files.readString(origin).equals(before));
+            Lab.await("it has no problem", () -> first.swarm("status", "--check").status() == 0);
+        }
+    }
+
+    @Test
+    void successorOfASharedTaskStartsOnceTheLeaveHasStoppedIt() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            Lab manager = cluster.node(0);
+            manager.swarm("node", "update", "--availability", "pause", cluster.id(0)).ok();
+            manager.swarm("service", "create", "--label", "swarm.data=shared", "--update-monitor",
+                    "1ms", "--stop-grace-period", "1h", "busybox:lab", "sleep", "1000001").ok();
+            manager.swarm("node", "update", "--availability", "active", cluster.id(0)).ok();
+            cluster.node(1).swarm("leave").ok();
+            Lab.await("the successor runs", () -> manager.taskPids().size() == 1);
         }
     }
 

@@ -19,6 +19,9 @@ import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Phrases;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
@@ -137,6 +140,25 @@ public final class NodeAdmission {
                     Messages.LAST_MANAGER);
             return new WriteResult.Propose(worker.equals(node.get()) ? List.of()
                     : List.of(put(worker)), ApiResponse.empty(ApiResponse.NOT_YET));
+        });
+    }
+
+    /// Ends the tasks with shared data of a node that has left and has removed its containers.
+    /// Their successors would otherwise wait for the whole grace period.
+    public static WriteOperation endSharedTasks(Requester requester) {
+        return WriteOperation.of((latestView, moment) -> {
+            boolean hasLeft = latestView.node(requester.id()).filter(Node::left)
+                    .filter(stored -> stored.joinedMs() <= requester.joinedMs()).isPresent();
+            List<Change> changes = new ArrayList<>();
+            for (Task task : hasLeft ? latestView.tasksOn(requester.id()) : List.<Task>of()) {
+                boolean isShared = latestView.service(task.serviceId())
+                        .filter(service -> Storage.of(task, service) == Storage.SHARED).isPresent();
+                if (isShared && !task.state().terminal()) {
+                    changes.add(new Change.TaskUpdate(task.withStatus(task.status()
+                            .withState(moment.wallClock(), TaskState.SHUTDOWN, Phrases.LEFT))));
+                }
+            }
+            return new WriteResult.Propose(changes, ApiResponse.empty(200));
         });
     }
 

@@ -41,8 +41,13 @@ public sealed interface RpcRequest {
     record DialBack(String addr, NodeId node) implements RpcRequest { }
 
     /// This node leaves the swarm; `joinedMs` says which membership is meant. A manager repeats the
-    /// request until it has been removed from raft.
-    record Leave(long joinedMs) implements RpcRequest { }
+    /// request until it has been removed from raft. Each node sends it once more, with `stopped`,
+    /// when the containers of its tasks are gone.
+    record Leave(long joinedMs, @Since(9) boolean stopped) implements RpcRequest {
+        public Leave(long joinedMs) {
+            this(joinedMs, false);
+        }
+    }
 
     /// A client's request, forwarded by a manager that does not lead. The request id stays the same
     /// in every retry, so that the request is performed only once.

@@ -97,15 +97,17 @@ public final class Leftovers implements AutoCloseable {
     }
 
     /// Removes everything now, or else in the background. Published ports are closed now in any
-    /// case. This takes as long as the containers need to stop.
-    public synchronized void remove() {
-        attempt().ifPresent(why -> {
+    /// case. This takes as long as the containers need to stop. Returns whether all are gone.
+    public synchronized boolean remove() {
+        Optional<String> failure = attempt();
+        failure.ifPresent(why -> {
             cleanKernel();
             host.log().info("the swarm's containers will be removed later: " + why);
             if (!retries.isShutdown()) {
                 retries.execute(this::retry);
             }
         });
+        return failure.isEmpty();
     }
 
     /// Waits for the end of a removal that is in progress.

@@ -82,8 +82,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
         return switch (request) {
             case RpcRequest.Join join -> join(join, link);
             case RpcRequest.JoinRaft joinRaft -> joinRaft(joinRaft, link);
-            case RpcRequest.Leave leave -> write(NodeAdmission.leave(
-                    new NodeAdmission.Requester(link.peerNode(), leave.joinedMs())));
+            case RpcRequest.Leave leave -> write(RpcDecision.leave(leave, link.peerNode()));
             case RpcRequest.DialBack back -> dialBackError(back.addr(), back.node())
                     .map(why -> RpcReply.error(503, why)).orElse(RpcReply.Result.DONE);
             case RpcRequest.IssueCertificate issueCertificate ->

@@ -122,6 +122,13 @@ public sealed interface RpcDecision {
                         signer.sign(NodeSubject.Role.MANAGER), managers(view)));
     }
 
+    /// Returns the write for either notice of a node that leaves.
+    static WriteOperation leave(RpcRequest.Leave leave, NodeId node) {
+        NodeAdmission.Requester requester = new NodeAdmission.Requester(node, leave.joinedMs());
+        return leave.stopped() ? NodeAdmission.endSharedTasks(requester)
+                : NodeAdmission.leave(requester);
+    }
+
     /// Returns the node's record and a new certificate. The certificate's role follows raft
     /// membership, not the desired role. A node that has left gets the answer "unknown", so that it
     /// finishes a `leave` that a crash interrupted.
