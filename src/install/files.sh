@@ -144,7 +144,9 @@ copy_files() {
     changed='' maker=''
     mkdir -p "${lib%/*}"
     exec 9< "${lib%/*}"
-    flock -n 9 || fail "another installation is in progress; wait for its end"
+    # Some builds of BusyBox lack flock.
+    ! command -v flock >/dev/null || flock -n 9 \
+        || fail "another installation is in progress; wait for its end"
     trap abandon EXIT
     trap 'trap - EXIT; clean_up; fail "interrupted; no file was replaced"' HUP INT TERM
     echo "Installing swarm in $DESTDIR$PREFIX."
