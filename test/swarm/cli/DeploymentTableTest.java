@@ -15,7 +15,8 @@ import swarm.core.model.Node;
 class DeploymentTableTest {
     /// A row has a name, the steps, what runs if the last step succeeds, and the exit status. The
     /// first step creates the service, and the others update it, 30 s apart. `+once` is a
-    /// container that has exited with 0. After a status of 1 come words of the error.
+    /// container that has exited with 0. After a status of 1 come words of the error. `T` is that
+    /// status at the timeout, and any other failure must come before it.
     private static final String TABLE = """
         first             | $2 v1                                    | v1 v1 | 0
         good              | $2 v1; --image v2                        | v2 v2 | 0
@@ -38,17 +39,18 @@ class DeploymentTableTest {
         paused, old file  | $2 v1; --image crash; --image v1         | v1 v1 | 0
         mended            | $2 v1; --image crash; --image v2         | v2 v2 | 0
         reverted to bad   | $2 crash; --image v1; --rollback         | crash crash | 1 paused
-        tolerated         | $2 $GO_ON v1; --image crash              | crash crash | 1 timed out
-        first crashes     | $2 crash                                 | crash crash | 1 timed out
-        first is absent   | absent                                   | absent | 1 No such image
-        first exits       | once                                     | once | 1 exited with 0
-        first has no node | --constraint node.role==manager v1       | v1 | 1 no suitable node
+        tolerated         | $2 $GO_ON v1; --image crash              | crash crash | T
+        first crashes     | $2 crash                                 | crash crash | T
+        first is absent   | absent                                   | absent | T No such image
+        first exits       | once                                     | once | T exited with 0
+        first has no node | --constraint node.role==manager v1       | v1 | T no suitable node
         attempts used up  | --restart-max-attempts 1 crash           | crash | 1 no restart attempt
         first mended      | $NONE crash; --image v2                  | v2 | 0
         run once          | $NONE once                               | +once | 0
         run once again    | $NONE once; --image again                | +again +once | 0
         one of two again  | $2 $NONE $SLOW once; --image again | +again +again +once +once | 1 pause
         run once fails    | $NONE once; --image crash                | +crash +once | 1 exit (3)
+        server exits      | --restart-condition on-failure v1; --image once | once | 1 paused
         global            | $GLOBAL v1                               | v1 v1 | 0
         global good       | $GLOBAL v1; --image v2                   | v2 v2 | 0
         global unchanged  | $GLOBAL v1; --image v1                   | v1 v1 | 0
@@ -58,10 +60,11 @@ class DeploymentTableTest {
         global mended     | $GLOBAL v1; --image crash; --image v2    | v2 v2 | 0
         global given up   | $GLOBAL $NONE crash                      | crash crash | 1 exit (3)
         global narrowed   | $GLOBAL v1; --constraint-add node.hostname==a | v1 | 0
-        global nowhere    | $GLOBAL --constraint node.hostname==c v1 | v1 | 1 no node
+        global nowhere    | $GLOBAL --constraint node.hostname==c v1 | v1 | T no node
         global drained    | $GLOBAL v1; drain; --image v2            | v2 | 0
         global down       | $GLOBAL v1; down; --image v2             | v1 v2 | 0
-        global held       | $GLOBAL v1; pause; --image v2            | v2 v2 | 1 still runs on b
+        global held       | $GLOBAL v1; pause; --image v2            | v2 v2 | T still runs on b
+        global all paused | $GLOBAL --constraint node.hostname==b v1; pause; --image v1 | v1 | 0
         global run again  | $GLOBAL $NONE once; --image again | +again +again +once +once | 0
         job               | $JOB $2 --max-concurrent 1 once          | +once +once | 0
         job again         | $JOB once; --image again                 | +again +once | 0
@@ -69,9 +72,10 @@ class DeploymentTableTest {
         job fails         | $JOB $NONE crash                         | +crash | 1 exit (3)
         job fails later   | $JOB $NONE once; --image crash           | +crash +once | 1 exit (3)
         job mended        | $JOB $NONE crash; --image once           | +once | 0
-        job never ends    | $JOB v1                                  | +v1 | 1 timed out
+        job never ends    | $JOB v1                                  | +v1 | T
         global job        | --mode global-job once                   | +once +once | 0
         global job fails  | --mode global-job $NONE crash            | +crash +crash | 1 exit (3)
+        global job later  | --mode global-job $NONE once; --image crash | +crash | 1 exit (3)
         """.replace("$2", "--replicas 2").replace("$FIRST", "--update-order start-first")
             .replace("$BACK", "--update-failure-action rollback")
             .replace("$GO_ON", "--update-failure-action continue")
@@ -81,11 +85,13 @@ class DeploymentTableTest {
 
     private final DeploymentSite site = new DeploymentSite();
 
-    private record Row(String name, List<String> steps, String images, int status, String error) {
+    private record Row(String name, List<String> steps, String images, int status,
+            boolean timesOut, String error) {
         static Row of(String line) {
             List<String> cells = Stream.of(line.split("\\|")).map(String::strip).toList();
             return new Row(cells.get(0), List.of(cells.get(1).split("; ")), cells.get(2),
-                    cells.get(3).charAt(0) - '0', cells.get(3).substring(1).strip());
+                    cells.get(3).startsWith("0") ? 0 : 1, cells.get(3).startsWith("T"),
+                    cells.get(3).substring(1).strip());
         }
 
         @Override public String toString() {
@@ -137,6 +143,7 @@ class DeploymentTableTest {
         }
         String error = site.world.err.toString();
         assertTrue(error.contains("service web") && error.contains(row.error), error);
+        assertEquals(row.timesOut, error.contains("timed out"), error);
         boolean staysUp = site.images().equals(row.images);
         for (int second = 0; second < 5; second++) {
             site.pass(1_000);

@@ -40,8 +40,10 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
         return task.serves() && view.nodeOf(task).filter(node -> !node.down()).isPresent();
     }
 
+    /// A task that has completed an earlier run of a job is still wanted, but is not a successor.
     private static boolean hasSuccessor(View view, Task task) {
-        return task.shouldStop() && view.tasksIn(Slot.of(task)).stream().anyMatch(Task::wanted);
+        return task.shouldStop() && view.tasksIn(Slot.of(task)).stream().anyMatch(other ->
+                other.wanted() && other.jobIteration().equals(task.jobIteration()));
     }
 
     private static boolean isWanted(SlotState slot) {

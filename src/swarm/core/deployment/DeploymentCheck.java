@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.TaskState;
@@ -97,9 +98,13 @@ public final class DeploymentCheck {
     // The update
 
     /// As in Docker, the end of any new task pauses an update. That is no failure if the task was
-    /// meant to end, and the pause has kept no slot from the new spec.
+    /// meant to run once, and the pause has kept no slot from the new spec. The condition
+    /// `on-failure` does not say so, because servers often have it.
     private boolean isPaused() {
-        boolean harmless = counts.completed() > 0 && count(ObservedSlot::hasTakenSpec) == desired();
+        boolean runsOnce = service.spec().taskTemplate().restart().conditionOrAny()
+                == RestartPolicy.Condition.NONE;
+        boolean harmless = runsOnce && counts.completed() > 0
+                && count(ObservedSlot::hasTakenSpec) == desired();
         return service.updatePaused() && !harmless;
     }
 

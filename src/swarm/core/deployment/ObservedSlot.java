@@ -31,7 +31,8 @@ record ObservedSlot(Service service, List<ObservedTask> tasks, SortedMap<String,
         return bySlot.values().stream().map(own -> new ObservedSlot(service, own, nodes)).toList();
     }
 
-    /// The result of a job still counts after its node was closed.
+    /// The result of a job still counts after its node was closed, and so does a task that runs
+    /// this version on a paused node.
     private static List<ObservedSlot> onNodes(Service service, List<ObservedTask> tasks,
             SortedMap<String, Node> nodes) {
         TreeMap<String, List<ObservedTask>> byNode = new TreeMap<>();
@@ -41,7 +42,10 @@ record ObservedSlot(Service service, List<ObservedTask> tasks, SortedMap<String,
         nodes.forEach((id, node) -> {
             var slot = new ObservedSlot(service, byNode.getOrDefault(id, List.of()), nodes);
             boolean hasResult = service.isJob() && (slot.isCompleted() || slot.isGivenUp());
-            if (hasResult || takesTasks(node) && service.spec().taskTemplate().allows(node)) {
+            boolean keepsTask = node.spec().availability() == Node.Availability.PAUSE
+                    && slot.serving().isPresent();
+            boolean isOpen = takesTasks(node) || keepsTask;
+            if (hasResult || isOpen && service.spec().taskTemplate().allows(node)) {
                 slots.add(slot);
             }
         });
