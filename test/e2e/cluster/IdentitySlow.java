@@ -138,21 +138,27 @@ class IdentitySlow {
             createPinned(manager, "worker");
             worker.killWithTasks();
             cluster.start(1, onMachine("new"));
-            Lab.await("the task runs", () -> worker.taskPids().size() == 1);
+            Lab.await("the task runs", () -> runningTasks(worker) == 1);
             Lab.await("it asks", () -> manager.swarm("status").out().contains("another machine"));
             runFirstRemedy(worker);
 
             worker.killWithTasks();
             worker.start(onMachine("new"), "--hostname", "renamed");
-            Lab.await("the task runs after a rename", () -> worker.taskPids().size() == 1);
+            Lab.await("the task runs after a rename", () -> runningTasks(worker) == 1);
 
             worker.killWithTasks();
             worker.start(onMachine("third"), "--hostname", "third");
             Lab.await("it counts as a clone",
                     () -> TestCluster.info(worker).str("Error").contains("has pinned volumes"));
             runFirstRemedy(worker);
-            Lab.await("the task runs without a restart", () -> worker.taskPids().size() == 1);
+            Lab.await("the task runs without a restart", () -> runningTasks(worker) == 1);
         }
+    }
+
+    /// The history keeps the pids of ended tasks.
+    private static long runningTasks(Lab lab) throws IOException {
+        return lab.taskPids().stream().flatMap(pid -> ProcessHandle.of(pid).stream())
+                .filter(process -> process.info().command().isPresent()).count();
     }
 
     private static void runFirstRemedy(Lab lab) throws IOException {
